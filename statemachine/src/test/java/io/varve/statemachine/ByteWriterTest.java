@@ -27,7 +27,7 @@ class ByteWriterTest {
         -1,
         Long.MIN_VALUE
       })
-  void readsBackWhatItWrote(long number) {
+  void numbersRoundTrip(long number) {
     out.writeVarint(number);
     assertThat(out.size()).isEqualTo(ByteWriter.varintLength(number));
     out.writeSignedVarint(number);
@@ -59,14 +59,14 @@ class ByteWriterTest {
   }
 
   @Test
-  void numbersSortAsTheyAre() {
+  void writesLongsBigEndian() {
     out.writeLong(0x0102030405060708L);
 
     assertThat(out.toByteArray()).containsExactly(1, 2, 3, 4, 5, 6, 7, 8);
   }
 
   @Test
-  void whatWasSkippedIsZeroAlsoInAReusedBuffer() {
+  void overwritesSkippedBytesOfReusedBufferLittleEndian() {
     out.write(new byte[] {9, 9, 9, 9});
     out.clear();
     out.skip(4);

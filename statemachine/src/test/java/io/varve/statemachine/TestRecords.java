@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Lays event records out after docs/storage-format.md, without the store's own writer. */
+/** Encodes event records as docs/storage-format.md specifies, without the store's writer. */
 public final class TestRecords {
   private TestRecords() {}
 
@@ -66,7 +66,7 @@ public final class TestRecords {
     }
   }
 
-  /** An event as a read gives it. Fields are taken over by their names, so none is forgotten. */
+  /** Returns the event as a read would. Copies fields by name, so that none is missed. */
   public static RecordedEvent.Builder recorded(
       NewEvent event, long position, long version, long micros) {
     RecordedEvent.Builder recorded = RecordedEvent.newBuilder();

@@ -28,7 +28,7 @@ class BackupCatalogTest {
   }
 
   @Test
-  void termAndThenIndexDecideWhateverTheDefaultLogHas() throws IOException {
+  void backupsAreOrderedByRaftTermAndIndexNotByHead() throws IOException {
     Backup newest = write(LOG, "n1", 5, entry(3, 90));
     Backup standby = write(LOG, "n2", 5, entry(3, 40));
     Backup isolatedLeader = write(LOG, "n3", 9, entry(2, 200));
@@ -40,7 +40,7 @@ class BackupCatalogTest {
   }
 
   @Test
-  void releasedManifestsKeepTheirOrderAndDoubtfulOnesAreKept() throws IOException {
+  void manifestWithoutSummaryKeepsItsOrderAndIsKeptWhilePossiblyNewest() throws IOException {
     Backup old = write(LOG, "n1", 4, Optional.empty());
     Backup doubtful = write(LOG, "n1", 5, Optional.empty());
     Backup standby = write(LOG, "n2", 5, entry(3, 40));
@@ -68,7 +68,7 @@ class BackupCatalogTest {
   }
 
   @Test
-  void trialRestoreDoesNotSupersedeAnAncestorThatLivesOn() throws IOException {
+  void trialRestoreDoesNotSupersedeAnAncestorWithLaterBackups() throws IOException {
     write(LOG, "n1", 9, entry(5, 100));
     Lineage.noteFork(target, RESTORED, LOG, 9);
     Backup trial = write(RESTORED, "n1", 10, entry(2, 3));

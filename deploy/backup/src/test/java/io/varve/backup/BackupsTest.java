@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What was backed up is what is read back, and what is broken is named. */
+/** Backups restore to the original store, and errors name the corrupt file. */
 class BackupsTest {
 
   private static final Instant FIRST = Instant.parse("2026-12-01T03:00:00Z");
@@ -61,7 +61,7 @@ class BackupsTest {
   }
 
   @Test
-  void whatIsBroughtBackIsTheStore() throws Exception {
+  void restoredStorePassesAuditWithTheBackupsHeadAndChainHash() throws Exception {
     Backup backup = backUp(FIRST).backup();
     store.append(10);
 
@@ -102,7 +102,7 @@ class BackupsTest {
   }
 
   @Test
-  void onlyWhatIsNewIsCopiedAgain() throws Exception {
+  void secondBackupCopiesOnlyNewData() throws Exception {
     store.append(20_000);
     BackupWriter.Written first = backUp(FIRST);
     store.append(1);
@@ -114,8 +114,8 @@ class BackupsTest {
   }
 
   @Test
-  void aBackupThatWasCutIsNoneAndTheNextCopiesOnlyTheRest() throws Exception {
-    // More than a piece, of what cannot be the same twice.
+  void interruptedBackupIsNotListedAndRetryCopiesOnlyTheRest() throws Exception {
+    // More than one chunk of data that cannot be deduplicated.
     store.append(20_000);
     try (CopiedStore copy = store.copy()) {
       int last = copy.description().getFilesCount() - 1;
@@ -150,7 +150,7 @@ class BackupsTest {
   }
 
   @Test
-  void whatArrivesDamagedIsNoBackup() throws Exception {
+  void corruptionInTransitFailsTheBackup() throws Exception {
     try (CopiedStore copy = store.copy()) {
       CopiedStore damaging =
           new CopiedStore() {
@@ -181,7 +181,7 @@ class BackupsTest {
   }
 
   @Test
-  void aMissingOrDamagedPieceIsNamed() throws Exception {
+  void restoreErrorNamesTheMissingOrCorruptChunk() throws Exception {
     Backup backup = backUp(FIRST).backup();
     BackupFile file =
         backups.files(backup.name()).stream()
@@ -204,7 +204,7 @@ class BackupsTest {
   }
 
   @Test
-  void backupThatIsPrunedDuringARestoreIsNotCalledBroken() throws Exception {
+  void backupPrunedDuringRestoreIsReportedAsDeleted() throws Exception {
     Backup backup = backUp(FIRST).backup();
 
     assertThatThrownBy(
@@ -217,7 +217,7 @@ class BackupsTest {
   }
 
   @Test
-  void aDamagedManifestIsNamedAndTheOthersStayOfUse() throws Exception {
+  void listingReportsCorruptManifestAndReturnsTheOthers() throws Exception {
     Backup first = backUp(FIRST).backup();
     store.append(1);
     Backup second = backUp(SECOND).backup();
@@ -239,7 +239,7 @@ class BackupsTest {
   }
 
   @Test
-  void nothingIsWrittenOverWhatIsThere() throws Exception {
+  void restoreRejectsNonEmptyDirectory() throws Exception {
     Backup backup = backUp(FIRST).backup();
     Path directory = materialise(backup);
 
@@ -247,7 +247,7 @@ class BackupsTest {
   }
 
   @Test
-  void theOrderIsThatOfTheHeadsWhateverTheClockSaid() throws Exception {
+  void backupOrderIgnoresClockSkew() throws Exception {
     Backup datedAhead = backUp(SECOND).backup();
     store.append(1);
     Backup later = backUp(FIRST).backup();
@@ -258,7 +258,7 @@ class BackupsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 0, 7})
-  void noBackupBuildsOnAPieceThatIsMissingOrCut(int length) throws Exception {
+  void backupRewritesMissingOrTruncatedChunks(int length) throws Exception {
     backUp(FIRST);
     for (BackupTarget.Item chunk : target.list("files")) {
       if (length < 0) {
@@ -274,7 +274,7 @@ class BackupsTest {
   }
 
   @Test
-  void aRestoreThatWasCutFetchesOnlyWhatItLacks() throws Exception {
+  void resumedRestoreFetchesOnlyIncompleteFiles() throws Exception {
     Backup backup = backUp(FIRST).backup();
     Path directory = materialise(backup);
     BackupFile cut =

@@ -144,7 +144,7 @@ class EncryptionTest {
   }
 
   @Test
-  void bucketWithArchivedMarkerTakesBackupsAndSoDoesItsCopyInADirectory() throws Exception {
+  void backupSucceedsWithArchivedKeyMarkerAndAfterCopyToDirectory() throws Exception {
     BackupTarget directory = storage;
     Set<String> archived = ConcurrentHashMap.newKeySet();
     storage =
@@ -305,7 +305,7 @@ class EncryptionTest {
   }
 
   @Test
-  void interruptedFirstBackupFixesTheKeyEvenWithoutItsMarker() throws Exception {
+  void interruptedFirstBackupPinsTheKeyEvenWithoutItsMarker() throws Exception {
     BackupTarget target = open(keys);
     AtomicInteger chunks = new AtomicInteger();
     BackupCatalog none = new Backups(target).list(broken -> {});

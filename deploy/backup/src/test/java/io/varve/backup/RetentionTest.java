@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Old backups go, with what only they need; what another backup counts on stays. */
+/** Retention deletes old backups and their chunks, except chunks that another backup uses. */
 class RetentionTest {
 
   private static final Instant BEGIN = Instant.parse("2026-12-01T03:00:00Z");
@@ -51,7 +51,7 @@ class RetentionTest {
     store.close();
   }
 
-  /** Of one more event each day. */
+  /** Appends one event, and takes a backup dated {@code day}. */
   private Backup backUp(SmallStore of, int day) throws IOException, InterruptedException {
     of.append(1);
     try (CopiedStore copy = of.copy()) {
@@ -63,12 +63,12 @@ class RetentionTest {
     return backups.list(broken -> {}).all().stream().map(Backup::name).toList();
   }
 
-  private void requireWhole(Backup backup) throws IOException {
+  private void assertRestorable(Backup backup) throws IOException {
     backups.materialise(backup, root.resolve(UUID.randomUUID().toString()), bytes -> {});
   }
 
   @Test
-  void theNewestAndTheYoungStay() throws Exception {
+  void keepsBackupsWithinCountOrAgeLimit() throws Exception {
     List<String> all = new java.util.ArrayList<>();
     Backup last = null;
     for (int day = 0; day < 6; day++) {
@@ -84,7 +84,7 @@ class RetentionTest {
 
     assertThat(deleted.backups()).isEqualTo(all.subList(3, 5));
     assertThat(deleted.bytes()).isPositive();
-    requireWhole(last);
+    assertRestorable(last);
     assertThat(target.list("files"))
         .hasSameSizeAs(
             backups.files(last.name()).stream()
@@ -104,13 +104,13 @@ class RetentionTest {
       ONE.apply(target, second);
 
       assertThat(names()).containsExactly(theirs.name(), second.name());
-      requireWhole(theirs);
-      requireWhole(second);
+      assertRestorable(theirs);
+      assertRestorable(second);
     }
   }
 
   @Test
-  void whatACutBackupLeftGoes() throws Exception {
+  void deletesLeftoversOfInterruptedBackup() throws Exception {
     Backup backup = backUp(store, 0);
     target.write("files/" + Chunks.sha256(new byte[] {1}), new byte[] {1});
     Files.writeString(
@@ -119,7 +119,7 @@ class RetentionTest {
         "half");
 
     assertThat(ONE.apply(target, backup).orElseThrow().bytes()).isEqualTo(1 + "half".length());
-    requireWhole(backup);
+    assertRestorable(backup);
   }
 
   @Test
@@ -165,13 +165,13 @@ class RetentionTest {
           };
       Backup second = SmallStore.backUp(deletingMeanwhile, target, BEGIN.plusSeconds(1)).backup();
 
-      requireWhole(second);
+      assertRestorable(second);
       assertThat(ONE.apply(target, first)).isPresent();
     }
   }
 
   @Test
-  void aBackupWaitsForADeletionButNotForADeadOne() throws Exception {
+  void backupWaitsForDeletionLeaseUnlessExpired() throws Exception {
     TargetLease deleting = TargetLease.deleting(target).orElseThrow();
     CompletableFuture<TargetLease> writing =
         CompletableFuture.supplyAsync(
@@ -197,7 +197,7 @@ class RetentionTest {
   }
 
   @Test
-  void nothingGoesThatABrokenManifestMayNeed() throws Exception {
+  void corruptManifestBlocksChunkDeletion() throws Exception {
     Backup first = backUp(store, 0);
     Backup second = backUp(store, 1);
     target.write("backups/20261201T000000.000Z-9.json", new byte[] {'{'});
@@ -213,7 +213,7 @@ class RetentionTest {
   }
 
   @Test
-  void aBackupDatedAYearAheadOutlivesNoNewerOne() throws Exception {
+  void futureDatedBackupIsPrunedLikeAnyOlderOne() throws Exception {
     backUp(store, 365);
     backUp(store, 1);
     Backup made = backUp(store, 2);
@@ -224,7 +224,7 @@ class RetentionTest {
   }
 
   @Test
-  void theBackupJustMadeStaysThoughAnotherHoldsMore() throws Exception {
+  void keepsJustWrittenBackupEvenIfAnotherHasAHigherHead() throws Exception {
     store.append(1);
     try (CopiedStore lagging = store.copy()) {
       Backup fuller = backUp(store, 0);
@@ -237,20 +237,20 @@ class RetentionTest {
   }
 
   @Test
-  void theLastSoundBackupStays() throws Exception {
+  void keepsLastIntactBackupWhenNewestLacksChunks() throws Exception {
     Backup sound = backUp(store, 0);
-    List<BackupTarget.Item> itsPieces = target.list("files");
+    List<BackupTarget.Item> itsChunks = target.list("files");
     Backup broken = backUp(store, 1);
     target.delete(
         target.list("files").stream()
-            .filter(chunk -> !itsPieces.contains(chunk))
+            .filter(chunk -> !itsChunks.contains(chunk))
             .map(BackupTarget.Item::name)
             .toList());
 
     ONE.apply(target, broken);
 
     assertThat(names()).containsExactly(sound.name(), broken.name());
-    requireWhole(sound);
+    assertRestorable(sound);
   }
 
   @Test

@@ -35,7 +35,7 @@ class RevocationFilesTest {
   }
 
   @Test
-  void shortListHasTheReleasedName() throws IOException {
+  void shortListUsesBackwardCompatibleFileName() throws IOException {
     write(2).finish();
     write(3).finish();
 

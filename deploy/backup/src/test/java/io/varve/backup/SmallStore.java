@@ -73,7 +73,7 @@ final class SmallStore implements AutoCloseable {
     }
   }
 
-  /** A copy of it as it is now. */
+  /** Returns a checkpoint of the store. */
   CopiedStore copy() throws IOException {
     Path checkpoint = directory.resolve("copy" + copies++);
     core.checkpoint(checkpoint);
@@ -101,7 +101,7 @@ final class SmallStore implements AutoCloseable {
     return new LocalCopy(checkpoint, copy.build());
   }
 
-  /** Backs up a copy, as somebody does whose clock shows that time. */
+  /** Backs up a copy with the timestamp {@code taken}. */
   static BackupWriter.Written backUp(CopiedStore copy, BackupTarget target, Instant taken)
       throws IOException, InterruptedException {
     return new BackupWriter(target, "a test")

@@ -59,7 +59,7 @@ class AggregateReactionTest {
   }
 
   @Test
-  void redeliveryIsDoneBeforeWhateverItDecides(VarveClient varve) {
+  void redeliveryIsDeduplicatedEvenIfTheDecisionThrows(VarveClient varve) {
     Aggregates<Integer> bills = bills(varve);
     List<Function<Integer, List<Object>>> decisions =
         List.of(

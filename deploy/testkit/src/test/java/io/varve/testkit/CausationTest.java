@@ -193,7 +193,7 @@ class CausationTest {
   }
 
   @Test
-  void retryIsTheSameAppend() {
+  void retryWithCausationMetadataIsDeduplicated() {
     varve.append(asked("in").id("a").build());
     AppendRequest request =
         AppendRequest.builder().event(done("")).appendId(varve.newAppendId()).build();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class EmbeddedVarveTest {
 
   @Test
-  void decidesConditionsAsACluster() {
+  void enforcesExpectedVersion() {
     try (EmbeddedVarve varve = EmbeddedVarve.start()) {
       VarveClient client = varve.client();
       NewEvent opened = NewEvent.builder("account-17", "AccountOpened").build();
@@ -34,7 +34,7 @@ class EmbeddedVarveTest {
   }
 
   @Test
-  void keepsWhatWasAcknowledgedAcrossARestart() {
+  void acknowledgedEventsSurviveRestart() {
     try (EmbeddedVarve varve = EmbeddedVarve.start()) {
       VarveClient client = varve.client();
       client.append(NewEvent.builder("s", "Happened").data("1").build()).orThrow();
@@ -51,7 +51,7 @@ class EmbeddedVarveTest {
   }
 
   @Test
-  void severalRunBesideEachOther() {
+  void concurrentInstancesAreIsolated() {
     try (EmbeddedVarve one = EmbeddedVarve.start();
         EmbeddedVarve other = EmbeddedVarve.start()) {
       one.client().append(NewEvent.builder("s", "Happened").build()).orThrow();
@@ -62,7 +62,7 @@ class EmbeddedVarveTest {
   }
 
   @Test
-  void furtherClientsAreTheCallers() {
+  void closingAnExtraClientLeavesTheSharedClientOpen() {
     try (EmbeddedVarve varve = EmbeddedVarve.start()) {
       try (VarveClient further = varve.clientBuilder().build()) {
         further.append(NewEvent.builder("s", "Happened").build()).orThrow();
@@ -101,7 +101,7 @@ class EmbeddedVarveTest {
     }
     System.out.println(
         "An embedded node answered after (ms): " + List.of(millis[0], millis[1], millis[2]));
-    // The statement is about time; a busy machine has its share in the bound.
+    // The bound is generous, to allow for a busy machine.
     assertThat(LongStream.of(millis).max().orElseThrow()).isLessThan(30_000);
   }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A record's schema takes what the serializer writes, and refuses what it could not read. */
+/** A record's schema accepts the serializer's output, and rejects unreadable payloads. */
 @VarveTest
 class EventSchemasTest {
 
@@ -143,7 +143,7 @@ class EventSchemasTest {
   }
 
   @Test
-  void whatTheSerializerWritesLands(VarveClient varve) {
+  void schemaAcceptsSerializerOutput(VarveClient varve) {
     assertThat(append(varve, written())).isEmpty();
     assertThat(append(varve, written().putNull("count").putNull("note").put("newer", 1))).isEmpty();
   }
@@ -167,7 +167,7 @@ class EventSchemasTest {
       /count | "1" | type
       /serial | true | type
       """)
-  void anotherValueIsRefused(String pointer, String value, String rule, VarveClient varve)
+  void invalidValueIsRejectedWithPointerAndRule(String pointer, String value, String rule, VarveClient varve)
       throws IOException {
     ObjectNode payload = written();
     JsonPointer at = JsonPointer.compile(pointer);
@@ -179,7 +179,7 @@ class EventSchemasTest {
   }
 
   @Test
-  void aComponentOfUnknownShapeIsNamed() {
+  void errorNamesComponentOfUnsupportedType() {
     assertThatThrownBy(() -> EventSchemas.of(Opaque.class))
         .hasMessageContaining("Opaque.threads is a java.lang.Thread");
   }

@@ -21,7 +21,7 @@ class FreePortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
-  void manyAreGivenEachOnceAndFree() throws IOException {
+  void returnsDistinctBindablePorts() throws IOException {
     Set<Integer> given = new HashSet<>();
     for (int i = 0; i < 500; i++) {
       int port = FreePorts.next();
@@ -33,9 +33,9 @@ class FreePortsTest {
     }
   }
 
-  /** Such a program inherits the probe for a moment, which must not keep a server from the port. */
+  /** A child process briefly inherits the probe socket, which must not block the port. */
   @Test
-  void aPortCanBeBoundWhileAnotherThreadStartsPrograms() throws IOException {
+  void portIsBindableWhileAnotherThreadSpawnsProcesses() throws IOException {
     CompletableFuture<Void> programs =
         CompletableFuture.runAsync(
             () -> IntStream.range(0, 300).forEach(i -> Programs.run(List.of("true"))));
@@ -51,7 +51,7 @@ class FreePortsTest {
   }
 
   @Test
-  void onesThatAreTakenArePassedOver() throws IOException {
+  void skipsPortsInUse() throws IOException {
     int port = FreePorts.next();
     if (port % 100 == 99) {
       port = FreePorts.next(); // not the last of a block

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the Java client's readers make of erased and expired events, against a real node. */
+/** How the Java client's readers handle erased and expired events, against a real node. */
 @VarveTest(freshLogPerTest = true)
 @Timeout(120)
 class GoneEventsTest {
@@ -62,7 +62,7 @@ class GoneEventsTest {
   @EventType("Moved")
   public record Moved(String address) {}
 
-  /** Counts what a source has. */
+  /** Counts a source's events. */
   @Command
   public record Count(EventSourceId source, boolean includingGone) {
     public Moved handle(Decision decision) {
@@ -103,7 +103,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void theManualsErasureSelectsOneSource(VarveClient client) {
+  void documentedErasureSelectsExactlyOneSource(VarveClient client) {
     move(client, "customer-7", "here");
     move(client, "customer-70", "there");
     // snippet: erase
@@ -114,7 +114,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void theManualsProjectionDropsItsCopyAlsoAfterAPause(VarveClient client) throws Exception {
+  void documentedProjectionDropsErasedEventsLiveAndAfterRestart(VarveClient client) throws Exception {
     // snippet: erased
     var projection =
         Projection.builder("addresses", store)
@@ -144,7 +144,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void aProjectionEndsAtMissingEventsUnlessItSaysWhatToDo(VarveClient client) {
+  void projectionFailsAtExpiredEventsWithoutOnMissingHandler(VarveClient client) {
     move(client, "ada", "here");
     long kept = move(client, "ada", "there");
     client.rules().trim("ada", 1);
@@ -166,18 +166,18 @@ class GoneEventsTest {
   }
 
   @Test
-  void aSubscriberIsToldWhateverItsFilter(VarveClient client) throws Exception {
-    BlockingQueue<Object> told = new LinkedBlockingQueue<>();
+  void subscriberReceivesErasureNoticesRegardlessOfFilter(VarveClient client) throws Exception {
+    BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     SubscriptionListener listener =
         new SubscriptionListener() {
           @Override
           public void onEvent(Event event) {
-            told.add(event.position());
+            received.add(event.position());
           }
 
           @Override
           public void onErased(ErasureNotice notice) {
-            told.add(notice.positions());
+            received.add(notice.positions());
           }
         };
     SubscribeOptions moves =
@@ -186,14 +186,14 @@ class GoneEventsTest {
             .build();
     try (Subscription live = client.subscribe(moves, listener)) {
       long ada = move(client, "ada", "here");
-      assertThat(told.take()).isEqualTo(ada);
+      assertThat(received.take()).isEqualTo(ada);
       erase(client, ada);
-      assertThat(told.take()).isEqualTo(List.of(ada));
+      assertThat(received.take()).isEqualTo(List.of(ada));
       long bob = move(client, "bob", "there");
-      assertThat(told.take()).isEqualTo(bob);
+      assertThat(received.take()).isEqualTo(bob);
       assertThat(live.done()).isNotDone();
       try (Subscription late = client.subscribe(moves, listener)) {
-        assertThat(List.of(told.take(), told.take()))
+        assertThat(List.of(received.take(), received.take()))
             .as("nothing of what was erased")
             .containsExactly(List.of(ada), bob);
         assertThat(late.done()).isNotDone();
@@ -202,7 +202,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void onlyReadersThatLoseSomethingEnd(VarveClient client) {
+  void expiryFailsOnlyReadersThatWouldMissEvents(VarveClient client) {
     move(client, "ada", "here");
     long other = client.append(NewEvent.builder("bob", "Born").build()).orThrow().firstPosition();
     client.rules().trim("ada", 1);
@@ -221,7 +221,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void aKeysOlderEventsGoWithItsNewestAndItsTagIsFreeAgain(VarveClient client) {
+  void erasingNewestEventOfKeyErasesOlderOnesAndFreesTheirTag(VarveClient client) {
     move(client, "ada", "here");
     long newest = move(client, "ada", "there");
     assertThat(erase(client, newest).events()).isEqualTo(2);
@@ -239,7 +239,7 @@ class GoneEventsTest {
 
   @Tag("integration")
   @Test
-  void moreEventsThanOneCommandTakesAreErased(VarveClient client) {
+  void erasureLargerThanOneCommandErasesAllEvents(VarveClient client) {
     for (int batch = 0; batch < 3; batch++) {
       client.append(
           AppendRequest.of(
@@ -256,7 +256,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void aCachedAggregateLetsGo(VarveClient client) {
+  void erasureInvalidatesCachedAggregate(VarveClient client) {
     EventTypes types = EventTypes.of(Moved.class);
     Aggregates<String> strict = Aggregates.of(client, types, new Addresses());
     Aggregates<String> willing =
@@ -281,7 +281,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void aCommandDoesNotDecideOnAPartUnasked(VarveClient client) {
+  void commandFailsOnErasedOrExpiredHistoryUnlessItOptsIn(VarveClient client) {
     Commands commands = Commands.builder(client).eventTypes(EventTypes.of(Moved.class)).build();
     erase(client, move(client, "ada", "a"));
     move(client, "bob", "b");
@@ -321,7 +321,7 @@ class GoneEventsTest {
 
   @ParameterizedTest
   @EnumSource(SnapshotAge.class)
-  void aLoadDeletesTheSnapshotOfAnErasedSource(SnapshotAge age, VarveClient client) {
+  void loadDeletesSnapshotOfErasedSource(SnapshotAge age, VarveClient client) {
     Addresses aggregate = new Addresses();
     Snapshots snapshots = new Snapshots();
     int fold = aggregate.foldVersion() + (age == SnapshotAge.OF_ANOTHER_FOLD ? 1 : 0);
@@ -341,7 +341,7 @@ class GoneEventsTest {
   }
 
   @Test
-  void aLeaseWhoseNewestEventHasExpiredIsTakenOver(VarveClient client) {
+  void leaseIsTakenOverAfterItsEventsExpire(VarveClient client) {
     var projection =
         Projection.builder("addresses", store)
             .filter(Filter.anyOf(FilterItem.builder().types("Moved").build()))

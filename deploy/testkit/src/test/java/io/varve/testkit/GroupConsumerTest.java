@@ -114,7 +114,7 @@ class GroupConsumerTest {
   }
 
   @Test
-  void whatCannotBeReadOrThrowsAnErrorIsParkedWithItsCause(VarveClient varve) {
+  void deserializationOrHandlerErrorParksSourceWithCause(VarveClient varve) {
     varve.append(NewEvent.builder("broken", "Counted").data("{\"n\":\"many\"}").build());
     count(varve, 1, 1);
     try (GroupConsumer unused =
@@ -135,7 +135,7 @@ class GroupConsumerTest {
   }
 
   @Test
-  void aSecondReactionAndAConflictAreRefusedNotSwallowed(VarveClient varve) {
+  void secondReactionOrConflictParksTheSource(VarveClient varve) {
     count(varve, 2, 1);
     NewEvent reaction = NewEvent.builder("r", "Reacted").build();
     try (GroupConsumer unused =
@@ -161,7 +161,7 @@ class GroupConsumerTest {
   }
 
   @Test
-  void aCommandThatWouldRejectBecauseOfItsOwnReactionIsDoneBefore(VarveClient varve) {
+  void redeliveredCommandIsReplayedNotRejectedByItsOwnEvents(VarveClient varve) {
     count(varve, 2, 1);
     List<String> results = new CopyOnWriteArrayList<>();
     GroupConsumer.Builder builder =
@@ -172,8 +172,8 @@ class GroupConsumerTest {
                 (counted, delivered) ->
                     results.add(
                         delivered.execute(Commands.of(varve), new Claim("12A"))
-                                instanceof CommandResult.Appended landed
-                            ? "replayed=" + landed.replayed()
+                                instanceof CommandResult.Appended appended
+                            ? "replayed=" + appended.replayed()
                             : "rejected"));
     builder.start().done().join();
     varve.groups().rewind("g", GroupStart.first());
@@ -182,7 +182,7 @@ class GroupConsumerTest {
   }
 
   @Test
-  void aHungHandlerBlocksNeitherOtherSourcesNorClosing(VarveClient varve) {
+  void hungHandlerBlocksNeitherOtherSourcesNorClose(VarveClient varve) {
     count(varve, 2, 1);
     Semaphore release = new Semaphore(0);
     List<Delivered> hung = new CopyOnWriteArrayList<>();
@@ -225,24 +225,24 @@ class GroupConsumerTest {
   }
 
   @Test
-  void erasuresAndExpiredEventsHaveHandlersOfTheirOwn(VarveClient varve) {
+  void erasedAndExpiredEventsGoToOnErasedAndOnMissing(VarveClient varve) {
     count(varve, 2, 1);
     varve.rules().trim("s0", 1);
     varve.erasures().erase(new Erasures.Selection.Source("s1"), "asked");
-    List<String> told = new CopyOnWriteArrayList<>();
+    List<String> received = new CopyOnWriteArrayList<>();
     consumer(varve, ONE_ATTEMPT.withFilter(Filter.types("Counted")))
-        .onMissing(delivered -> told.add("missing"))
-        .onErased((notice, delivered) -> told.add("erased " + notice.source()))
+        .onMissing(delivered -> received.add("missing"))
+        .onErased((notice, delivered) -> received.add("erased " + notice.source()))
         .untilIdle()
         .start()
         .done()
         .join();
-    assertThat(told).containsExactly("missing", "erased s1");
+    assertThat(received).containsExactly("missing", "erased s1");
   }
 
   @Tag("integration")
   @Test
-  void itGoesOnAfterARestartAndEndsByNameWhenItsGroupIsDeleted() {
+  void consumerSurvivesNodeRestartAndFailsWhenGroupIsDeleted() {
     try (EmbeddedVarve node = EmbeddedVarve.start()) {
       VarveClient varve = node.client();
       List<Long> numbers = new CopyOnWriteArrayList<>();
@@ -264,7 +264,7 @@ class GroupConsumerTest {
   }
 
   @Test
-  void aGroupOfAPrefixReactsInEachEventsOwnLog(EmbeddedVarve node) {
+  void prefixGroupAppendsReactionToTheEventsLog(EmbeddedVarve node) {
     VarveClient varve = node.client();
     Groups tenants = varve.groups().ofPrefix("shop-");
     varve.logs().create("shop-early");

@@ -86,7 +86,7 @@ class GroupDeploymentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"_varve/user:ada", "_varve/device"})
-  void unknownTypeFromOutsideParksItsSource(String tag, VarveClient varve) {
+  void unknownTypeFromUserOrDeviceParksItsSource(String tag, VarveClient varve) {
     varve.append(NewEvent.builder("phone", "Invented").tags(tag).build());
     append(varve, "Due");
     assertThat(runUntilIdle(release(varve, Due.class)).deferredTypes()).isEmpty();
@@ -131,7 +131,7 @@ class GroupDeploymentTest {
   }
 
   @Test
-  void registeredTypeWithoutAHandlerIsWarnedOfOnce(VarveClient varve) {
+  void registeredTypeWithoutHandlerLogsOneWarning(VarveClient varve) {
     append(varve, "Due", "Viewed", "Paid", "Paid");
     EventTypes types = EventTypes.of(Due.class, Paid.class).ignoring("Viewed");
 

@@ -127,13 +127,13 @@ class HousekeepingTest {
             assertThat(read(ReadOptions.builder().filter(filter)))
                 .as("%s", filter)
                 .anyMatch(Event::isMissing));
-    // The application's own expiry does not make the timer's notice count.
+    // Expiring application events does not turn the timer's expired notice into a gap.
     assertThat(read(ReadOptions.builder().filter(Filter.types("Other")).tellErasures())).isEmpty();
   }
 
   @Tag("integration")
   @Test
-  void finishedTimerAgesFromItsEnd() {
+  void timerRetentionAgeStartsWhenTheTimerFinishes() {
     set(Timer.after(DAY.multipliedBy(9), "fired", DUE));
     List.of("cancelled", "replaced", "early")
         .forEach(timer -> set(Timer.after(DAY.multipliedBy(99), timer, DUE)));

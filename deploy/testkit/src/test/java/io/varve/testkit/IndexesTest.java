@@ -176,7 +176,7 @@ class IndexesTest {
   }
 
   @Test
-  void unknownIndexIsNeverEmpty() {
+  void unknownIndexFailsInsteadOfMatchingNothing() {
     for (Runnable call :
         List.<Runnable>of(
             () -> use("a"),

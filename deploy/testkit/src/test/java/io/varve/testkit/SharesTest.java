@@ -50,7 +50,7 @@ class SharesTest {
   }
 
   @Test
-  void resultCoversOnlyEventsAndARetryGivesNothingBack() {
+  void resultCoversOnlyEventsAndRetryDoesNotRestoreWithdrawnShare() {
     NewEvent event = NewEvent.builder("p/1", "Added").build();
     AppendRequest request =
         AppendRequest.builder()
@@ -70,7 +70,7 @@ class SharesTest {
   }
 
   @Test
-  void conflictGivesNoShare() {
+  void conflictingAppendGrantsNoShare() {
     assertThat(
             log.append(AppendRequest.builder().share(ADA.read("p/")).expectVersion("p", 1).build()))
         .isInstanceOf(AppendResult.Conflict.class);

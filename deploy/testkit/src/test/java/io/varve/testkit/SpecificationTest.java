@@ -44,7 +44,7 @@ class SpecificationTest {
 
   record Frozen() implements Rejection {}
 
-  /** Checks nothing. */
+  /** Appends without a condition. */
   @Command
   record Deposit(AccountId account, long amount) {
     Optional<Deposited> handle() {
@@ -55,7 +55,7 @@ class SpecificationTest {
     }
   }
 
-  /** Checks what it reads. */
+  /** Conflicts if the source that it read has changed. */
   @Command
   record Withdraw(AccountId account, long amount) {
     Object handle(Decision decision) {
@@ -71,7 +71,7 @@ class SpecificationTest {
     }
   }
 
-  /** Checks a scope. */
+  /** Appends with a concurrency scope. */
   @Command
   @EventStreamType(value = "Payments", concurrency = true)
   record Pay(AccountId account, long amount) {
@@ -80,7 +80,7 @@ class SpecificationTest {
     }
   }
 
-  /** Several sources. */
+  /** Appends to several sources. */
   @Command
   record Split(AccountId one, AccountId other, long amount) {
     List<EventForEventSourceId> handle() {
@@ -91,18 +91,18 @@ class SpecificationTest {
   }
 
   @Test
-  void theEventsThatLandedAreThoseExpected(Specification specification) {
-    List<Event> landed =
+  void thenEventsReturnsTheAppendedEvents(Specification specification) {
+    List<Event> appended =
         specification
             .given(new Deposited(ACCOUNT, 100), new Withdrawn(ACCOUNT, 30))
             .when(new Withdraw(ACCOUNT, 70))
             .thenEvents(new Withdrawn(ACCOUNT, 70));
 
-    assertThat(landed).extracting(Event::version).containsExactly(3L);
+    assertThat(appended).extracting(Event::version).containsExactly(3L);
   }
 
   @Test
-  void otherEventsAreAFailureThatShowsBoth(Specification specification) {
+  void mismatchFailsWithExpectedAndActualEvents(Specification specification) {
     Outcome outcome =
         specification.given(new Deposited(ACCOUNT, 100)).when(new Withdraw(ACCOUNT, 70));
 
@@ -125,7 +125,7 @@ class SpecificationTest {
   }
 
   @Test
-  void anEventOfAClassTheExampleDoesNotKnowIsShownRaw(Specification specification) {
+  void failureShowsUnknownEventTypeAsJson(Specification specification) {
     Outcome outcome = specification.given(new Deposited(ACCOUNT, 5)).when(new Withdraw(ACCOUNT, 5));
 
     assertThatThrownBy(() -> outcome.thenEvents(new Deposited(ACCOUNT, 5)))
@@ -135,7 +135,7 @@ class SpecificationTest {
   }
 
   @Test
-  void sourcesAreComparedWhereTheyAreNamed(Specification specification) {
+  void thenEventsComparesSourcesWhenSpecified(Specification specification) {
     Outcome outcome = specification.given().when(new Split(ACCOUNT, OTHER, 5));
 
     outcome.thenEvents(
@@ -152,12 +152,12 @@ class SpecificationTest {
   }
 
   @Test
-  void aCommandMayAppendNothing(Specification specification) {
+  void thenNothingPassesWhenCommandAppendsNothing(Specification specification) {
     specification.given().when(new Deposit(ACCOUNT, 0)).thenNothing();
   }
 
   @Test
-  void aRejectionIsComparedOrLookedAt(Specification specification) {
+  void thenRejectedMatchesByValueOrClass(Specification specification) {
     Outcome outcome =
         specification.given(new Deposited(ACCOUNT, 10)).when(new Withdraw(ACCOUNT, 11));
 
@@ -178,7 +178,7 @@ class SpecificationTest {
   }
 
   @Test
-  void anExceptionIsAnOutcomeToo(Specification specification) {
+  void handlerExceptionSatisfiesThenFailsAndFailsOtherAssertions(Specification specification) {
     Outcome outcome = specification.given().when(new Deposit(ACCOUNT, -1));
 
     assertThat(outcome.thenFails(IllegalArgumentException.class)).hasMessage("negative");
@@ -191,7 +191,7 @@ class SpecificationTest {
   }
 
   @Test
-  void whatHappensMeanwhileIsSeenByWhatTheCommandChecks(Specification specification) {
+  void concurrentEventInReadSourceCausesViolation(Specification specification) {
     CommandResult.ConcurrencyViolation violation =
         specification
             .given(new Deposited(ACCOUNT, 100))
@@ -205,7 +205,7 @@ class SpecificationTest {
   }
 
   @Test
-  void whatTheCommandDoesNotCheckDoesNotStopIt(Specification specification) {
+  void concurrentEventDoesNotAffectUnconditionalCommand(Specification specification) {
     specification
         .given()
         .meanwhile(new Deposited(ACCOUNT, 1))
@@ -214,7 +214,7 @@ class SpecificationTest {
   }
 
   @Test
-  void commandsThatAreGivenCarryTheirLabels(Specification specification) {
+  void setupCommandsAppendWithTheirLabels(Specification specification) {
     specification
         .given(new Pay(OTHER, 1))
         .meanwhile(new Pay(OTHER, 2))
@@ -223,7 +223,7 @@ class SpecificationTest {
   }
 
   @Test
-  void eventsThatAreGivenCarryNone(Specification specification) {
+  void setupEventsAppendWithoutLabels(Specification specification) {
     specification
         .given()
         .meanwhile(new Withdrawn(OTHER, 2))
@@ -232,17 +232,17 @@ class SpecificationTest {
   }
 
   @Test
-  void eventsOfTheClientAreTakenAsTheyAre(Specification specification) {
+  void rawSetupEventsKeepTheirLabels(Specification specification) {
     NewEvent payment = NewEvent.builder("s", "Imported").streamType("Payments").build();
     specification.given(payment).meanwhile(payment).when(new Pay(ACCOUNT, 3)).thenViolation();
   }
 
-  /** As a newer program has it. */
+  /** The next generation of the event, as a newer release writes it. */
   @EventType(value = "Deposited", generation = 2)
   record DepositedIn(AccountId account, long amount, String currency) {}
 
   @Test
-  void anEventOfANewerProgramFailsTheCommandThatWouldMissIt(Specification specification) {
+  void commandFailsOnEventOfNewerGeneration(Specification specification) {
     EventTypes types = EventTypes.of(Deposited.class, Withdrawn.class);
     NewerEventException failure =
         specification
@@ -255,7 +255,7 @@ class SpecificationTest {
   }
 
   @Test
-  void meanwhileNeedsAnAppendToHappenBefore(Specification specification) {
+  void meanwhileFailsIfCommandNeverAppends(Specification specification) {
     assertThatThrownBy(
             () ->
                 specification
@@ -268,7 +268,7 @@ class SpecificationTest {
   }
 
   @Test
-  void whatCannotHappenIsAFailureOfTheExample(Specification specification) {
+  void invalidSetupStepFailsTheSpecification(Specification specification) {
     assertThatThrownBy(
             () -> specification.given(new Withdraw(ACCOUNT, 5)).when(new Pay(ACCOUNT, 1)))
         .isInstanceOf(AssertionError.class)
@@ -306,7 +306,7 @@ class SpecificationTest {
   record NoEvent() implements Result, Rejection {}
 
   @Test
-  void classesAreKnownFromWhatACommandDeclaresToReturn(Specification specification) {
+  void eventTypesAreInferredFromHandlerReturnType(Specification specification) {
     Outcome outcome = specification.given().when(new Declared(ACCOUNT, true));
 
     assertThatThrownBy(outcome::thenNothing)
@@ -316,19 +316,19 @@ class SpecificationTest {
   }
 
   @Test
-  void theApplicationsOwnCodecIsUsed(Specification specification) {
+  void customCodecIsUsed(Specification specification) {
     EventTypes types =
         EventTypes.builder()
             .add(Deposited.class, "HereDeposited", 1)
             .add(Withdrawn.class, "HereWithdrawn", 1)
             .build();
-    List<Event> landed =
+    List<Event> appended =
         specification
             .codec(EventCodec.json(types))
             .given(new Deposited(ACCOUNT, 100))
             .when(new Withdraw(ACCOUNT, 70))
             .thenEvents(new Withdrawn(ACCOUNT, 70));
 
-    assertThat(landed).extracting(Event::type).containsExactly("HereWithdrawn");
+    assertThat(appended).extracting(Event::type).containsExactly("HereWithdrawn");
   }
 }

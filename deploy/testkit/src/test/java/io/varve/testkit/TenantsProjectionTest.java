@@ -34,18 +34,18 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("integration")
 class TenantsProjectionTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final MemoryCheckpointStore store = new MemoryCheckpointStore();
   private final Map<String, List<Long>> applied = new ConcurrentHashMap<>();
-  private volatile boolean mended;
+  private volatile boolean fixed;
 
   private Projection<NoTransaction> projection(String log) {
     return Projection.builder("positions." + log, store)
         .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
         .handler(
             (event, none) -> {
-              if (event.source().equals("poison") && !mended) {
+              if (event.source().equals("poison") && !fixed) {
                 throw new IllegalStateException("not yet");
               }
               apply(log, event);
@@ -67,22 +67,22 @@ class TenantsProjectionTest {
   }
 
   @Test
-  void everyLogOfAPrefixIsAppliedOnceThroughRestartsLaterOnesToo(
+  void existingAndNewLogsAreProjectedExactlyOnceAcrossRestarts(
       EmbeddedVarve varve, VarveClient client) throws Exception {
     List<String> logs = IntStream.range(0, 30).mapToObj(n -> "many-" + n).toList();
     logs.subList(0, 20).forEach(log -> append(client, log, "s"));
     append(client, "other", "s");
     try (var runner = LogsRunner.start(client, "many-", this::projection, 3)) {
-      runner.await("many-0", 1, LONG);
+      runner.await("many-0", 1, TIMEOUT);
       varve.restart();
       logs.subList(20, 30).forEach(log -> append(client, log, "s"));
       for (String log : logs) {
-        runner.await(log, append(client, log, "s"), LONG);
+        runner.await(log, append(client, log, "s"), TIMEOUT);
       }
     }
     try (var runner = LogsRunner.start(client, "many-", this::projection, 3)) {
       for (String log : logs) {
-        runner.await(log, append(client, log, "s"), LONG);
+        runner.await(log, append(client, log, "s"), TIMEOUT);
       }
     }
     assertThat(applied)
@@ -91,32 +91,32 @@ class TenantsProjectionTest {
   }
 
   @Test
-  void oneTenantsTroubleStopsNoOther(VarveClient client) throws Exception {
+  void failingTenantDoesNotBlockOthers(VarveClient client) throws Exception {
     Function<String, Projection<NoTransaction>> projections =
         log ->
             log.equals("few-broken")
                 ? projection(log).toBuilder().partitions(2).build()
                 : projection(log);
     try (var runner = LogsRunner.start(client, "few-", projections, 1)) {
-      runner.await("few-leaving", append(client, "few-leaving", "s"), LONG);
+      runner.await("few-leaving", append(client, "few-leaving", "s"), TIMEOUT);
       client.logs().drop("few-leaving");
-      runner.await("few-parked", append(client, "few-parked", "poison"), LONG);
-      assertThatThrownBy(() -> runner.await("few-broken", append(client, "few-broken", "s"), LONG))
+      runner.await("few-parked", append(client, "few-parked", "poison"), TIMEOUT);
+      assertThatThrownBy(() -> runner.await("few-broken", append(client, "few-broken", "s"), TIMEOUT))
           .isInstanceOf(ProjectionException.class)
           .rootCause()
           .hasMessageContaining("has partitions");
-      runner.await("few-well", append(client, "few-well", "s"), LONG);
+      runner.await("few-well", append(client, "few-well", "s"), TIMEOUT);
       assertThat(ProjectionRunner.failures(client)).containsOnlyKeys("positions.few-broken");
 
       assertThat(runner.parked("few-parked")).hasSize(1);
-      mended = true;
+      fixed = true;
       assertThat(runner.request("few-parked", "poison", ParkedAction.RESUME)).isTrue();
       Eventually.holds(() -> "the parked event", () -> applied.containsKey("few-parked"));
     }
   }
 
   @Test
-  void aWatchFindsWhatWasDroppedWhileItsNodeWasAway(EmbeddedVarve varve, VarveClient client)
+  void watchReportsLogDroppedWhileDisconnected(EmbeddedVarve varve, VarveClient client)
       throws Exception {
     List<String> logs = IntStream.range(0, 1_200).mapToObj(n -> "watched-" + n).toList();
     client.logs().create(logs);
@@ -126,8 +126,8 @@ class TenantsProjectionTest {
                 .retry(new RetryPolicy(Duration.ofSeconds(2), Duration.ofSeconds(2), 1, 100))
                 .build();
         LogWatch watch = slow.logs().watch("watched-")) {
-      for (int told = 0; told < logs.size(); ) {
-        told += watch.next().moved().size();
+      for (int reported = 0; reported < logs.size(); ) {
+        reported += watch.next().moved().size();
       }
       varve.restart();
       client.logs().drop("watched-7");
@@ -149,7 +149,7 @@ class TenantsProjectionTest {
                 })
             .build();
     try (var runner = LogsRunner.start(client, "arrived-", name -> projection)) {
-      runner.await(log, append(client, log, "s"), LONG);
+      runner.await(log, append(client, log, "s"), TIMEOUT);
     }
     assertThat(store.checkpoints(log, 1)).singleElement().matches(last -> last.token() == 3);
     assertThat(ProjectionRunner.failures(client)).doesNotContainKey(log);

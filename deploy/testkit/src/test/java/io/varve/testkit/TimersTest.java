@@ -164,7 +164,7 @@ class TimersTest {
   }
 
   @Test
-  void pagesAndBacklogKeepDueOrderAndOtherLogsTheirOwnTimers() {
+  void timersListAndFireInDueOrderAndAreIsolatedPerLog() {
     List<String> sources = IntStream.range(0, 5_000).mapToObj(i -> "s" + i).toList();
     Instant last = append(Timer.cancel("s0", "t")).recorded().plus(HOUR);
     for (int i = sources.size(); i > 0; i -= 2_500) {
@@ -293,7 +293,7 @@ class TimersTest {
   }
 
   @Test
-  void aggregateUpdateOfTimersAloneSeesTheFiredEventNextTime() {
+  void aggregateSeesFiredEventAfterTimerOnlyUpdate() {
     Aggregates<Integer> counts =
         Aggregates.of(log, EventTypes.of(Reminded.class), Aggregate.of(0, (n, event) -> n + 1));
     counts.update("a", n -> List.of(Timer.after(HOUR, "t", new Reminded("first"))));
@@ -308,7 +308,7 @@ class TimersTest {
   }
 
   @Test
-  void reactionOfATimerAloneCommitsOnce() {
+  void timerOnlyReactionCommitsOnce() {
     log.append(NewEvent.builder("a", "Placed").build());
     log.groups().create("g", GroupSettings.defaults().withFilter(Filter.types("Placed")));
     for (int round = 0; round < 2; round++) {
@@ -347,7 +347,7 @@ class TimersTest {
   }
 
   @Test
-  void specificationFailsOnOtherTimersAndWithoutANodeOfItsOwn() {
+  void specificationFailsOnTimerMismatchOrWithoutDedicatedNode() {
     Outcome outcome = Specification.with(log).given().when(new Remind(EventSourceId.of("a")));
 
     outcome.thenTimers(Timer.after(HOUR, "t", new Reminded("now"))).thenEvents();

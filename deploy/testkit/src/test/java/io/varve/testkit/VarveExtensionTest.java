@@ -19,24 +19,24 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** Runs test classes of its own: what the extension gives them, and what it leaves behind. */
+/** Runs nested test classes to check the extension's parameter injection and cleanup. */
 @Tag("integration")
 class VarveExtensionTest {
 
-  /** What the classes below saw. Each test here looks at a class of its own. */
+  /** The nodes injected into the classes below. Each test runs a different class. */
   private static final List<EmbeddedVarve> SEEN = new ArrayList<>();
 
   private static final List<List<LogDescription>> LOGS = new ArrayList<>();
   private static final List<Long> HEADS = new ArrayList<>();
 
   @BeforeEach
-  void forget() {
+  void reset() {
     SEEN.clear();
     HEADS.clear();
   }
 
   @Test
-  void theTestsOfAClassShareANodeItsNestedClassesIncluded() {
+  void classAndNestedClassesShareOneNode() {
     run(Sharing.class).testEvents().assertStatistics(stats -> stats.succeeded(3));
 
     assertThat(SEEN).hasSize(5).containsOnly(SEEN.get(0));
@@ -45,7 +45,7 @@ class VarveExtensionTest {
   }
 
   @Test
-  void eachTestHasALogOfItsOwnWhereThatIsAsked() {
+  void freshLogPerTestStartsANodeForEachTestThatInjectsOne() {
     run(Fresh.class).testEvents().assertStatistics(stats -> stats.succeeded(3));
 
     assertThat(HEADS).containsExactly(1L, 1L, 1L);
@@ -55,7 +55,7 @@ class VarveExtensionTest {
   }
 
   @Test
-  void testsThatDoNotTakeTheNodeGetFreshLogsOfOne() {
+  void clientOnlyTestsGetFreshLogsOnASharedNode() {
     LOGS.clear();
     run(FreshLogs.class).testEvents().assertStatistics(stats -> stats.succeeded(3));
 
@@ -65,7 +65,7 @@ class VarveExtensionTest {
   }
 
   @Test
-  void aFreshLogPerTestIsNotToBeHadForTheWholeClass() {
+  void freshLogPerTestRejectsInjectionIntoBeforeAll() {
     assertThat(failures(run(FreshForAll.class)))
         .singleElement()
         .asString()
@@ -75,14 +75,14 @@ class VarveExtensionTest {
   }
 
   @Test
-  void registeredWithoutTheAnnotationItIsOneNodePerClass() {
+  void extendWithDefaultsToOneNodePerClass() {
     run(Registered.class).testEvents().assertStatistics(stats -> stats.succeeded(2));
 
     assertThat(HEADS).containsExactly(1L, 2L);
   }
 
   @Test
-  void aTestThatTakesASpecificationHasALogOfItsOwn() {
+  void specificationParameterGetsAFreshLog() {
     run(Specified.class).testEvents().assertStatistics(stats -> stats.succeeded(3));
 
     assertThat(HEADS).containsExactlyInAnyOrder(1L, 1L, 2L);
@@ -90,7 +90,7 @@ class VarveExtensionTest {
   }
 
   @Test
-  void aSpecificationIsNotToBeHadOnASharedLog() {
+  void specificationIsRejectedOnASharedLog() {
     assertThat(failures(run(SpecifiedTooEarly.class)))
         .singleElement()
         .asString()
@@ -99,7 +99,7 @@ class VarveExtensionTest {
   }
 
   @Test
-  void otherParametersAreNotItsBusiness() {
+  void unrelatedParameterTypesAreNotResolved() {
     assertThat(failures(run(Other.class)))
         .singleElement()
         .asString()

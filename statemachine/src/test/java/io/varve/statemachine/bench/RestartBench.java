@@ -11,19 +11,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * How long a store with 1,000,000 events, each an append with an id, takes to open, its memory of
- * append ids rebuilt; and that retries right after are answered from that memory.
+ * Measures opening a store of 1,000,000 appends with ids, which rebuilds the deduplication index,
+ * and checks that retries are deduplicated right afterwards.
  */
 class RestartBench {
 
   private static final int EVENTS = 1_000_000;
   private static final int ROUNDS = 5;
 
-  /** What is left of the five seconds in which a node must be ready. */
+  /** The store's share of a node's five-second startup budget. */
   private static final double MAX_SECONDS = 2;
 
   @Test
-  void aMillionEventsOpenSoonWithTheirAppendIdsRemembered() {
+  void millionEventStoreOpensWithinBudgetAndDeduplicatesRetries() {
     List<Double> seconds = secondsToOpen(EVENTS);
     System.out.println("opening, in seconds: " + seconds);
     assertThat(seconds).allSatisfy(opening -> assertThat(opening).isLessThan(MAX_SECONDS));

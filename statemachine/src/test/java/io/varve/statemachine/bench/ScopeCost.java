@@ -29,8 +29,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The whole apply of one append, alone in its entry, by what it asks; {@link ScopeCostBench} runs
- * it and holds it against its bars.
+ * Measures applying a single-append entry, by kind of condition. {@link ScopeCostBench} runs it and
+ * checks the thresholds.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -40,26 +40,26 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 2)
 public class ScopeCost {
 
-  /** What the append asks. */
+  /** The append's condition. */
   public enum Asks {
-    /** That its source has the version it has. */
+    /** The current version of its source. */
     EXPECTED_VERSION,
-    /** That three labels did not come together since shortly before the head. */
+    /** A scope on three labels, starting shortly before the head. */
     NEAR_THE_HEAD,
-    /** The same of a rare and a busy label since 100,000 positions before the head. */
+    /** A scope on a rare and a frequent label, starting 100,000 positions before the head. */
     RARE_SINCE_100_000,
-    /** That two busy labels, which never come together, never did. */
+    /** A scope over the whole log, on two frequent labels that never occur together. */
     TWO_BUSY_LABELS
   }
 
-  /** How many positions before the head count as near: what a decision may take. */
+  /** The distance that counts as near: how far the head may move during a decision. */
   private static final int NEAR = 20;
 
   /** How many events are stored before measuring begins. */
   @Param({"200000", "1000000"})
   public int stored;
 
-  /** What the measured append asks. */
+  /** The measured append's condition. */
   @Param public Asks asks;
 
   /** Whether the store is compacted to one sorted run first. */
@@ -83,7 +83,7 @@ public class ScopeCost {
     }
   }
 
-  /** Makes the next append, from what is in the log. */
+  /** Builds the next append from the log's current state. */
   @Setup(Level.Invocation)
   public void prepare() {
     long next = log.head() + 1;
@@ -91,10 +91,10 @@ public class ScopeCost {
         log.entry(
             StoredLog.withId(
                 next,
-                Append.newBuilder().addEvents(StoredLog.event(next)).addConditions(asked(next))));
+                Append.newBuilder().addEvents(StoredLog.event(next)).addConditions(condition(next))));
   }
 
-  private Condition asked(long next) {
+  private Condition condition(long next) {
     return switch (asks) {
       case EXPECTED_VERSION ->
           Condition.newBuilder()

@@ -12,11 +12,11 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
-/** Measures {@link ScopeCost} and holds it against its bars. Ratios, since machines differ. */
+/** Runs {@link ScopeCost} and checks its thresholds. Uses ratios, since machines differ. */
 class ScopeCostBench {
 
   @Test
-  void scopesCostWhatTheyMay() throws RunnerException {
+  void scopeCostStaysWithinThresholds() throws RunnerException {
     // Not the flags of the tests' JVM, which has a larger heap and one compiler.
     Map<String, Double> micros =
         measure(new OptionsBuilder().jvmArgs("-Xmx1g").param("stored", "1000000"));
@@ -42,7 +42,7 @@ class ScopeCostBench {
 
     assertThat(near / version).as("near the head, against an expected version").isLessThan(1.5);
     assertThat(rare).as("rare label since 100,000, in microseconds").isLessThan(5_000);
-    // The log is five times as long; what may grow is the depth of the store's trees.
+    // The log is five times as long; only the depth of the store's trees may grow.
     assertThat(nearGrowth).as("growth with the log: near the head").isLessThan(1.5);
     assertThat(rareGrowth).as("growth with the log: rare label").isLessThan(1.5);
     assertThat(busy).as("two busy labels, in microseconds").isLessThan(500_000);

@@ -14,18 +14,18 @@ import org.openjdk.jmh.runner.options.TimeValue;
 @Tag("system")
 class StoreBenchmarksTest {
   @Test
-  void restart() {
+  void restartBenchmarkRuns() {
     assertThat(RestartBench.secondsToOpen(100)).hasSize(5);
   }
 
   @Test
-  void apply() throws IOException {
+  void applyBenchmarkRuns() throws IOException {
     assertThat(ApplyBenchmark.sample())
         .matches("sources 100( [\\d.]+){3} # \\d+ bytes an event\\R");
   }
 
   @Test
-  void scopeCost() throws RunnerException {
+  void scopeCostBenchmarkRuns() throws RunnerException {
     // The widest scope must reach the limit of 100,000 steps.
     assertThat(
             ScopeCostBench.measure(

@@ -71,7 +71,7 @@ final class StoredLog implements AutoCloseable {
     return System.nanoTime() - before;
   }
 
-  /** The event that stands, or would stand, at a position. */
+  /** Generates the event for a position. */
   static NewEvent event(long position) {
     NewEvent.Builder event =
         NewEvent.newBuilder()
@@ -91,7 +91,7 @@ final class StoredLog implements AutoCloseable {
     return "customer-" + position % SOURCES;
   }
 
-  /** An append with the id that belongs to a position, known from just before it. */
+  /** Sets an append id derived from {@code position}, with the previous position as known. */
   static Append withId(long position, Append.Builder append) {
     ByteBuffer id = ByteBuffer.allocate(16).putLong(position * 0x9E3779B97F4A7C15L);
     id.putLong(position).flip();

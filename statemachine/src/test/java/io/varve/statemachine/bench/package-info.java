@@ -1,6 +1,6 @@
 /**
- * Benchmarks with bars that they must stay under; run by hand, see {@code docs/performance.md}.
- * Their names keep them out of {@code mvn verify}.
+ * Benchmarks with pass thresholds; run manually, see {@code docs/performance.md}. Their names keep
+ * them out of {@code mvn verify}.
  */
 @NullMarked
 package io.varve.statemachine.bench;

@@ -53,7 +53,7 @@ class BatchBytesTest {
   }
 
   @Test
-  void leavesOtherKindsUnknownFieldsAndCutCommandsToTheParser() {
+  void fallsBackToParserForOtherKindsUnknownFieldsAndTruncation() {
     UnknownFieldSet unknown =
         UnknownFieldSet.newBuilder()
             .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())

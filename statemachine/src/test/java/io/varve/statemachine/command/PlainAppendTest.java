@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The generated parser and the checks of a parsed append are the measure. */
+/** Compares the fast path with the generated parser and the checks of a parsed append. */
 class PlainAppendTest {
   private static final List<String> SOURCES = List.of("a", "b", "é");
 
@@ -42,7 +42,7 @@ class PlainAppendTest {
   private final LogView log = new Versions(Map.of("a", 1L, "é", 300L));
 
   @Test
-  void theSampleHasEveryFieldOfAnEvent() {
+  void generatorCoversEveryEventField() {
     Set<FieldDescriptor> seen = new HashSet<>();
     for (int i = 0; i < 100; i++) {
       seen.addAll(event().getAllFields().keySet());
@@ -54,7 +54,7 @@ class PlainAppendTest {
   }
 
   @Test
-  void leavesTimersAndSharesToTheParser() {
+  void fallsBackToParserForTimersAndShares() {
     NewEvent share = event().toBuilder().setShare(Share.getDefaultInstance()).build();
     NewEvent timer = event().toBuilder().setTimer(Timer.getDefaultInstance()).build();
 
@@ -63,7 +63,7 @@ class PlainAppendTest {
   }
 
   @Test
-  void readsUsualAppendsAsTheParserDoes() {
+  void fastPathMatchesParserOnTypicalAppends() {
     for (int i = 0; i < 2_000; i++) {
       Append append = usual().build();
 
@@ -73,7 +73,7 @@ class PlainAppendTest {
   }
 
   @Test
-  void leavesEverythingElseToTheParser() {
+  void fallsBackToParserForUnusualOrInvalidAppends() {
     UnknownFieldSet unknown =
         UnknownFieldSet.newBuilder()
             .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
@@ -116,7 +116,7 @@ class PlainAppendTest {
 
   @Test
   @Tag("integration")
-  void takesOfChangedOrCutBytesOnlyWhatTheParserReadsAlike() {
+  void fastPathMatchesParserOnCorruptOrTruncatedInput() {
     int taken = 0;
     for (int i = 0; i < 30_000; i++) {
       byte[] bytes = usual().build().toByteArray();
@@ -146,7 +146,7 @@ class PlainAppendTest {
   }
 
   @Test
-  void encodesEventsThatStandBehindOtherFields() throws Exception {
+  void encodesEventsThatFollowOtherFields() throws Exception {
     ByteString twoInOne =
         usual()
             .setOrigin(Origin.getDefaultInstance())
@@ -158,7 +158,7 @@ class PlainAppendTest {
     assertEncodesAll(Append.parseFrom(twoInOne));
   }
 
-  /** With other bytes before and behind it, as in an entry. */
+  /** Reads an append that is surrounded by other bytes, as in an entry. */
   private boolean read(byte[] append) {
     byte[] entry = bytes(append.length + 20).toByteArray();
     System.arraycopy(append, 0, entry, 10, append.length);
@@ -248,7 +248,7 @@ class PlainAppendTest {
     return values.get(random.nextInt(values.size()));
   }
 
-  /** A log that can only say the versions of its sources. */
+  /** A stub log that has only source versions. */
   private record Versions(Map<String, Long> versions) implements LogView {
     @Override
     public long head() {

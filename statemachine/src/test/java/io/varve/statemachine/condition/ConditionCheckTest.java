@@ -34,7 +34,7 @@ class ConditionCheckTest {
   }
 
   @Test
-  void saysWhatWasFoundOfEachThatFails() {
+  void conflictReportsActualStateOfEachFailedCondition() {
     Condition wrong = exactly("a", 1);
     Condition missing = exactly("c", 1);
     Condition taken = scope(1, tags("x"));
@@ -51,7 +51,7 @@ class ConditionCheckTest {
   }
 
   @Test
-  void anAfterAboveTheHeadWinsOverEveryConflict() {
+  void scopeBeyondHeadIsOutOfRangeEvenWithAConflict() {
     assertThat(check(exactly("a", 1), scope(4, tags("x"))))
         .hasValueSatisfying(
             outcome -> {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** A log in memory that is nothing but its labels. */
+/** An in-memory log that stores only sources and labels. */
 final class ListedLog implements LogView, LogIndex {
 
   private final Map<String, NavigableSet<Long>> labels = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.NavigableSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Made-up posting lists, and the plainest walk over one. */
+/** Random posting lists, and a reference walk over one. */
 final class RandomLists {
 
   static final long HEAD = 200;
@@ -19,7 +19,7 @@ final class RandomLists {
     random = new SplittableRandom(seed);
   }
 
-  /** Between no and nearly all positions up to {@link #HEAD}. */
+  /** Returns a list of random density, with positions up to {@link #HEAD}. */
   NavigableSet<Long> next() {
     NavigableSet<Long> list = new TreeSet<>();
     int percent = random.nextInt(100);
@@ -56,7 +56,7 @@ final class RandomLists {
     return walks;
   }
 
-  /** Everywhere a walk stops. */
+  /** Returns all positions that a walk visits. */
   static List<Long> stops(Walk walk, Direction direction) {
     List<Long> stops = new ArrayList<>();
     int step = direction == Direction.FORWARD ? 1 : -1;

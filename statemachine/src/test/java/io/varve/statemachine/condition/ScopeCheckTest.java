@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 
 class ScopeCheckTest {
 
-  private static final long PLENTY = 1_000_000;
+  private static final long LARGE_LIMIT = 1_000_000;
 
   @Test
-  void agreesWithLookingAtEveryEvent() {
+  void newestMatchAgreesWithFullScan() {
     for (int run = 0; run < 500; run++) {
       SplittableRandom random = new SplittableRandom(run);
       ListedLog log = new ListedLog();
@@ -37,9 +37,9 @@ class ScopeCheckTest {
       }
       ConcurrencyScope scope = randomScope(random, events);
 
-      assertThat(newestMatch(log, scope, PLENTY))
+      assertThat(newestMatch(log, scope, LARGE_LIMIT))
           .as("run %d: %s", run, scope)
-          .isEqualTo(newestByLookingAtAll(labels, scope));
+          .isEqualTo(newestByFullScan(labels, scope));
     }
   }
 
@@ -61,7 +61,7 @@ class ScopeCheckTest {
     return scope(random.nextInt(0, head + 1), filter.build());
   }
 
-  private static long newestByLookingAtAll(List<List<String>> labels, ConcurrencyScope scope) {
+  private static long newestByFullScan(List<List<String>> labels, ConcurrencyScope scope) {
     for (int position = labels.size(); position > scope.getAfter(); position--) {
       List<String> event = labels.get(position - 1);
       for (FilterItem item : scope.getFilter().getAnyOfList()) {
@@ -77,7 +77,7 @@ class ScopeCheckTest {
   }
 
   @Test
-  void oneListWithoutANewerEventSettlesTheMatter() {
+  void shortCircuitsWhenOneLabelHasNoNewerEvent() {
     ListedLog log = new ListedLog();
     log.add("s", "TAG:rare");
     for (int i = 0; i < 1_000; i++) {
@@ -89,20 +89,20 @@ class ScopeCheckTest {
   }
 
   @Test
-  void countsEveryQuestion() {
+  void everySeekCountsTowardsTheStepLimit() {
     ListedLog log = new ListedLog();
     log.add("s", "TAG:a", "TAG:b"); // 1
     log.add("s", "TAG:a"); // 2
     log.add("s", "TAG:b"); // 3
     log.add("s", "TAG:a"); // 4
     // Newest: a 4, b 3. Then from 3: a 2, b 1, a 1.
-    assertThat(newestMatch(log, scope(0, tags("a", "b")), PLENTY)).isEqualTo(1);
+    assertThat(newestMatch(log, scope(0, tags("a", "b")), LARGE_LIMIT)).isEqualTo(1);
     assertThat(steps(log, scope(0, tags("a", "b")))).isEqualTo(2 + 3);
     // Newest: a 4. Then from 4: a 4.
     assertThat(steps(log, scope(0, tags("a")))).isEqualTo(1 + 1);
     // The second item need not look below the first one's match.
     assertThat(steps(log, scope(0, tags("a"), tags("b")))).isEqualTo(2 + 1);
-    // Version 4 has three binary digits; two types are two steps; nobody has the types.
+    // Version 4 has three binary digits; two types are two steps; no event has the types.
     FilterItem item = FilterItem.newBuilder().setSource("s").addTypes("x").addTypes("y").build();
     assertThat(steps(log, scope(0, item))).isEqualTo(3 + 2);
   }
@@ -126,7 +126,7 @@ class ScopeCheckTest {
     return new ScopeCheck(log).newestMatch(scope, new StepBudget(limit));
   }
 
-  /** The least limit that a scope can be decided within. */
+  /** Returns the smallest step limit that suffices to check a scope. */
   private static long steps(LogView log, ConcurrencyScope scope) {
     for (long limit = 0; ; limit++) {
       StepBudget budget = new StepBudget(limit);

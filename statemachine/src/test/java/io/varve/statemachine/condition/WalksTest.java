@@ -18,7 +18,7 @@ class WalksTest {
 
   @ParameterizedTest
   @EnumSource(Direction.class)
-  void anIntersectionStopsWhereAllStop(Direction direction) {
+  void intersectionVisitsPositionsCommonToAllLists(Direction direction) {
     for (int run = 0; run < RUNS; run++) {
       RandomLists random = new RandomLists(run);
       List<NavigableSet<Long>> lists = random.next(random.nextInt(1, 5));
@@ -35,7 +35,7 @@ class WalksTest {
 
   @ParameterizedTest
   @EnumSource(Direction.class)
-  void aUnionStopsWhereAnyStopsOnce(Direction direction) {
+  void unionVisitsEachPositionOnce(Direction direction) {
     for (int run = 0; run < RUNS; run++) {
       RandomLists random = new RandomLists(run);
       List<NavigableSet<Long>> lists = random.next(random.nextInt(1, 5));
@@ -52,7 +52,7 @@ class WalksTest {
 
   @ParameterizedTest
   @EnumSource(Direction.class)
-  void aVersionWalkStopsAtEveryVersion(Direction direction) {
+  void versionWalkVisitsEveryVersion(Direction direction) {
     for (int run = 0; run < RUNS; run++) {
       NavigableSet<Long> list = new RandomLists(run).next();
       List<Long> positions = new ArrayList<>(list);
@@ -68,7 +68,7 @@ class WalksTest {
 
   @ParameterizedTest
   @EnumSource(Direction.class)
-  void aVersionWalkSkipsAheadAsAsked(Direction direction) {
+  void versionWalkSeeksLikeASortedSet(Direction direction) {
     for (int run = 0; run < RUNS; run++) {
       RandomLists random = new RandomLists(run);
       NavigableSet<Long> list = random.next();
@@ -87,7 +87,7 @@ class WalksTest {
   }
 
   @Test
-  void aVersionWalkLooksAtFewVersions() {
+  void versionWalkSeeksWithLogarithmicLookups() {
     long versions = 1_000_000;
     List<Long> looked = new ArrayList<>();
     Walk walk =
@@ -107,7 +107,7 @@ class WalksTest {
   }
 
   @Test
-  void stepsAreAPropertyOfTheLog() {
+  void stepCostIsOnePerLabelAndLogarithmicInVersions() {
     Walk label = Walk.empty();
 
     assertThat(label.steps()).isEqualTo(1);
@@ -121,7 +121,7 @@ class WalksTest {
   }
 
   @Test
-  void anIntersectionOfNothingIsRefused() {
+  void intersectionOfNoWalksIsRejected() {
     assertThatThrownBy(() -> new IntersectionWalk(List.of()))
         .isInstanceOf(IllegalArgumentException.class);
   }

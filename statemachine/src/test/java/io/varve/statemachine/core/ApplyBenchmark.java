@@ -31,15 +31,15 @@ import java.util.stream.IntStream;
  * one event of 128 random bytes with three labels, an append id, and an exact expected version of
  * one of 8,192 sources. 256 of them make an entry.
  *
- * <p>Prints a line for each point: curve, x, and the median, least and most microseconds of the
- * applying thread. The points of a curve take turns.
+ * <p>Prints a line for each point: curve, x, and the median, minimum and maximum microseconds of the
+ * applying thread. The points of a curve are measured in rotation.
  */
 public final class ApplyBenchmark implements AutoCloseable {
   private static final int APPENDS_PER_ENTRY = 256;
   private static final int SOURCES = 8_192;
   private static final int ROUNDS = 5;
 
-  /** About as many as lie between two writings of the lists. */
+  /** Roughly the number of appends between two writes of the index tails. */
   private static final int MEASURED = 50_000;
 
   private final SplittableRandom random = new SplittableRandom(42);
@@ -61,7 +61,7 @@ public final class ApplyBenchmark implements AutoCloseable {
     apply(Math.max(shape.events, shape.sources));
   }
 
-  /** Runs it and prints the figures. */
+  /** Runs the benchmark and prints the results. */
   public static void main(String[] arguments) throws IOException {
     int level = Capability.NEWEST_LEVEL;
     curve("level", x -> new Shape(x, 300_000, SOURCES, 3, 128), Capability.FIRST_LEVEL, level);
@@ -99,7 +99,7 @@ public final class ApplyBenchmark implements AutoCloseable {
       for (int i = 0; i < points.length; i++) {
         micros[i][round] = logs[i].apply(appends);
         if (name.equals("events") && points[i] < ROUNDS * appends) {
-          // Measuring has made it another size.
+          // Measuring has grown the log beyond this point's size.
           logs[i].close();
           logs[i] = new ApplyBenchmark(shapes.apply(points[i]));
         }
@@ -123,7 +123,7 @@ public final class ApplyBenchmark implements AutoCloseable {
     return lines.toString();
   }
 
-  /** Returns the microseconds of processor time that each took. */
+  /** Returns the CPU time per append, in microseconds. */
   private double apply(int appends) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long nanos = 0;
@@ -140,7 +140,7 @@ public final class ApplyBenchmark implements AutoCloseable {
     return nanos / 1e3 / applied;
   }
 
-  /** In the store's tables, merged as far as RocksDB has done so by itself. */
+  /** Returns the SST bytes per event, without forcing a compaction. */
   private long bytesPerEvent() {
     core.flush();
     return core.reader().statistics().sstBytes() / core.reader().head();

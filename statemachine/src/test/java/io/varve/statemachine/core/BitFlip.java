@@ -7,12 +7,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** What a disk does to data that nobody looks at for long. */
+/** Simulates bit rot. */
 public final class BitFlip {
 
   private BitFlip() {}
 
-  /** Turns one bit of a file over, in place: hard links to the file see it too. */
+  /** Flips one bit of a file in place, so that hard links to the file see it too. */
   public static void at(Path file, long bit) {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

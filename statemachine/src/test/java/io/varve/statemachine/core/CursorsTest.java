@@ -35,7 +35,7 @@ class CursorsTest {
 
   @Test
   @Tag("integration")
-  void visitWhatLookingAtEveryEventFinds() {
+  void logSourceAndFilterCursorsMatchFullScan() {
     RandomCommands random = new RandomCommands(3);
     try (TestLog log = TestLog.founded(directory)) {
       while (log.reader().head() < 300) {
@@ -90,7 +90,7 @@ class CursorsTest {
   }
 
   @Test
-  void keepToTheHeadTheyWereOpenedAt() {
+  void cursorIgnoresEventsAppendedAfterItOpened() {
     try (TestLog log = TestLog.founded(directory)) {
       log.append(append(event("a", "T", "x"), event("b", "T", "x")));
       List<EventCursor> cursors =
@@ -111,7 +111,7 @@ class CursorsTest {
   }
 
   @Test
-  void stayEmptyAtTheEndAndRefuseToGoOnWhenClosed() {
+  void exhaustedCursorStaysEmptyAndClosedCursorThrows() {
     try (TestLog log = TestLog.founded(directory)) {
       EventCursor cursor = log.reader().log(1, FORWARD);
       assertThat(cursor.next()).isEmpty();
@@ -126,7 +126,7 @@ class CursorsTest {
   }
 
   @Test
-  void refuseAFilterThatSelectsNothingInParticular() {
+  void emptyFilterOrFilterItemIsRejected() {
     try (TestLog log = TestLog.founded(directory)) {
       LogReader reader = log.reader();
       assertThatThrownBy(() -> reader.filter(Filter.getDefaultInstance(), 1, FORWARD))
@@ -140,7 +140,7 @@ class CursorsTest {
   }
 
   @Test
-  void outliveTheCoreTheyWereOpenedOn() {
+  void openCursorKeepsClosedStoreReadable() {
     TestLog log = TestLog.founded(directory);
     log.append(append(event("a", "T", "x"), event("a", "T", "x")));
     LogReader reader = log.reader();

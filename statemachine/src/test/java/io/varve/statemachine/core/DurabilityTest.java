@@ -40,7 +40,7 @@ class DurabilityTest {
   @TempDir private Path directory;
 
   @Test
-  void aKilledStoreReopensAtAnOlderIndexAndReplaysToTheSame() {
+  void killedStoreReopensAtLastFlushAndReplaysToSameState() {
     List<ByteString> entries = entries(60);
     Path killed = directory.resolve("killed");
     Path whole = directory.resolve("whole");
@@ -69,7 +69,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aStoreThatIsClosedWhileItsFilesAreCopiedStaysOpenUntilThen() {
+  void closeDuringFileCopyIsDeferredUntilCopyEnds() {
     StoreCore core = StoreCore.open(directory.resolve("store"), StoreOptions.defaults());
     core.apply(1, 0, entries(1).get(0));
     core.flush();
@@ -88,7 +88,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aCheckpointOpensAndGoesOnLikeTheOriginal() throws Exception {
+  void checkpointAppliesLaterEntriesLikeTheOriginal() throws Exception {
     List<ByteString> entries = entries(60);
     Path original = directory.resolve("original");
     Path copy = directory.resolve("copy");
@@ -163,7 +163,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aScopeTakesTheSameStepsWhateverIsCached() {
+  void scopeOutcomeIsTheSameWithWarmAndColdCaches() {
     Append wide = when(append(event("z", "T")), scope(0, tags("even", "third")));
     for (long limit = 0; limit < 24; limit += 3) {
       AppendOutcome fresh;
@@ -182,7 +182,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aStoreOfAnotherFormatIsRefused() throws Exception {
+  void openingEmptyDirectoryOrLockedStoreFails() throws Exception {
     Path notAStore = Files.createDirectory(directory.resolve("empty"));
 
     assertThatThrownBy(() -> StoreContents.open(notAStore, DurabilityTest::malformed))
@@ -196,7 +196,7 @@ class DurabilityTest {
 
   @Test
   @Tag("integration")
-  void rowsOfForgottenAppendsAreTrimmedInStretches() {
+  void appendIdRowsOutsideDedupWindowAreTrimmedInBatches() {
     int trimmed = 65_536;
     Append filler =
         Append.newBuilder().addAllEvents(Collections.nCopies(4_096, event("filler", "F"))).build();
@@ -239,7 +239,7 @@ class DurabilityTest {
     return outcomes;
   }
 
-  /** The founding, then random appends. The positions they name are right for a log of that age. */
+  /** Returns a bootstrap command, then random appends whose positions suit the growing log. */
   private static List<ByteString> entries(int count) {
     RandomCommands random = new RandomCommands(9);
     List<ByteString> entries = new ArrayList<>();

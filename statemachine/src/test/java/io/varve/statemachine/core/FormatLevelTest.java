@@ -28,9 +28,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What a log takes before and after a format level is active, and what older programs say to it.
- */
+/** Behavior before and after a format level's activation, including that of older releases. */
 class FormatLevelTest {
 
   private static final StoreOptions OLDER =
@@ -39,12 +37,12 @@ class FormatLevelTest {
       Command.newBuilder().setFormat(2).setActivation(Activation.getDefaultInstance()).build();
 
   /** Long before {@link TestLog#RECORDED}. */
-  private static final long BROUGHT = 1_500_000_000_000_000L;
+  private static final long SUPPLIED_TIME = 1_500_000_000_000_000L;
 
   @TempDir private Path directory;
 
   @Test
-  void anOlderProgramStopsAtAnActivatedLog() {
+  void olderReleaseCannotOpenStoreAfterActivation() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       assertEquals(1, log.reader().formatLevel());
       log.apply(ACTIVATION);
@@ -59,12 +57,12 @@ class FormatLevelTest {
   }
 
   @Test
-  void anOlderProgramStopsAtTheActivation() {
+  void olderReleaseFailsAtActivationAndNewerReleaseResumes() {
     try (TestLog log = TestLog.open(directory, OLDER)) {
       log.found(1_000, 1_000);
       assertThrows(UnknownCommandException.class, () -> log.apply(ACTIVATION));
     }
-    // So it goes on from there once a newer program runs.
+    // A newer release resumes at that entry.
     try (TestLog log = TestLog.open(directory)) {
       assertEquals(1, log.reader().formatLevel());
       log.apply(ACTIVATION);
@@ -73,15 +71,15 @@ class FormatLevelTest {
   }
 
   @Test
-  void nothingNewerIsAppliedBeforeItsActivation() {
+  void newerCommandFormatFailsBeforeActivation() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       assertThrows(
-          UnknownCommandException.class, () -> land(log, 2, BROUGHT, append(event("a", "A"))));
+          UnknownCommandException.class, () -> applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A"))));
     }
   }
 
   @Test
-  void aLogBeginsAtTheLevelOfItsFounding() {
+  void logStartsAtFormatLevelOfBootstrapCommand() {
     try (TestLog log = TestLog.open(directory)) {
       Founding founding =
           Founding.newBuilder().setLogIdentity(TestLog.IDENTITY).setLog("default").build();
@@ -91,30 +89,30 @@ class FormatLevelTest {
   }
 
   @Test
-  void anOlderLogReadsOverABroughtTime() {
+  void suppliedRecordedTimeIsIgnoredAtLevel1() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
-      Appended landed = (Appended) land(log, 1, BROUGHT, append(event("a", "A")));
-      assertEquals(TestLog.RECORDED, landed.recordedMicros());
+      Appended appended = (Appended) applyAppend(log, 1, SUPPLIED_TIME, append(event("a", "A")));
+      assertEquals(TestLog.RECORDED, appended.recordedMicros());
     }
   }
 
   @Test
-  void eventsKeepTheTimesThatTheyBringAlong() {
+  void suppliedRecordedTimeIsKeptUnlessOutOfOrderOrInTheFuture() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
-      assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
-      assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
-      assertEquals(BROUGHT + 5, recorded(land(log, 2, BROUGHT + 5, append(event("a", "A")))));
-      assertEquals(BROUGHT + 5, log.reader().event(3).orThrow().recordedMicros());
-      assertEquals(2, log.reader().positionAt(BROUGHT + 4));
+      assertEquals(SUPPLIED_TIME, recorded(applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A")))));
+      assertEquals(SUPPLIED_TIME, recorded(applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A")))));
+      assertEquals(SUPPLIED_TIME + 5, recorded(applyAppend(log, 2, SUPPLIED_TIME + 5, append(event("a", "A")))));
+      assertEquals(SUPPLIED_TIME + 5, log.reader().event(3).orThrow().recordedMicros());
+      assertEquals(2, log.reader().positionAt(SUPPLIED_TIME + 4));
 
-      Refused early = (Refused) land(log, 2, BROUGHT + 4, append(event("a", "A")));
+      Refused early = (Refused) applyAppend(log, 2, SUPPLIED_TIME + 4, append(event("a", "A")));
       assertEquals(Refusal.INVALID_ARGUMENT, early.refusal());
       assertEquals("append.recorded", early.field());
       assertTrue(early.message().contains("before the log's last recorded time"), early.message());
-      Refused late = (Refused) land(log, 2, TestLog.RECORDED + 1, append(event("a", "A")));
+      Refused late = (Refused) applyAppend(log, 2, TestLog.RECORDED + 1, append(event("a", "A")));
       assertTrue(late.message().contains("in the future"), late.message());
-      late = (Refused) land(log, 2, 32_472_144_000_000_000L, append(event("a", "A")));
+      late = (Refused) applyAppend(log, 2, 32_472_144_000_000_000L, append(event("a", "A")));
       assertTrue(late.message().contains("is 2999-01-01T00:00:00Z, in the future"), late.message());
       assertEquals(3, log.reader().head());
 
@@ -123,7 +121,7 @@ class FormatLevelTest {
   }
 
   @Test
-  void aTimeThatIsNoneIsRefused() {
+  void invalidRecordedTimeIsRejected() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
       for (Timestamp time :
@@ -134,7 +132,7 @@ class FormatLevelTest {
             Timestamp.newBuilder().setSeconds(-1).build()
           }) {
         Append append = append(event("a", "A")).toBuilder().setRecorded(time).build();
-        Refused refused = (Refused) land(log, 2, append);
+        Refused refused = (Refused) applyAppend(log, 2, append);
         assertEquals("append.recorded", refused.field());
       }
       assertEquals(0, log.reader().head());
@@ -142,7 +140,7 @@ class FormatLevelTest {
   }
 
   @Test
-  void whatHasLandedIsAnsweredAgainWhateverTheTimeIsByNow() {
+  void retryIsDeduplicatedBeforeItsRecordedTimeIsChecked() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
       Append named = TestLog.withId(new UUID(1, 2), 0, append(event("a", "A")));
@@ -150,22 +148,22 @@ class FormatLevelTest {
           append(event("b", "B")).toBuilder()
               .setOrigin(Origin.newBuilder().setClientId("c").setBufferId("b").setFirstSequence(1))
               .build();
-      land(log, 2, BROUGHT, named);
-      land(log, 2, BROUGHT + 1, numbered);
+      applyAppend(log, 2, SUPPLIED_TIME, named);
+      applyAppend(log, 2, SUPPLIED_TIME + 1, numbered);
       log.append(append(event("a", "A")));
 
-      Appended again = (Appended) land(log, 2, BROUGHT, named);
+      Appended again = (Appended) applyAppend(log, 2, SUPPLIED_TIME, named);
       assertTrue(again.replayed());
-      assertEquals(BROUGHT, again.recordedMicros());
-      again = (Appended) land(log, 2, BROUGHT + 1, numbered);
+      assertEquals(SUPPLIED_TIME, again.recordedMicros());
+      again = (Appended) applyAppend(log, 2, SUPPLIED_TIME + 1, numbered);
       assertTrue(again.replayed());
-      assertEquals(BROUGHT + 1, again.recordedMicros());
+      assertEquals(SUPPLIED_TIME + 1, again.recordedMicros());
 
       Append next =
           numbered.toBuilder()
               .setOrigin(numbered.getOrigin().toBuilder().setFirstSequence(2))
               .build();
-      assertEquals("append.recorded", ((Refused) land(log, 2, BROUGHT + 2, next)).field());
+      assertEquals("append.recorded", ((Refused) applyAppend(log, 2, SUPPLIED_TIME + 2, next)).field());
       assertFalse(((Appended) log.appendOne(next)).replayed());
     }
   }
@@ -174,16 +172,16 @@ class FormatLevelTest {
     return ((Appended) outcome).recordedMicros();
   }
 
-  private static AppendOutcome land(TestLog log, int format, long recordedMicros, Append append) {
+  private static AppendOutcome applyAppend(TestLog log, int format, long recordedMicros, Append append) {
     Timestamp recorded =
         Timestamp.newBuilder()
             .setSeconds(recordedMicros / 1_000_000)
             .setNanos((int) (recordedMicros % 1_000_000) * 1_000)
             .build();
-    return land(log, format, append.toBuilder().setRecorded(recorded).build());
+    return applyAppend(log, format, append.toBuilder().setRecorded(recorded).build());
   }
 
-  private static AppendOutcome land(TestLog log, int format, Append append) {
+  private static AppendOutcome applyAppend(TestLog log, int format, Append append) {
     AppendBatch batch =
         AppendBatch.newBuilder()
             .setRecordedMicros(TestLog.RECORDED)

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists in blocks, with tails in memory, hold what a row for each position holds. */
+/** Posting lists in blocks, with tails in memory, are equivalent to one row per position. */
 class ListBlocksTest {
   /** Tails are written every few entries. */
   private static final StoreOptions SMALL = StoreOptions.defaults().withWriteBufferBytes(256 << 10);
@@ -39,7 +39,7 @@ class ListBlocksTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   @Tag("integration")
-  void aLogThatActivatesThemDecidesAsOneThatDoesNot(int level) {
+  void activatingIndexBlocksDoesNotChangeOutcomes(int level) {
     Command activation =
         Command.newBuilder()
             .setFormat(Capability.INDEX_BLOCKS.level())
@@ -62,14 +62,14 @@ class ListBlocksTest {
   }
 
   @Test
-  void untilThenEveryPositionHasItsRow() {
+  void indexHasOneRowPerPositionOnlyBelowTheBlocksLevel() {
     assertThat(rows(Capability.RECORDED_TIMES.level())).containsExactly(200L, 200L, 200L);
     assertThat(rows(Capability.INDEX_BLOCKS.level())).containsExactly(2L, 2L, 2L);
   }
 
   private List<Long> rows(int level) {
     try (TestLog log = TestLog.foundedAt(directory.resolve("level-" + level), level)) {
-      log.append(named(200));
+      log.append(appendsWithIds(200));
       log.reopen();
       return log.reader().statistics().columnFamilies().stream()
           .filter(column -> Set.of("appends", "by_source", "labels").contains(column.name()))
@@ -78,25 +78,25 @@ class ListBlocksTest {
     }
   }
 
-  private static Append[] named(int appends) {
+  private static Append[] appendsWithIds(int appends) {
     return IntStream.rangeClosed(1, appends)
         .mapToObj(i -> TestLog.withId(new UUID(1, i), 0, append(event("s", "T"))))
         .toArray(Append[]::new);
   }
 
   @Test
-  void aCheckpointWithoutItsTailsIsRestoredToTheMiddleOfABlock() {
+  void checkpointWithoutTailsRestoresToTheMiddleOfABlock() {
     Path copy = directory.resolve("copy");
     try (TestLog log = TestLog.founded(directory.resolve("store"))) {
-      log.append(named(200));
+      log.append(appendsWithIds(200));
       log.core().checkpoint(copy);
     }
     RestoredStore.begin(copy, SMALL, RestorePoint.at(150), TestLog.IDENTITY);
     assertThat(StoreAudit.run(copy).problems()).isEmpty();
     try (TestLog log = TestLog.open(copy)) {
       assertThat(log.reader().version("s")).isEqualTo(150);
-      assertThat(log.appended(named(151)[149]).replayed()).isTrue();
-      assertThat(log.appended(named(151)[150]).replayed()).isFalse();
+      assertThat(log.appended(appendsWithIds(151)[149]).replayed()).isTrue();
+      assertThat(log.appended(appendsWithIds(151)[150]).replayed()).isFalse();
     }
   }
 

@@ -42,23 +42,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the state machine does with the steps of a move. */
+/** How the state machine applies the steps of a log move. */
 class MoveLogTest {
 
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(ints = 1)
-  void imageContinuesOnANodeThatCutsItsListsDifferently(int seed) {
+  void imageCopyResumesOnNodeWithOtherBlockBoundaries(int seed) {
     Random random = new Random(seed);
     List<Command.Builder> appends = Stream.generate(() -> append(random)).limit(200).toList();
-    try (StoreCore restarted = found("b")) {
+    try (StoreCore restarted = bootstrap("b")) {
       appends.subList(0, 77).forEach(command -> apply(restarted, command));
     }
     ImageSummary summary;
-    try (StoreCore a = found("a");
+    try (StoreCore a = bootstrap("a");
         StoreCore b = open("b");
-        StoreCore target = found("target")) {
+        StoreCore target = bootstrap("target")) {
       appends.forEach(command -> apply(a, command));
       appends.subList(77, 200).forEach(command -> apply(b, command));
       Stream.of(a, b).forEach(node -> apply(node, step(node, "log", MOVE_STATE_SEALED)));
@@ -90,13 +90,13 @@ class MoveLogTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   @Tag("integration")
-  void imageContinuesOnANodeThatCutsItsListsDifferentlyOnRemainingSeeds(int seed) {
-    imageContinuesOnANodeThatCutsItsListsDifferently(seed);
+  void imageCopyResumesOnNodeWithOtherBlockBoundariesOnRemainingSeeds(int seed) {
+    imageCopyResumesOnNodeWithOtherBlockBoundaries(seed);
   }
 
   @Test
-  void commandsThatWereUnderWayChangeNoSealedLog() {
-    try (StoreCore core = found("a")) {
+  void inFlightCommandsDoNotChangeASealedLog() {
+    try (StoreCore core = bootstrap("a")) {
       apply(core, append(new Random(1)));
       LogReader log = core.logs().reader(core.logs().find("log").orElseThrow());
       long head = log.head();
@@ -141,7 +141,7 @@ class MoveLogTest {
     return StoreCore.open(directory.resolve(name), StoreOptions.defaults());
   }
 
-  private StoreCore found(String name) {
+  private StoreCore bootstrap(String name) {
     StoreCore core = open(name);
     apply(
         core,

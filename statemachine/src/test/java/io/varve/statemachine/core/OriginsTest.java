@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs of origins: each number lands once and in order, however it is sent. */
+/** Pushes: each sequence number commits once and in order, however it is sent. */
 class OriginsTest {
 
   private static final long LATER = TestLog.RECORDED + 7;
@@ -48,12 +48,12 @@ class OriginsTest {
   }
 
   @Test
-  void aRunLandsWithItsOriginInItsEvents() {
+  void pushStoresItsOriginInEachEvent() {
     log.append(append(event("a", "T")));
 
-    Appended landed = log.appended(run(1, event("a", "T"), event("b", "T"), event("a", "U")));
+    Appended appended = log.appended(run(1, event("a", "T"), event("b", "T"), event("a", "U")));
 
-    assertThat(landed)
+    assertThat(appended)
         .isEqualTo(
             new Appended(
                 2,
@@ -71,21 +71,21 @@ class OriginsTest {
   }
 
   @Test
-  void whatLandedIsSkippedAndTheRestAppended() {
+  void overlappingPushSkipsCommittedEventsAndAppendsTheRest() {
     log.append(run(1, event("a", "One"), event("a", "Two")));
     log.append(append(event("a", "Other")));
 
-    Appended landed =
+    Appended appended =
         (Appended) log.append(LATER, run(2, event("a", "Two"), event("b", "Three"))).get(0);
 
-    assertThat(landed)
+    assertThat(appended)
         .isEqualTo(
             new Appended(4, 4, List.of(new SourceVersion("b", 1)), LATER, false, List.of(2L, 4L)));
     assertThat(log.reader().event(4).orThrow().clientSequence()).isEqualTo(3);
   }
 
   @Test
-  void aReplayTakesNothingAndIsAnsweredWithThePositions() {
+  void duplicatePushAppendsNothingAndReturnsOriginalPositions() {
     log.append(run(1, event("a", "One"), event("a", "Two"), event("a", "Three")));
     log.append(append(event("a", "Other")));
 
@@ -108,7 +108,7 @@ class OriginsTest {
   }
 
   @Test
-  void aGapIsRefusedWithTheNumberExpected() {
+  void sequenceGapIsRejectedWithExpectedSequence() {
     Refused first = log.refused(run(2, event("a", "T")));
     assertThat(first.refusal()).isEqualTo(Refusal.SEQUENCE_GAP);
     assertThat(first.field()).isEqualTo("append.origin.first_sequence");
@@ -122,7 +122,7 @@ class OriginsTest {
   }
 
   @Test
-  void aRunThatSaysOtherThanWhatLandedIsRefusedWhole() {
+  void pushThatDivergesFromCommittedEventsIsRejectedEntirely() {
     NewEvent one = event("a", "One", "tag");
     NewEvent two = event("a", "Two");
     log.append(run(1, one, two), run(3, List.of(4L), event("a", "Three")));
@@ -161,10 +161,10 @@ class OriginsTest {
   }
 
   @Test
-  void aVoidTakesANumberWithoutAnEvent() {
-    Appended landed = log.appended(run(1, List.of(1L, 3L), event("a", "Two"), event("a", "Four")));
+  void voidConsumesSequenceNumberWithoutAnEvent() {
+    Appended appended = log.appended(run(1, List.of(1L, 3L), event("a", "Two"), event("a", "Four")));
 
-    assertThat(landed)
+    assertThat(appended)
         .isEqualTo(
             new Appended(
                 1,
@@ -180,7 +180,7 @@ class OriginsTest {
   }
 
   @Test
-  void aRunOfVoidsMovesNoHead() {
+  void pushOfOnlyVoidsDoesNotAdvanceHead() {
     log.append(append(event("a", "T")));
 
     assertThat(log.append(LATER, run(1, List.of(1L, 2L))).get(0))
@@ -196,7 +196,7 @@ class OriginsTest {
   }
 
   @Test
-  void laterRunsOfAnEntrySeeEarlierOnes() {
+  void laterPushesInAnEntrySeeEarlierOnes() {
     List<AppendOutcome> outcomes =
         log.append(
             run(1, event("a", "One")),
@@ -212,7 +212,7 @@ class OriginsTest {
   }
 
   @Test
-  void buffersAndClientsAreApart() {
+  void sequencesAreIndependentPerClientAndBuffer() {
     log.append(run(1, event("a", "T")));
 
     assertThat(log.appended(run("client", "buffer2", 1, List.of(), event("a", "U"))).replayed())
@@ -225,7 +225,7 @@ class OriginsTest {
   }
 
   @Test
-  void aConditionalAppendSeesWhatADeviceHasSynced() {
+  void conditionalAppendConflictsWithPushedEvent() {
     log.append(run(1, event("canvas", "Drawn")));
 
     AppendOutcome.Conflict conflict =
@@ -237,17 +237,17 @@ class OriginsTest {
   }
 
   @Test
-  void nothingIsTakenBeforeTheLogIsFounded() {
+  void pushIsRejectedBeforeBootstrap() {
     try (TestLog unfounded = TestLog.open(directory.resolve("unfounded"))) {
       assertThat(unfounded.refused(run(1, event("a", "T"))).refusal())
           .isEqualTo(Refusal.NOT_FOUNDED);
     }
   }
 
-  /** Many buffers replayed in overlapping, cut and repeated runs, over restarts. */
+  /** Replays many buffers in overlapping, partial and repeated pushes, across restarts. */
   @Test
   @Tag("integration")
-  void anyReplaySplitAnyWayLandsEachNumberOnceAndInOrder() {
+  void randomOverlappingPushesCommitEachSequenceOnceInOrder() {
     Random random = new Random(20261122);
     int buffers = 12;
     int length = 120;

@@ -33,7 +33,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads that answer in pages, and the single answers beside them. */
+/** Paged reads and point queries. */
 class PageReadsTest {
 
   private static final long ALL_BYTES = Long.MAX_VALUE;
@@ -69,7 +69,7 @@ class PageReadsTest {
   }
 
   @Test
-  void latestPagesEndAfterTombstonesToo() {
+  void latestPagingSkipsTombstones() {
     try (TestLog log = TestLog.founded(directory)) {
       log.append(append(set("s", "a", 1), set("s", "b", 2), set("s", "c", 3), unset("s", "b")));
 
@@ -84,7 +84,7 @@ class PageReadsTest {
   }
 
   @Test
-  void aPageLooksAtABoundedNumberOfKeys() {
+  void latestPageScansABoundedNumberOfKeys() {
     try (TestLog log = TestLog.founded(directory)) {
       int keys = 10_003;
       for (int from = 0; from < keys; from += 1_000) {
@@ -106,7 +106,7 @@ class PageReadsTest {
   }
 
   @Test
-  void latestIsBoundedByBytesButNeverStuck() {
+  void latestPageHonorsByteLimitButReturnsAtLeastOneEvent() {
     try (TestLog log = TestLog.founded(directory)) {
       NewEvent large =
           set("s", "a", 0).toBuilder()
@@ -124,7 +124,7 @@ class PageReadsTest {
   }
 
   @Test
-  void latestGoesByPrefixAndByTheBytesOfTheKeys() {
+  void latestFiltersByPrefixAndSortsKeysByUtf8Bytes() {
     try (TestLog log = TestLog.founded(directory)) {
       // By its bytes U+1F600 comes after U+FFFD; by Java's chars it comes before.
       String grin = "x\uD83D\uDE00";
@@ -144,7 +144,7 @@ class PageReadsTest {
   }
 
   @Test
-  void whatLatestShowsIsNeverNewerThanTheHeadAskedAfterwards() throws Exception {
+  void latestIsMonotonicAndNeverAheadOfHeadDuringWrites() throws Exception {
     int entries = 3_000;
     try (TestLog log = TestLog.founded(directory)) {
       log.append(append(set("s", "k0", 0)));
@@ -222,7 +222,7 @@ class PageReadsTest {
   // ---- Chain hash
 
   @Test
-  void chainHashesAreWhatTheFormatSays() throws NoSuchAlgorithmException {
+  void chainHashesMatchTheStorageFormat() throws NoSuchAlgorithmException {
     Path copy = directory.resolve("copy");
     try (TestLog log = TestLog.founded(directory.resolve("store"))) {
       while (log.reader().head() < 2_100) {
@@ -261,7 +261,7 @@ class PageReadsTest {
   // ---- Statistics
 
   @Test
-  void statisticsSayWhatTheStoreHolds() {
+  void statisticsReportMemtablesCacheAndColumnFamilies() {
     StoreOptions options = StoreOptions.defaults().withBlockCacheBytes(4 << 20);
     try (TestLog log = TestLog.open(directory, options)) {
       log.found(1_000, 1_000);
@@ -284,7 +284,7 @@ class PageReadsTest {
       assertThat(after.writesStopped()).isFalse();
       assertThat(after.delayedWriteBytesPerSecond()).isZero();
       assertThat(after.pendingCompactionBytes()).isNotNegative();
-      // RocksDB counts a job as running for a moment after its caller was answered.
+      // RocksDB counts a job as running for a moment after the call has returned.
       Awaitility.await()
           .until(
               log.reader()::statistics,
@@ -314,7 +314,7 @@ class PageReadsTest {
   }
 
   @Test
-  void nothingIsReadFromAClosedLog() {
+  void readsFailAfterClose() {
     TestLog log = TestLog.founded(directory);
     LogReader reader = log.reader();
     log.close();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
-/** Made-up appends and filters over few names, so that they meet often. */
+/** Random appends and filters over few names, so that they often collide. */
 final class RandomCommands {
 
   private final SplittableRandom random;

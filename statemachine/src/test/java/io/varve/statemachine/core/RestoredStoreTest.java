@@ -31,20 +31,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store taken back to a position is the one that never went further. */
+/** A store restored to a position equals one whose log ended there. */
 class RestoredStoreTest {
 
   private static final ByteString NEW_IDENTITY = ByteString.copyFromUtf8("fedcba9876543210");
   private static final StoreOptions OPTIONS = StoreOptions.defaults();
 
-  /** How many entries the log has that stopped. */
+  /** The number of entries in the shorter log. */
   private static final int STOP = 130;
 
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(longs = 1)
-  void holdsWhatALogThatStoppedThereHolds(long seed) {
+  void restoreToPositionEqualsLogThatEndedThere(long seed) {
     Path whole = directory.resolve("whole");
     Path stopped = directory.resolve("stopped");
     write(seed, whole, 400);
@@ -73,11 +73,11 @@ class RestoredStoreTest {
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
   @Tag("integration")
-  void holdsWhatALogThatStoppedThereHoldsOnRemainingSeeds(long seed) {
-    holdsWhatALogThatStoppedThereHolds(seed);
+  void restoreToPositionEqualsLogThatEndedThereOnRemainingSeeds(long seed) {
+    restoreToPositionEqualsLogThatEndedThere(seed);
   }
 
-  /** Random appends of services, and runs of some devices with voids among them. */
+  /** Writes random appends, and device pushes that include voids. */
   private static long write(long seed, Path store, int entries) {
     RandomCommands commands = new RandomCommands(seed);
     SplittableRandom random = new SplittableRandom(seed);
@@ -114,7 +114,7 @@ class RestoredStoreTest {
         .build();
   }
 
-  /** All rows; of the events, the chain hash says whether they are the same. */
+  /** Returns all rows, without event contents, which the chain hash covers. */
   private static List<String> contents(Path store) {
     List<String> rows = new ArrayList<>();
     try (StoreContents contents = StoreContents.open(store, rows::add)) {
@@ -136,7 +136,7 @@ class RestoredStoreTest {
   }
 
   @Test
-  void voidsBehindTheLastEventStay() {
+  void restoreKeepsVoidsAfterTheLastEvent() {
     try (TestLog log = TestLog.founded(directory)) {
       log.appended(run("b", 1, 0, event("s", "T")));
       log.appended(run("b", 2, 2, event("s", "T")));
@@ -153,7 +153,7 @@ class RestoredStoreTest {
   }
 
   @Test
-  void anAppendIsAnsweredAsBefore() {
+  void restoreKeepsAppendIdsOnlyUpToTheRestorePoint() {
     Append kept = withId(new UUID(1, 1), 0, append(event("s", "T"), event("s", "T")));
     Append gone = withId(new UUID(1, 2), 0, append(event("s", "T")));
     AppendOutcome.Appended original;
@@ -174,7 +174,7 @@ class RestoredStoreTest {
   }
 
   @Test
-  void endsWhereAskedOrSaysWhyNot() {
+  void restoresToATimeAndRejectsInvalidRestorePoints() {
     try (TestLog log = TestLog.founded(directory)) {
       for (int i = 0; i < 4; i++) {
         log.append(TestLog.RECORDED + 10L * i, append(event("s", "T")));
@@ -183,9 +183,9 @@ class RestoredStoreTest {
           TestLog.RECORDED + 40,
           withId(new UUID(1, 1), 4, append(event("s", "T"), event("s", "T"), event("s", "T"))));
     }
-    refuses(RestorePoint.at(8), "position 8 is not in this backup, which ends at 7");
-    refuses(RestorePoint.at(6), "position 6 is in the middle of an append: use 4 or 7");
-    refuses(RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
+    assertRejected(RestorePoint.at(8), "position 8 is not in this backup, which ends at 7");
+    assertRejected(RestorePoint.at(6), "position 6 is in the middle of an append: use 4 or 7");
+    assertRejected(RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
 
     RestorePoint between = RestorePoint.recordedBy(TestLog.RECORDED + 25);
     RestoreResult taken =
@@ -195,14 +195,14 @@ class RestoredStoreTest {
     assertThat(taken.recordedMicros()).isEqualTo(TestLog.RECORDED + 20);
   }
 
-  private void refuses(RestorePoint until, String why) {
+  private void assertRejected(RestorePoint until, String why) {
     assertThatThrownBy(() -> RestoredStore.begin(directory, OPTIONS, until, NEW_IDENTITY))
         .isInstanceOf(RestoreException.class)
         .hasMessage(why);
   }
 
   @Test
-  void aStoreWithoutALogIsNone() {
+  void restoreRejectsStoreWithoutALog() {
     TestLog.open(directory).close();
     assertThatThrownBy(
             () -> RestoredStore.begin(directory, OPTIONS, RestorePoint.NEWEST, NEW_IDENTITY))

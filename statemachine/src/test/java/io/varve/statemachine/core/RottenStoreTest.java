@@ -41,7 +41,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** A flipped bit anywhere in a store: every answer is right, or refused as damaged. */
+/** After a bit flip anywhere in a store, every read is correct or reports corruption. */
 class RottenStoreTest {
 
   private static final int EVENTS = 3_000;
@@ -49,40 +49,40 @@ class RottenStoreTest {
 
   private static final StoreOptions OPTIONS = StoreOptions.defaults().withFlushOnClose(false);
 
-  /** Each reads much of one column family or another, in every way there is to. */
-  private static final Map<String, Function<LogReader, Object>> QUESTIONS = questions();
+  /** Queries that cover each kind of read, and much of each column family. */
+  private static final Map<String, Function<LogReader, Object>> QUERIES = queries();
 
   @TempDir static Path root;
 
   private static Path intact;
   private static Map<String, Object> answers;
 
-  private static Map<String, Function<LogReader, Object>> questions() {
-    Map<String, Function<LogReader, Object>> questions = new LinkedHashMap<>();
+  private static Map<String, Function<LogReader, Object>> queries() {
+    Map<String, Function<LogReader, Object>> queries = new LinkedHashMap<>();
     for (Direction direction : Direction.values()) {
       long from = direction == Direction.FORWARD ? 1 : Long.MAX_VALUE;
-      questions.put("log " + direction, log -> all(log.log(from, direction)));
-      questions.put(
+      queries.put("log " + direction, log -> all(log.log(from, direction)));
+      queries.put(
           "sources " + direction, log -> each(i -> all(log.source("s" + i, from, direction))));
-      questions.put(
+      queries.put(
           "tags " + direction, log -> all(log.filter(filter(tags("t1", "all")), from, direction)));
-      questions.put(
+      queries.put(
           "types " + direction, log -> all(log.filter(filter(types("T1", "T2")), from, direction)));
     }
-    questions.put("sources", log -> log.sources("", "", 10_000));
-    questions.put("latest", log -> each(i -> log.latest("s" + i, "", "", 100, 1 << 20)));
-    questions.put("versions", log -> each(i -> log.version("s" + i)));
-    questions.put("positions", log -> each(i -> log.position("s" + i, 2)));
-    questions.put("times", log -> each(i -> log.positionAt(TestLog.RECORDED + i)));
-    questions.put("appends", log -> each(i -> log.append(new UUID(0, i))));
-    questions.put("chain", log -> each(i -> log.chainHash(i * 2)));
-    return questions;
+    queries.put("sources", log -> log.sources("", "", 10_000));
+    queries.put("latest", log -> each(i -> log.latest("s" + i, "", "", 100, 1 << 20)));
+    queries.put("versions", log -> each(i -> log.version("s" + i)));
+    queries.put("positions", log -> each(i -> log.position("s" + i, 2)));
+    queries.put("times", log -> each(i -> log.positionAt(TestLog.RECORDED + i)));
+    queries.put("appends", log -> each(i -> log.append(new UUID(0, i))));
+    queries.put("chain", log -> each(i -> log.chainHash(i * 2)));
+    return queries;
   }
 
-  private static List<Object> each(Function<Integer, Object> question) {
+  private static List<Object> each(Function<Integer, Object> query) {
     List<Object> answers = new ArrayList<>();
     for (int i = 0; i < EVENTS; i += 97) {
-      answers.add(question.apply(i));
+      answers.add(query.apply(i));
     }
     return answers;
   }
@@ -119,27 +119,27 @@ class RottenStoreTest {
     assertThat(answers.values()).noneMatch(CorruptStoreException.class::isInstance);
   }
 
-  /** Each answer, or the damage that kept it from being given. */
+  /** Returns each query's result, or its corruption error. */
   private static Map<String, Object> ask(Path store) {
     Map<String, Object> answers = new LinkedHashMap<>();
     try (StoreCore core = StoreCore.open(store, OPTIONS)) {
-      QUESTIONS.forEach(
-          (question, ask) -> {
+      QUERIES.forEach(
+          (query, ask) -> {
             Object answer;
             try {
               answer = ask.apply(core.reader());
             } catch (CorruptStoreException e) {
               answer = e;
             }
-            answers.put(question, answer);
+            answers.put(query, answer);
           });
     } catch (CorruptStoreException e) {
-      QUESTIONS.keySet().forEach(question -> answers.put(question, e));
+      QUERIES.keySet().forEach(query -> answers.put(query, e));
     }
     return answers;
   }
 
-  /** A copy of the intact store in which one file can be damaged without the others' knowing. */
+  /** Copies the intact store, so that one file can be corrupted without affecting other copies. */
   private static Path copy(String damaged) {
     try {
       Path copy = Files.createTempDirectory(root, "copy");
@@ -171,7 +171,7 @@ class RottenStoreTest {
 
   @Test
   @Tag("integration")
-  void noAnswerIsEverWrong() throws IOException {
+  void bitFlipInSstFileNeverYieldsAWrongResult() throws IOException {
     SplittableRandom random = new SplittableRandom(11);
     List<String> tables = files(".*\\.sst");
     assertThat(tables).hasSizeGreaterThanOrEqualTo(8);
@@ -198,7 +198,7 @@ class RottenStoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"MANIFEST-.*", "CURRENT"})
-  void aStoreWhoseListOfFilesIsDamagedIsNotOpened(String kind) throws IOException {
+  void corruptManifestOrCurrentFileFailsOpen(String kind) throws IOException {
     SplittableRandom random = new SplittableRandom(13);
     for (int flip = 0; flip < 10; flip++) {
       Path copy = copy("");
@@ -213,9 +213,9 @@ class RottenStoreTest {
     }
   }
 
-  /** A directory can be opened as a file, but not read: as if the file lay on a bad sector. */
+  /** A directory can be opened as a file but not read, which simulates a bad sector. */
   @Test
-  void aStoreWithAFileThatCannotBeReadIsDamaged() throws IOException {
+  void unreadableManifestIsReportedAsCorruption() throws IOException {
     Path copy = copy("");
     Path manifest = copy.resolve(files("MANIFEST-.*").get(0));
     Files.delete(manifest);
@@ -226,7 +226,7 @@ class RottenStoreTest {
   }
 
   @Test
-  void aStoreWithAFileThatCannotBeOpenedForNowIsNotDamaged() throws IOException {
+  void unopenableSstFileIsADiskErrorNotCorruption() throws IOException {
     Path copy = copy("");
     Path table = copy.resolve(files(".*\\.sst").get(0));
     Files.delete(table);
@@ -236,20 +236,20 @@ class RottenStoreTest {
         .isInstanceOf(StoreDiskException.class);
   }
 
-  /** Appends without a condition never read the lists of labels; merging those lists does. */
+  /** Unconditional appends never read the labels' posting lists, but compaction does. */
   @Test
   @Timeout(60)
   @Tag("integration")
-  void aCompactionThatMeetsDamageStopsTheWriter() throws Exception {
+  void corruptionFoundByCompactionFailsWrites() throws Exception {
     String labels = table("labels");
     Path copy = copy(labels);
     BitFlip.at(copy.resolve(labels), 800);
     Append more = append(TestLog.event("s1", "T1", "t0", "t1", "t2", "all"));
-    // With these, every other entry writes the lists.
+    // With this buffer size, every other entry writes the posting lists.
     TestLog log = TestLog.open(copy, OPTIONS.withWriteBufferBytes(1 << 20));
     assertThatThrownBy(
             () -> {
-              // If a flush meets the damage before an append does, closing fails as well.
+              // If a flush hits the corruption before an append does, closing fails as well.
               try (log) {
                 while (!Thread.interrupted()) {
                   log.append(Collections.nCopies(500, more).toArray(Append[]::new));

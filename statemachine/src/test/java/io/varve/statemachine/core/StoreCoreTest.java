@@ -56,7 +56,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void givesPositionsAndVersionsInOrder() {
+  void assignsPositionsAndVersionsInOrder() {
     Appended first = log.appended(append(event("a", "T"), event("b", "T"), event("a", "T")));
     Appended second = log.appended(append(event("b", "T")));
 
@@ -95,7 +95,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void aConflictListsEveryFailedConditionWithWhatWasFound() {
+  void conflictListsEveryFailedConditionWithActualState() {
     log.append(append(event("a", "Opened", "t")), append(event("b", "Closed", "t")));
     Condition noneOfA = mustNotExist("a");
     Condition someOfC = mustExist("c");
@@ -115,7 +115,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void aConditionsOnlyAppendChecksAndChangesNothing() {
+  void conditionsOnlyAppendIsCheckedButWritesNothing() {
     log.append(append(event("a", "T")));
 
     assertThat(log.appendOne(when(append(), exactly("a", 1))))
@@ -125,7 +125,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void anAfterAboveTheHeadIsAnotherHistory() {
+  void scopeBeyondHeadIsOutOfRange() {
     log.append(append(event("a", "T")));
 
     AppendOutcome.Refused refused =
@@ -138,7 +138,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void aRepeatedIdGetsTheOriginalAnswerBeforeAnyCondition() {
+  void duplicateAppendIdReturnsOriginalResultWithoutCheckingConditions() {
     UUID id = new UUID(1, 2);
     Append original =
         withId(id, 0, when(append(event("a", "T"), event("b", "T")), exactly("a", 0)));
@@ -163,7 +163,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void aRepeatedIdIsSeenWithinItsOwnEntry() {
+  void duplicateAppendIdIsDetectedWithinOneEntry() {
     Append append = withId(new UUID(7, 7), 0, append(event("a", "T"), event("c", "T")));
 
     List<AppendOutcome> outcomes = log.append(append, append);
@@ -179,7 +179,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void nothingIsDecidedBeforeTheFounding() {
+  void appendBeforeBootstrapIsRejectedAndSecondBootstrapIgnored() {
     try (TestLog empty = TestLog.open(directory.resolve("empty"))) {
       assertThat(empty.refused(append(event("a", "T"))).refusal()).isEqualTo(Refusal.NOT_FOUNDED);
       assertThat(empty.reader().logIdentity()).isEqualTo(ByteString.EMPTY);
@@ -204,7 +204,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void anEntryAppliedBeforeChangesNothing() {
+  void alreadyAppliedEntryIsIgnored() {
     Command command = Command.newBuilder().setFormat(1).build();
     log.append(append(event("a", "T")));
     long applied = log.core().appliedIndex();
@@ -215,7 +215,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void anUnknownCommandStopsTheCore() {
+  void unknownCommandFormatStopsTheCore() {
     ByteString newer =
         Command.newBuilder().setFormat(Capability.NEWEST_LEVEL + 1).build().toByteString();
 
@@ -229,7 +229,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void reopensWhereItWasClosed() {
+  void stateSurvivesReopen() {
     UUID id = new UUID(3, 4);
     Append append = withId(id, 0, append(event("a", "T", "x")));
     log.append(append);
@@ -249,7 +249,7 @@ class StoreCoreTest {
   }
 
   @Test
-  void walksTheLogBothWays() {
+  void readsForwardAndBackward() {
     for (int i = 1; i <= 10; i++) {
       log.append(append(event("s" + i % 3, i % 2 == 0 ? "Even" : "Odd")));
     }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A core with an index that goes up by itself, and short words for what is put into it. */
+/** A {@link StoreCore} that assigns Raft indexes itself, with factories for test input. */
 public final class TestLog implements AutoCloseable {
 
   public static final ByteString IDENTITY = ByteString.copyFromUtf8("0123456789abcdef");
@@ -49,7 +49,7 @@ public final class TestLog implements AutoCloseable {
     return new TestLog(directory, options);
   }
 
-  /** A log founded with the default window and step limit. */
+  /** A log bootstrapped with the default dedup window and step limit. */
   public static TestLog founded(Path directory) {
     return founded(directory, 1_000_000, 100_000);
   }

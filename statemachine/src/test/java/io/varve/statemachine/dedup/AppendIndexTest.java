@@ -13,7 +13,7 @@ class AppendIndexTest {
   private final AppendIndex index = new AppendIndex();
 
   @Test
-  void findsWhatWasAddedAndNothingElse() {
+  void findsOnlyAddedIds() {
     index.add(1, 2, 10);
     index.add(2, 1, 11);
 
@@ -24,7 +24,7 @@ class AppendIndexTest {
   }
 
   @Test
-  void forgetsUpToAPositionInclusive() {
+  void evictsUpToAPositionInclusive() {
     for (int i = 1; i <= 10; i++) {
       index.add(i, i, 3L * i);
     }
@@ -40,7 +40,7 @@ class AppendIndexTest {
   }
 
   @Test
-  void anIdAddedAgainIsFoundAtItsNewerPlaceAlsoAfterTheOlderIsForgotten() {
+  void reinsertedIdSurvivesEvictionOfItsOlderEntry() {
     index.add(7, 7, 1);
     index.add(8, 8, 2);
     index.add(7, 7, 3);
@@ -54,11 +54,11 @@ class AppendIndexTest {
   }
 
   @Test
-  void growsAndWrapsAroundLikeAMapThatForgetsItsEldest() {
+  void matchesReferenceMapThroughGrowthWraparoundAndEviction() {
     SplittableRandom random = new SplittableRandom(1);
     Map<UUID, Long> model = new LinkedHashMap<>();
     for (long position = 1; position <= 60_000; position++) {
-      // Few distinct values in each half, so that homes in the table collide often.
+      // Few distinct values in each half, so that hash slots collide often.
       UUID id = new UUID(random.nextLong(500) << 40, random.nextLong(500) << 40);
       if (!model.containsKey(id)) {
         model.put(id, position);

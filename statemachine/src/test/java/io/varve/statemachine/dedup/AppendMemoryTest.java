@@ -58,7 +58,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void theWindowMovesWithinAnEntry() {
+  void dedupWindowAdvancesWithinAnEntry() {
     Append original = withId(ID, 0, append(event("a", "T")));
     log.append(original);
 
@@ -69,7 +69,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void aKnownPositionAtTheEdgeOfTheWindowIsStillKnown() {
+  void knownPositionMustBeBetweenWindowStartAndHead() {
     fill(9);
 
     assertThat(log.refused(withId(ID, 3, append(event("a", "T")))).refusal())
@@ -83,7 +83,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void aForgottenIdMayNameANewAppend() {
+  void idOutsideDedupWindowCanBeReused() {
     log.append(withId(ID, 0, append(event("a", "T"))));
     fill(6);
     Append again = withId(ID, 7, append(event("b", "U")));
@@ -95,7 +95,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void otherConditionsWithTheSameEventsAreStillTheSameAppend() {
+  void deduplicationIgnoresConditionsAndKnownPosition() {
     Append original = withId(ID, 0, when(append(event("a", "T")), exactly("a", 0)));
     log.append(original);
 
@@ -111,7 +111,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void everyFieldOfAnEventMakesItAnother() {
+  void deduplicationComparesEveryEventField() {
     var event = event("a", "T", "tag").toBuilder().setKey("k").build();
     log.append(withId(ID, 0, append(event)));
 
@@ -141,7 +141,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void whatWasNotAppendedIsNotRemembered() {
+  void conflictingAndCheckOnlyAppendsDoNotRecordTheirId() {
     Append conflicting = withId(ID, 0, when(append(event("a", "T")), exactly("a", 1)));
     assertThat(log.appendOne(conflicting)).isInstanceOf(Conflict.class);
     Append checkOnly = withId(ID, 0, when(append(), exactly("a", 0)));
@@ -155,7 +155,7 @@ class AppendMemoryTest {
   }
 
   @Test
-  void isRebuiltFromTheStore() {
+  void dedupIndexIsRebuiltOnReopen() {
     Append old = withId(ID, 0, append(event("a", "T")));
     Append recent = withId(new UUID(1, 1), 1, append(event("a", "T"), event("b", "T")));
     log.append(old, recent);

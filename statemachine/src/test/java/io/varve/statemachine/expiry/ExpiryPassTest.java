@@ -27,7 +27,7 @@ class ExpiryPassTest {
 
   @ParameterizedTest
   @ValueSource(ints = 2)
-  void returnsAllDuePositionsInLogOrderWhateverTheBitmapHolds(int pages, @TempDir Path directory) {
+  void returnsAllDuePositionsInLogOrderRegardlessOfBitmapSize(int pages, @TempDir Path directory) {
     try (StoreCore core =
         StoreCore.open(directory, StoreOptions.defaults().withFlushOnClose(false))) {
       Command.Builder command = Command.newBuilder().setFormat(Capability.NEWEST_LEVEL);
@@ -71,6 +71,6 @@ class ExpiryPassTest {
   @ValueSource(ints = {1, 100})
   @Tag("integration")
   void returnsAllDuePositionsWithMinimalAndAmpleBitmaps(int pages, @TempDir Path directory) {
-    returnsAllDuePositionsInLogOrderWhateverTheBitmapHolds(pages, directory);
+    returnsAllDuePositionsInLogOrderRegardlessOfBitmapSize(pages, directory);
   }
 }

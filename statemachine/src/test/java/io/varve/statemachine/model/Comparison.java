@@ -23,26 +23,25 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs generated histories and compares. Throws an {@link AssertionError} that gives the history as
- * a transcript at the first difference.
+ * Runs generated histories and compares the results. At the first difference, throws an {@link
+ * AssertionError} that contains the history as a transcript.
  */
 final class Comparison {
 
   private Comparison() {}
 
-  /** An entry of the Raft log; without a command it is Ratis's own. */
+  /** A Raft log entry; one without a command is internal to Ratis. */
   record LogEntry(long term, long index, Optional<Command> command) {}
 
   // ---- The model and one replica
 
   /**
-   * Applies a history to the model and to a replica: every outcome and, at the end and in the
-   * middle, every read must be equal.
+   * Applies a history to the model and a replica. Compares every outcome, and all reads halfway and
+   * at the end.
    *
-   * <p>A replica that says SCOPE_TOO_WIDE is believed where it can be true: the log has a small
-   * limit, the append is one that the model would have come to weigh the conditions of, the scope
-   * named has events to walk over, and with the labels it names the stretch is longer than the
-   * limit.
+   * <p>A replica's SCOPE_TOO_WIDE is accepted where it is plausible: the log has a small step
+   * limit, the model would have evaluated the append's conditions, and the scope's range and labels
+   * could exceed the limit.
    */
   static void withModel(Plan plan, Replica replica, Tally tally) {
     tally.nextTry();
@@ -55,7 +54,7 @@ final class Comparison {
       Optional<Command> command = next.get();
       LogEntry entry = new LogEntry(1, (long) log.size(), command);
       log.add(entry);
-      story.tell(entry);
+      story.add(entry);
       if (command.isEmpty()) {
         replica.advance(entry.term(), entry.index());
       } else {
@@ -64,7 +63,7 @@ final class Comparison {
         List<AppendOutcome> expected =
             model.apply(
                 command.get(),
-                believable(plan.scopeStepLimit(), command.get(), actual, headBefore));
+                plausibleBudget(plan.scopeStepLimit(), command.get(), actual, headBefore));
         story.check("outcomes", normalized(expected), normalized(actual));
         tally.count(command.get().getAppendBatch(), expected, headBefore);
       }
@@ -76,7 +75,7 @@ final class Comparison {
     story.checkReads(Reads.all(new ModelReader(model)), Reads.all(replica.reader()));
   }
 
-  /** The history's commands, each made when it is asked for: from the state it will meet. */
+  /** Returns the history's commands, each built lazily from the state it will be applied to. */
   private static List<Supplier<Optional<Command>>> commands(
       Plan plan, Planner planner, LogModel model) {
     List<Supplier<Optional<Command>>> commands = new ArrayList<>();
@@ -92,7 +91,7 @@ final class Comparison {
     return commands;
   }
 
-  static LogModel.Budget believable(
+  static LogModel.Budget plausibleBudget(
       long stepLimit, Command command, List<AppendOutcome> claimed, long headBefore) {
     if (stepLimit == Plans.NO_STEP_LIMIT) {
       return LogModel.Budget.UNLIMITED;
@@ -105,23 +104,23 @@ final class Comparison {
             && claimed.get(append) instanceof Refused refused
             && refused.refusal() == Refusal.SCOPE_TOO_WIDE
             && refused.field().equals(LogModel.scopeField(condition))
-            && mostSteps(batch.getAppends(append).getConditionsList(), headAfter) > stepLimit;
+            && maxSteps(batch.getAppends(append).getConditionsList(), headAfter) > stepLimit;
   }
 
   /**
-   * No leapfrog takes more steps. Each round of questions ends with a match or moves past at least
-   * one position, and a question costs at most what the dearest label does: one step per event
-   * type, or a bisection of a source's versions.
+   * Returns an upper bound on the steps of a leapfrog join. Each round of seeks finds a match or
+   * skips at least one position. A seek costs at most one step per event type, or a binary search
+   * of a source's versions.
    */
-  private static long mostSteps(List<Condition> conditions, long head) {
+  private static long maxSteps(List<Condition> conditions, long head) {
     long steps = 0;
     for (Condition condition : conditions) {
       ConcurrencyScope scope = condition.getConcurrencyScope();
       long rounds = Math.max(0, head - scope.getAfter()) + 3;
       for (FilterItem item : ModelIndexes.unwrap(scope.getFilter()).getAnyOfList()) {
         long labels = 5L + item.getTagsCount() + item.getFieldsCount();
-        long dearest = Math.max(item.getTypesCount(), Long.SIZE - Long.numberOfLeadingZeros(head));
-        steps += rounds * labels * Math.max(1, dearest);
+        long maxSeekCost = Math.max(item.getTypesCount(), Long.SIZE - Long.numberOfLeadingZeros(head));
+        steps += rounds * labels * Math.max(1, maxSeekCost);
       }
     }
     return steps;
@@ -165,12 +164,12 @@ final class Comparison {
       }
       LogEntry entry = new LogEntry(term, (long) log.size(), command);
       log.add(entry);
-      story.tell(entry);
+      story.add(entry);
       long head = state.head();
       outcomes.add(deliver(first, entry));
       if (command.isPresent()) {
         state.apply(
-            command.get(), believable(plan.scopeStepLimit(), command.get(), outcomes.get(i), head));
+            command.get(), plausibleBudget(plan.scopeStepLimit(), command.get(), outcomes.get(i), head));
         tally.count(command.get().getAppendBatch(), outcomes.get(i), head);
       }
       for (int r = 1; r < replicas.size(); r++) {
@@ -178,7 +177,7 @@ final class Comparison {
         List<Disturbance> script = disturbances.get(r - 1);
         Disturbance disturbance =
             script.isEmpty() ? Disturbance.NONE : script.get(i % script.size());
-        story.tell(r, disturbance);
+        story.add(r, disturbance);
         tally.count(disturbance.counted());
         if (disturbance == Disturbance.INSTALLED_AHEAD) {
           first.takeSnapshot(); // It has this entry already; the replica has not.
@@ -255,7 +254,7 @@ final class Comparison {
    *       is equal but recorded times, what salts change (the chain hash), and the applied index.
    * </ul>
    *
-   * @param sizes how large the pieces are, over and over: appends of a cut, entries of a join
+   * @param sizes group sizes, used cyclically: appends per split entry, or entries per join
    */
   static void regrouped(
       Plan plan, List<Integer> sizes, Supplier<? extends Replica> replicas, Tally tally) {
@@ -279,12 +278,12 @@ final class Comparison {
           continue;
         }
         LogEntry entry = new LogEntry(1, index++, command);
-        story.tell(entry);
+        story.add(entry);
         List<AppendOutcome> expected = deliver(whole, entry);
         outcomes.addAll(expected);
         long head = state.head();
         state.apply(
-            command.get(), believable(plan.scopeStepLimit(), command.get(), expected, head));
+            command.get(), plausibleBudget(plan.scopeStepLimit(), command.get(), expected, head));
         tally.count(command.get().getAppendBatch(), expected, head);
         if (command.get().hasFounding()) {
           joinedOutcomes.addAll(joiner.deliver(joined, pending));
@@ -323,15 +322,15 @@ final class Comparison {
         }
       }
       joinedOutcomes.addAll(joiner.deliver(joined, pending));
-      story.check("outcomes of joined entries", timeless(outcomes), timeless(joinedOutcomes));
+      story.check("outcomes of joined entries", withoutTimes(outcomes), withoutTimes(joinedOutcomes));
       Map<String, Object> reads = Reads.all(whole.reader());
       story.checkReads(reads, Reads.all(cut.reader()));
-      story.checkReads(timeless(reads), timeless(Reads.all(joined.reader())));
+      story.checkReads(withoutTimes(reads), withoutTimes(Reads.all(joined.reader())));
       story.check("state", whole.state(false), cut.state(false));
     }
   }
 
-  /** Numbers the entries of one way to group them. */
+  /** Assigns Raft indexes to the entries of one grouping. */
   private static final class Regrouper {
     private final List<Integer> sizes;
     private int size;
@@ -356,7 +355,7 @@ final class Comparison {
 
   // ---- What is compared
 
-  /** Messages are for people. */
+  /** Strips refusal messages, which are not part of the semantics. */
   static List<AppendOutcome> normalized(List<AppendOutcome> outcomes) {
     return outcomes.stream()
         .map(
@@ -368,21 +367,21 @@ final class Comparison {
         .toList();
   }
 
-  private static List<AppendOutcome> timeless(List<AppendOutcome> outcomes) {
-    return outcomes.stream().map(outcome -> (AppendOutcome) timeless((Object) outcome)).toList();
+  private static List<AppendOutcome> withoutTimes(List<AppendOutcome> outcomes) {
+    return outcomes.stream().map(outcome -> (AppendOutcome) withoutTimes((Object) outcome)).toList();
   }
 
-  private static Map<String, Object> timeless(Map<String, Object> reads) {
-    Map<String, Object> timeless = new LinkedHashMap<>();
-    reads.forEach((question, answer) -> timeless.put(question, timeless(answer)));
-    timeless.remove("recorded");
-    timeless.keySet().removeIf(question -> question.startsWith(Reads.POSITION_AT));
-    return timeless;
+  private static Map<String, Object> withoutTimes(Map<String, Object> reads) {
+    Map<String, Object> withoutTimes = new LinkedHashMap<>();
+    reads.forEach((question, answer) -> withoutTimes.put(question, withoutTimes(answer)));
+    withoutTimes.remove("recorded");
+    withoutTimes.keySet().removeIf(question -> question.startsWith(Reads.POSITION_AT));
+    return withoutTimes;
   }
 
-  private static Object timeless(Object answer) {
+  private static Object withoutTimes(Object answer) {
     if (answer instanceof Optional<?> optional) {
-      return optional.map(Comparison::timeless);
+      return optional.map(Comparison::withoutTimes);
     } else if (answer instanceof Appended a) {
       return new Appended(
           a.firstPosition(), a.lastPosition(), a.versions(), 0, a.replayed(), a.originPositions());
@@ -392,11 +391,11 @@ final class Comparison {
     return answer;
   }
 
-  /** Tells a failed comparison so that it can be understood and repeated as a transcript. */
+  /** Records the history, so that a failure can be read and replayed as a transcript. */
   private static final class Story {
     private final List<String> lines = new ArrayList<>();
 
-    void tell(LogEntry entry) {
+    void add(LogEntry entry) {
       entry
           .command()
           .ifPresentOrElse(
@@ -404,7 +403,7 @@ final class Comparison {
               () -> lines.add("# entry " + entry.index() + " is Ratis's own"));
     }
 
-    void tell(int replica, Disturbance disturbance) {
+    void add(int replica, Disturbance disturbance) {
       if (disturbance != Disturbance.NONE) {
         lines.add("# replica " + replica + " " + disturbance);
       }

@@ -14,13 +14,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The properties' comparisons find every seeded bug, within no more histories than a run of the
- * properties tries, and find nothing in sound models. Seeds are fixed: this is about the
- * comparisons and the generators, and must not depend on luck.
+ * The property tests' comparisons detect every seeded bug within a normal run's number of
+ * histories, and pass correct models. Seeds are fixed, so that the result does not depend on luck.
  */
 class ConvictionTest {
 
-  /** No more than the properties' own number of tries in CI. */
+  /** At most the property tests' number of tries in CI. */
   private static final int MAX_HISTORIES = 50;
 
   private static final Seeds SEEDS = Seeds.fixed(1, 20);
@@ -53,16 +52,16 @@ class ConvictionTest {
 
   private void checkMutant(Mutant mutant) {
     Generator<Plan> plans = Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
-    assertConvicted(
+    assertDetected(
         mutant, () -> Comparison.withModel(plans.next(random), mutant.replica(), new Tally()));
   }
 
   @ParameterizedTest
   @EnumSource
-  void everyMutantReplicaIsConvicted(ReplicaMutant mutant) {
+  void everyReplicaMutantIsDetected(ReplicaMutant mutant) {
     Generator<Plan> plans = Plans.plans(24, List.of(Plans.NO_STEP_LIMIT));
     Generator<List<Disturbance>> scripts = ReplicaEqualityTest.disturbanceScripts();
-    assertConvicted(
+    assertDetected(
         mutant,
         () ->
             Comparison.replicas(
@@ -73,10 +72,10 @@ class ConvictionTest {
   }
 
   @Test
-  void aDecisionThatDependsOnTheEntryIsConvicted() {
+  void outcomeThatDependsOnBatchingIsDetected() {
     Generator<Plan> plans = Plans.plans(24, List.of(Plans.NO_STEP_LIMIT));
     Generator<List<Integer>> sizes = ReplicaEqualityTest.groupSizes();
-    assertConvicted(
+    assertDetected(
         Mutant.ENTRY_DECIDED_AS_ONE,
         () ->
             Comparison.regrouped(
@@ -87,42 +86,42 @@ class ConvictionTest {
   }
 
   @Test
-  void aSoundModelIsAcquitted() {
-    SEEDS.quick().forEach(ConvictionTest::checkSoundModel);
+  void correctModelPasses() {
+    SEEDS.quick().forEach(ConvictionTest::checkCorrectModel);
   }
 
   @Test
   @Tag("integration")
-  void soundModelPassesOnRemainingSeeds() {
-    SEEDS.remaining().forEach(ConvictionTest::checkSoundModel);
+  void correctModelPassesOnRemainingSeeds() {
+    SEEDS.remaining().forEach(ConvictionTest::checkCorrectModel);
   }
 
-  private static void checkSoundModel(long seed) {
+  private static void checkCorrectModel(long seed) {
     Random random = Generator.random(seed);
 
     Generator<Plan> plans = Plans.plans(24, List.of(Plans.NO_STEP_LIMIT));
     Generator<List<Disturbance>> scripts = ReplicaEqualityTest.disturbanceScripts();
     Generator<List<Integer>> sizes = ReplicaEqualityTest.groupSizes();
     Plan plan = plans.next(random);
-    Comparison.withModel(plan, sound(), new Tally());
+    Comparison.withModel(plan, correctReplica(), new Tally());
     Comparison.replicas(
         plan,
         List.of(scripts.next(random), scripts.next(random)),
-        List.of(sound(), sound(), sound()),
+        List.of(correctReplica(), correctReplica(), correctReplica()),
         new Tally());
-    Comparison.regrouped(plan, sizes.next(random), ConvictionTest::sound, new Tally());
+    Comparison.regrouped(plan, sizes.next(random), ConvictionTest::correctReplica, new Tally());
   }
 
-  private static Replica sound() {
+  private static Replica correctReplica() {
     return new ModelReplica(new LogModel(), LogModel::new);
   }
 
-  private static void assertConvicted(Enum<?> mutant, Runnable comparison) {
+  private static void assertDetected(Enum<?> mutant, Runnable comparison) {
     for (int histories = 1; histories <= MAX_HISTORIES; histories++) {
       try {
         comparison.run();
-      } catch (AssertionError convicted) {
-        assertThat(convicted).hasMessageContaining("differ");
+      } catch (AssertionError detected) {
+        assertThat(detected).hasMessageContaining("differ");
         return;
       }
     }

@@ -22,14 +22,12 @@ import java.util.Set;
  * A replica made of a {@link StoreCore} on disk.
  *
  * <p>With {@code flushOnClose} a restart keeps everything and a kill falls back to a copy of the
- * newest snapshot, the oldest store that Ratis can meet. Without it a restart and a kill are the
+ * newest snapshot, the oldest store that Ratis can encounter. Without it a restart and a kill are the
  * same: the store reopens with what was flushed.
  */
 final class CoreReplica implements Replica {
 
-  /**
-   * Hundreds of stores are opened, with some hundred events each: large buffers cost most of it.
-   */
+  /** Tests open hundreds of tiny stores, so large buffers would dominate the cost. */
   static final StoreOptions SMALL =
       StoreOptions.defaults().withBlockCacheBytes(4 << 20).withWriteBufferBytes(1 << 20);
 
@@ -103,7 +101,7 @@ final class CoreReplica implements Replica {
     reopen(Optional.of(given));
   }
 
-  /** Leaves the store for a copy of another, or for an empty one. */
+  /** Replaces the store with a copy of another, or with an empty one. */
   private void reopen(Optional<Path> from) {
     core.close();
     FileTrees.delete(store);
@@ -111,7 +109,7 @@ final class CoreReplica implements Replica {
     core = StoreCore.open(store, options);
   }
 
-  /** A copy of the store as it now is, for tests that look into it or damage it. */
+  /** Returns a copy of the store, for tests that inspect or corrupt it. */
   Path checkpoint() {
     Path copy = scratch.fresh("checkpoint");
     core.checkpoint(copy);
@@ -125,7 +123,7 @@ final class CoreReplica implements Replica {
       StoreAudit.Report report = StoreAudit.run(copy);
       assertThat(report.problems()).as("problems that an audit finds").isEmpty();
       Map<String, Map<String, String>> dump = StoreDump.of(copy);
-      // How lists are cut into rows depends on when they were written; what they hold does not.
+      // Block boundaries depend on when the lists were written; their contents do not.
       dump.keySet().removeAll(Set.of("appends", "by_source", "labels"));
       dump.get("meta").keySet().removeIf(key -> key.matches("04|07.*"));
       List<Record> listed = new ArrayList<>();

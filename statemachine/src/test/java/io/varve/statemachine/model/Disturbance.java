@@ -1,12 +1,12 @@
 package io.varve.statemachine.model;
 
-/** What happens to a replica when it has applied an entry. */
+/** A fault or snapshot operation injected into a replica at an entry. */
 enum Disturbance {
   /** Nothing. */
   NONE("entries without a disturbance"),
-  /** It stops in good order and starts again. */
+  /** It shuts down cleanly and restarts. */
   RESTARTED("restarts"),
-  /** It is killed and starts again with what had reached the disk. */
+  /** It is killed, and restarts with only its flushed state. */
   KILLED("kills"),
   /** It takes a snapshot. */
   SNAPSHOT("snapshots"),
@@ -21,7 +21,7 @@ enum Disturbance {
     this.counted = counted;
   }
 
-  /** What it counts as in a {@link Tally}. */
+  /** Returns its counter's name in a {@link Tally}. */
   String counted() {
     return counted;
   }

@@ -29,17 +29,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Erasures, expiry and timers among appends, retries, pushes and scopes: the core does what the
- * model does.
+ * Compares the core with the model on erasures, expiry and timers, interleaved with appends,
+ * retries, pushes and scopes.
  */
 class ErasureAndExpiryTest {
   private static final Seeds SEEDS = Seeds.random(50);
   private static final Generator<Plan> HISTORIES = Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
 
-  /**
-   * The first entries are from before format level 4. Half of the histories go on to have timers.
-   */
-  private static void live(ModelWorld world, Plan plan) {
+  /** Runs a history that starts below format level 4. Half of the histories later use timers. */
+  private static void runHistory(ModelWorld world, Plan plan) {
     Planner planner = new Planner();
     world.bootstrap(plan, world.random.nextInt(1, 4));
     int early = world.random.nextInt(4);
@@ -58,18 +56,18 @@ class ErasureAndExpiryTest {
       if (early < 0 && world.model.head() > 0) {
         world.removeEvents();
       }
-      requireSameTimers(world.expected, world.shaken.reader());
+      requireSameTimers(world.expected, world.disturbed.reader());
     }
   }
 
   @Test
-  void replicasAnswerAsTheModelAndStayEqual() {
+  void replicasMatchModelAndEachOther() {
     SEEDS.quick().forEach(ErasureAndExpiryTest::checkReplicas);
   }
 
   @Test
   @Tag("integration")
-  void replicasAnswerAsTheModelAndStayEqualOnRemainingSeeds() {
+  void replicasMatchModelAndEachOtherOnRemainingSeeds() {
     SEEDS.remaining().forEach(ErasureAndExpiryTest::checkReplicas);
   }
 
@@ -77,8 +75,8 @@ class ErasureAndExpiryTest {
     Random random = Generator.random(seed);
     Plan plan = HISTORIES.next(random);
     try (ModelWorld world = new ModelWorld(random.nextLong())) {
-      live(world, plan);
-      for (LogReader reader : List.of(world.calm.reader(), world.shaken.reader())) {
+      runHistory(world, plan);
+      for (LogReader reader : List.of(world.stable.reader(), world.disturbed.reader())) {
         assertThat(Reads.differences(Reads.all(world.expected), Reads.all(reader))).isEmpty();
         assertThat(reader.gone()).isEqualTo(world.expected.gone());
         for (long position = 0; position <= reader.head(); position++) {
@@ -87,8 +85,8 @@ class ErasureAndExpiryTest {
               .isEqualTo(world.expected.chainHash(position));
         }
       }
-      Reads.FILTERS.forEach(filter -> world.checkGaps(world.calm.reader(), filter));
-      assertThat(world.shaken.state(true)).isEqualTo(world.calm.state(true));
+      Reads.FILTERS.forEach(filter -> world.checkGaps(world.stable.reader(), filter));
+      assertThat(world.disturbed.state(true)).isEqualTo(world.stable.state(true));
     }
   }
 
@@ -115,7 +113,7 @@ class ErasureAndExpiryTest {
             () -> {
               for (int seed = 0; seed < 20; seed++) {
                 try (ModelWorld world = new ModelWorld(seed, bug.model(), "default")) {
-                  live(world, HISTORIES.next(random));
+                  runHistory(world, HISTORIES.next(random));
                 }
               }
             })
@@ -140,13 +138,13 @@ class ErasureAndExpiryTest {
   }
 
   @Test
-  void goingBackBringsNothingBackAndLeavesASoundStore() {
+  void pointInTimeRestoreKeepsRemovalsAndPassesAudit() {
     SEEDS.quick().forEach(ErasureAndExpiryTest::checkRestore);
   }
 
   @Test
   @Tag("integration")
-  void goingBackBringsNothingBackAndLeavesASoundStoreOnRemainingSeeds() {
+  void pointInTimeRestoreKeepsRemovalsAndPassesAuditOnRemainingSeeds() {
     SEEDS.remaining().forEach(ErasureAndExpiryTest::checkRestore);
   }
 
@@ -154,11 +152,11 @@ class ErasureAndExpiryTest {
     Random random = Generator.random(seed);
     Plan plan = HISTORIES.next(random);
     try (ModelWorld world = new ModelWorld(random.nextLong())) {
-      live(world, plan);
+      runHistory(world, plan);
       long until =
           world.random.nextLong(
               Planner.CLOCK_START, Math.max(Planner.CLOCK_START, world.model.recordedMicros()) + 1);
-      Path copy = world.calm.checkpoint();
+      Path copy = world.stable.checkpoint();
       RestoredStore.RestoreResult taken;
       try {
         taken =

@@ -68,11 +68,11 @@ class IndexModelTest {
     boolean ofTenant = random.nextBoolean();
     try (ModelWorld world =
         new ModelWorld(random.nextLong(), new LogModel(), ofTenant ? "log" : "default")) {
-      live(world, plan);
+      runHistory(world, plan);
       assertThat(
-              Reads.differences(Reads.all(world.expected), Reads.all(world.reader(world.shaken))))
+              Reads.differences(Reads.all(world.expected), Reads.all(world.reader(world.disturbed))))
           .allMatch(difference -> ofTenant && difference.startsWith("log identity"));
-      assertThat(world.shaken.state(true)).isEqualTo(world.calm.state(true));
+      assertThat(world.disturbed.state(true)).isEqualTo(world.stable.state(true));
       checkRewind(world);
       if (ofTenant) {
         checkImage(world);
@@ -80,7 +80,7 @@ class IndexModelTest {
     }
   }
 
-  private void live(ModelWorld world, Plan plan) {
+  private void runHistory(ModelWorld world, Plan plan) {
     tally.nextTry();
     Planner planner = new Planner();
     IndexCommands indexes = new IndexCommands(world.random);
@@ -104,7 +104,7 @@ class IndexModelTest {
       Filter filter = indexes.withFields(indexes.pick(Reads.FILTERS));
       checkScopes(world, filter);
       checkReads(world, filter);
-      checkGaps(world, world.reader(world.calm));
+      checkGaps(world, world.reader(world.stable));
     }
   }
 
@@ -132,7 +132,7 @@ class IndexModelTest {
   private void checkReads(ModelWorld world, Filter filter) {
     List<IndexStatus> statuses = world.expected.indexStatuses(true);
     statuses.forEach(status -> tally.count(status.getState().name()));
-    LogReader reader = world.reader(world.random.nextBoolean() ? world.calm : world.shaken);
+    LogReader reader = world.reader(world.random.nextBoolean() ? world.stable : world.disturbed);
     assertThat(reader.indexStatuses(true)).isEqualTo(statuses);
     long from = world.random.nextLong(1, reader.head() + 2);
     if (!world.model.indexes().areReady(filter)) {
@@ -183,18 +183,18 @@ class IndexModelTest {
             () -> {
               for (int seed = 0; seed < 40; seed++) {
                 try (ModelWorld world = new ModelWorld(seed)) {
-                  live(world, HISTORIES.next(random));
+                  runHistory(world, HISTORIES.next(random));
                   List<ExpiryMark> marks =
                       switch (kind) {
                         case "floor" -> List.of(Owner.APPLICATION.floor());
                         case "labels" -> Owner.APPLICATION.labels("", "", List.of("x:1"));
                         default ->
-                            world.calm.reader().indexes().all().stream()
+                            world.stable.reader().indexes().all().stream()
                                 .map(ExpiryMark::index)
                                 .toList();
                       };
                   long position = finding.equals("missed gap") ? 0 : world.model.head();
-                  Path copy = world.calm.checkpoint();
+                  Path copy = world.stable.checkpoint();
                   try (LogStore store = LogStore.open(copy, CoreReplica.SMALL)) {
                     Batch batch = new Batch();
                     marks.forEach(mark -> store.defaultLog().gone().putMark(batch, mark, position));
@@ -215,7 +215,7 @@ class IndexModelTest {
       return;
     }
     long until = events.get(world.random.nextInt(events.size())).recordedMicros();
-    Path copy = world.calm.checkpoint();
+    Path copy = world.stable.checkpoint();
     RestoredStore.begin(copy, CoreReplica.SMALL, RestorePoint.recordedBy(until), Planner.id(99));
     try (TestLog restored = TestLog.open(copy, CoreReplica.SMALL)) {
       finishAndCompareWithScans(world, restored, world.log);
@@ -224,7 +224,7 @@ class IndexModelTest {
   }
 
   private static void checkImage(ModelWorld world) {
-    Path copy = world.shaken.checkpoint();
+    Path copy = world.disturbed.checkpoint();
     try (TestLog store = TestLog.open(copy, CoreReplica.SMALL)) {
       TestMoves.copy(store.core());
       assertThat(reader(store, "copy").indexStatuses(true))

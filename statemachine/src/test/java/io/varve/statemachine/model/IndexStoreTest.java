@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the model's histories do not reach: older levels, limits, system sources and damage. */
+/** Cases that the model's histories miss: older levels, limits, system sources and corruption. */
 class IndexStoreTest {
   @TempDir private Path store;
 

@@ -46,11 +46,11 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * The semantics of the log: a list of events, a list of the appends that landed, and loops over
- * them. No index, no cache, no store. Where the core and this class differ, one of them is wrong.
+ * The reference model of the log: plain lists of events and committed appends, without an index,
+ * cache or store. Where the core and this class differ, one of them is wrong.
  *
- * <p>Messages of refusals are empty here: they are for people and no part of the semantics. An
- * expired event stays in the list, and its position is noted.
+ * <p>Refusal messages are empty, since they are not part of the semantics. An expired event stays
+ * in the list, and its position is recorded.
  *
  * <p>The rules that a mutant may break are protected methods; see {@link Mutant}.
  */
@@ -58,7 +58,7 @@ class LogModel {
 
   /**
    * Whether deciding a scope took more steps than the log allows. The model does not walk posting
-   * lists, so it cannot count; a comparison asks the core, and checks what the core may say: see
+   * lists, so it cannot count; a comparison uses the core's outcome if it is plausible: see
    * {@link Comparison}.
    */
   interface Budget {
@@ -75,10 +75,10 @@ class LogModel {
   }
 
   /**
-   * A number of an origin that landed.
+   * A committed sequence number of a buffer.
    *
-   * @param event what it stands for; empty = it is a void
-   * @param position where that landed; 0 = it is a void
+   * @param event its event; empty for a void
+   * @param position the event's position; 0 for a void
    */
   record Taken(Optional<NewEvent> event, long position) {}
 
@@ -90,26 +90,26 @@ class LogModel {
   }
 
   /**
-   * A number of a run.
+   * A sequence number in a push.
    *
-   * @param event what it stands for; empty = it is a void
-   * @param field where it stands in the append
+   * @param event its event; empty for a void
+   * @param field its field path in the append
    */
   record Numbered(long number, Optional<NewEvent> event, String field) {}
 
-  /** An append with an id that landed. */
+  /** A committed append that has an id. */
   record Landed(ByteString id, List<NewEvent> events, Appended answer) {}
 
   private boolean founded;
   private ByteString logIdentity = ByteString.EMPTY;
   private long dedupWindow;
   private final List<StoredEvent> events = new ArrayList<>();
-  private final List<Landed> landed = new ArrayList<>();
+  private final List<Landed> committed = new ArrayList<>();
 
-  /** The numbers of each buffer that landed, from 1. */
+  /** Each buffer's committed sequence numbers, from 1. */
   private final Map<Buffer, List<Taken>> taken = new LinkedHashMap<>();
 
-  /** The events as they landed, before any was erased. */
+  /** The events as committed, before any erasure. */
   private final List<StoredEvent> originals = new ArrayList<>();
 
   private final NavigableSet<Long> expired = new TreeSet<>();
@@ -124,7 +124,7 @@ class LogModel {
 
   LogModel() {}
 
-  /** Takes over another model's state; the two are independent from then on. */
+  /** Creates an independent copy of another model. */
   LogModel(LogModel other) {
     founded = other.founded;
     logIdentity = other.logIdentity;
@@ -136,7 +136,7 @@ class LogModel {
     indexes.copyFrom(other.indexes);
     chain = new ModelChain(other.chain);
     formatLevel = other.formatLevel;
-    landed.addAll(other.landed);
+    committed.addAll(other.committed);
     other.taken.forEach((buffer, numbers) -> taken.put(buffer, new ArrayList<>(numbers)));
   }
 
@@ -187,7 +187,7 @@ class LogModel {
     }
   }
 
-  /** The log is founded once; whatever says so later is ignored. */
+  /** The log is bootstrapped once; later bootstrap commands are ignored. */
   protected boolean ignoresFounding() {
     return founded;
   }
@@ -201,7 +201,7 @@ class LogModel {
       return refused(Refusal.INVALID_ARGUMENT, malformed.get());
     }
     if (append.hasOrigin()) {
-      return uncompared(takeRun(append, recordedTime(stampedMicros)));
+      return uncompared(applyPush(append, recordedTime(stampedMicros)));
     }
     Optional<AppendOutcome> byId = append.hasAppendId() ? decideById(append) : Optional.empty();
     if (byId.isPresent()) {
@@ -211,7 +211,7 @@ class LogModel {
     if (byConditions.isPresent()) {
       return byConditions.get();
     }
-    return land(append, recordedTime(stampedMicros));
+    return commit(append, recordedTime(stampedMicros));
   }
 
   // ---- Field indexes
@@ -222,7 +222,7 @@ class LogModel {
         .apply(command)
         .ifPresent(
             record ->
-                land(
+                commit(
                     Append.newBuilder().addEvents(record).build(),
                     recordedTime(command.getStamped().getRecordedMicros())));
   }
@@ -239,7 +239,7 @@ class LogModel {
     for (ModelTimers.Pending timer :
         pendingTimers().stream().limit(command.getMaxPerLog()).toList()) {
       if (isDue(timer, command.getDueMicros())) {
-        land(timer.firing(), recordedTime(command.getStamped().getRecordedMicros()));
+        commit(timer.firing(), recordedTime(command.getStamped().getRecordedMicros()));
       }
     }
     return new Appended(first, head(), List.of(), recordedMicros(), false);
@@ -254,7 +254,7 @@ class LogModel {
     return true;
   }
 
-  /** In the order in which they fire. */
+  /** Returns the pending timers in firing order. */
   final List<ModelTimers.Pending> pendingTimers() {
     Map<List<String>, StoredEvent> newest = new HashMap<>();
     originals.stream()
@@ -267,7 +267,7 @@ class LogModel {
         .toList();
   }
 
-  // ---- Letting go
+  // ---- Erasure and retention
 
   private void erase(Erase erase) {
     saltSeed = erase.getStamped().getSaltSeed();
@@ -308,7 +308,7 @@ class LogModel {
                   .setSource(source)
                   .setType(SystemType.NOTICE.type())
                   .setData(ByteString.copyFromUtf8(json.replace(", ", ",")));
-          land(
+          commit(
               Append.newBuilder().addEvents(notice).build(),
               recordedTime(erase.getStamped().getRecordedMicros()));
         });
@@ -341,7 +341,7 @@ class LogModel {
         .anyMatch(this::isGone);
   }
 
-  /** An origin's answer where some of its numbers are gone. */
+  /** Adjusts a push's outcome if some of its events have been erased or expired. */
   private AppendOutcome uncompared(AppendOutcome outcome) {
     if (!(outcome instanceof Appended answer)
         || answer.originPositions().stream().noneMatch(this::isGone)) {
@@ -371,7 +371,7 @@ class LogModel {
     return originals;
   }
 
-  // ---- What is malformed
+  // ---- Validation
 
   /** The field at fault, if the append is malformed. */
   private static Optional<String> malformedField(Append append) {
@@ -484,10 +484,10 @@ class LogModel {
     return Optional.empty();
   }
 
-  // ---- What its origin decides
+  // ---- Pushes
 
-  /** Skips what has landed of a run, lands the rest; or refuses it whole. */
-  protected AppendOutcome takeRun(Append append, long recordedMicros) {
+  /** Skips a push's committed prefix and commits the rest, or rejects the entire push. */
+  protected AppendOutcome applyPush(Append append, long recordedMicros) {
     Origin origin = append.getOrigin();
     List<Taken> before = taken(origin);
     if (leavesGap(origin.getFirstSequence(), before.size())) {
@@ -495,11 +495,11 @@ class LogModel {
           Refusal.SEQUENCE_GAP, "append.origin.first_sequence", "", before.size() + 1L);
     }
     Append.Builder rest = append.toBuilder().clearEvents();
-    List<Numbered> landing = new ArrayList<>();
+    List<Numbered> toCommit = new ArrayList<>();
     List<Long> positions = new ArrayList<>();
     for (Numbered number : numbers(append)) {
       if (number.number() > before.size()) {
-        landing.add(number);
+        toCommit.add(number);
         number.event().ifPresent(rest::addEvents);
       } else {
         Taken earlier = before.get((int) number.number() - 1);
@@ -509,37 +509,37 @@ class LogModel {
         positions.add(earlier.position());
       }
     }
-    if (landing.isEmpty()) {
+    if (toCommit.isEmpty()) {
       return skipped(positions, recordedMicros);
     }
-    Appended landed = land(rest.build(), recordedMicros);
-    long position = landed.firstPosition();
-    for (Numbered number : landing) {
+    Appended committed = commit(rest.build(), recordedMicros);
+    long position = committed.firstPosition();
+    for (Numbered number : toCommit) {
       Taken now = new Taken(number.event(), number.event().isPresent() ? position++ : 0);
       taken(origin).add(now);
       positions.add(now.position());
     }
     return new Appended(
-        landed.firstPosition(),
-        landed.lastPosition(),
-        landed.versions(),
+        committed.firstPosition(),
+        committed.lastPosition(),
+        committed.versions(),
         recordedMicros,
         false,
         positions);
   }
 
-  /** Numbers have no gaps. */
+  /** Sequence numbers must be contiguous. */
   protected boolean leavesGap(long first, long last) {
     return first > last + 1;
   }
 
-  /** What has landed under a number must come again as it was. */
+  /** A retried sequence number must have its original content. */
   protected boolean isSame(Numbered again, Taken earlier) {
     return again.event().equals(earlier.event())
         || (again.event().isPresent() && isGone(earlier.position()));
   }
 
-  /** All of a run had landed: answered with the time of its newest event, if it has one. */
+  /** Returns a duplicate push's result, with the time of its newest event if it has one. */
   protected Appended skipped(List<Long> positions, long now) {
     long recorded = now;
     for (long position : positions) {
@@ -550,12 +550,12 @@ class LogModel {
     return new Appended(0, 0, List.of(), recorded, true, positions);
   }
 
-  /** What landed under each number of a buffer, from 1; remembered for ever. */
+  /** Returns a buffer's committed sequence numbers, from 1. They are never evicted. */
   protected List<Taken> taken(Origin origin) {
     return taken.computeIfAbsent(Buffer.of(origin), buffer -> new ArrayList<>());
   }
 
-  /** The numbers of a run: the voids' are named, the events take the others in order. */
+  /** Numbers a push: voids have explicit sequence numbers, and events take the rest in order. */
   protected static List<Numbered> numbers(Append run) {
     List<Numbered> numbers = new ArrayList<>();
     List<Long> voids = run.getOrigin().getVoidsList();
@@ -573,11 +573,11 @@ class LogModel {
     return numbers;
   }
 
-  // ---- What its id decides
+  // ---- Deduplication
 
-  /** The answer, if the append id alone decides it. Asked before any condition. */
+  /** Returns the outcome if the append id alone decides it. Checked before any condition. */
   protected Optional<AppendOutcome> decideById(Append append) {
-    for (Landed earlier : landed) {
+    for (Landed earlier : committed) {
       if (earlier.id().equals(append.getAppendId().getId()) && remembered(earlier)) {
         return Optional.of(
             sameEvents(earlier, append)
@@ -600,17 +600,17 @@ class LogModel {
     return earlier.answer().firstPosition() > head() - dedupWindow;
   }
 
-  /** An append that was first sent when the head was so old may have landed and been forgotten. */
+  /** Whether an append first sent at this head may have committed and left the dedup window. */
   protected boolean mayBeForgotten(long knownPosition) {
     return knownPosition < head() - dedupWindow;
   }
 
-  /** Other conditions with the same events are still the same append; other events are not. */
+  /** Deduplication compares events and ignores conditions. */
   protected boolean sameEvents(Landed earlier, Append append) {
     return earlier.events().equals(append.getEventsList()) || isGone(earlier.answer());
   }
 
-  /** The original answer, marked. */
+  /** Returns the original result, marked as replayed. */
   protected Appended replayed(Landed earlier) {
     Appended original = earlier.answer();
     return new Appended(
@@ -623,9 +623,9 @@ class LogModel {
         isGone(original));
   }
 
-  // ---- What its conditions decide
+  // ---- Conditions
 
-  /** The answer, if the conditions keep the append from landing. Refusals win over conflicts. */
+  /** Returns the outcome if a condition fails. Refusals take precedence over conflicts. */
   protected Optional<AppendOutcome> decideByConditions(Append append, int index, Budget budget) {
     List<Condition> conditions = append.getConditionsList();
     for (int i = 0; i < conditions.size(); i++) {
@@ -654,7 +654,7 @@ class LogModel {
     return failed.isEmpty() ? Optional.empty() : Optional.of(new Conflict(failed));
   }
 
-  /** The field that a scope is refused under when it is too wide. */
+  /** Returns the field path reported for a scope that is too wide. */
   static String scopeField(int condition) {
     return "append.conditions[" + condition + "].concurrency_scope";
   }
@@ -720,15 +720,15 @@ class LogModel {
         && item.getFieldsList().stream().allMatch(field -> indexes.matches(field, event));
   }
 
-  // ---- Landing
+  // ---- Commit
 
   /** Recorded time never runs backwards along the log. */
   protected long recordedTime(long stampedMicros) {
     return Math.max(stampedMicros, recordedMicros());
   }
 
-  /** All of the append's events land, adjacent and in order. */
-  protected Appended land(Append append, long recordedMicros) {
+  /** Commits all of the append's events, contiguously and in order. */
+  protected Appended commit(Append append, long recordedMicros) {
     if (append.getEventsCount() == 0) {
       return new Appended(0, 0, List.of(), recordedMicros, false); // check-only
     }
@@ -746,12 +746,12 @@ class LogModel {
     long first = last - append.getEventsCount() + 1;
     Appended answer = new Appended(first, last, touched, recordedMicros, false);
     if (append.hasAppendId()) {
-      landed.add(new Landed(append.getAppendId().getId(), append.getEventsList(), answer));
+      committed.add(new Landed(append.getAppendId().getId(), append.getEventsList(), answer));
     }
     return answer;
   }
 
-  /** The numbers that the events of an append take in its buffer; zeros without an origin. */
+  /** Returns the sequence numbers of an append's events; zeros without an origin. */
   private List<Long> sequences(Append append) {
     if (!append.hasOrigin()) {
       return Collections.nCopies(append.getEventsCount(), 0L);
@@ -784,7 +784,7 @@ class LogModel {
         saltSeed);
   }
 
-  // ---- What can be asked
+  // ---- Queries
 
   final boolean founded() {
     return founded;
@@ -816,19 +816,19 @@ class LogModel {
     return version;
   }
 
-  /** The highest number of a buffer that landed. */
+  /** Returns a buffer's highest committed sequence number. */
   final long lastSequence(String clientId, String bufferId) {
     return taken(Origin.newBuilder().setClientId(clientId).setBufferId(bufferId).build()).size();
   }
 
-  /** The position at which a buffer's number landed; 0 for a void. */
+  /** Returns the position of a buffer's sequence number; 0 for a void. */
   final long positionOf(String clientId, String bufferId, long sequence) {
     return taken(Origin.newBuilder().setClientId(clientId).setBufferId(bufferId).build())
         .get((int) sequence - 1)
         .position();
   }
 
-  /** All that landed of all buffers. */
+  /** Returns the committed sequence numbers of all buffers. */
   protected final Map<Buffer, List<Taken>> taken() {
     return taken;
   }
@@ -879,9 +879,9 @@ class LogModel {
     return events;
   }
 
-  /** All appends with an id that landed, oldest first, forgotten ones included. */
-  protected final List<Landed> landed() {
-    return landed;
+  /** Returns all committed appends with an id, oldest first, even outside the dedup window. */
+  protected final List<Landed> committed() {
+    return committed;
   }
 
   /** The newest event that a filter matches: its position, or 0. */
@@ -895,9 +895,9 @@ class LogModel {
     return newest;
   }
 
-  /** The original answer to an append, marked, while its id is remembered. */
-  final Optional<Appended> landedAs(ByteString id) {
-    for (Landed earlier : landed) {
+  /** Returns an append's original result, marked as replayed, within the dedup window. */
+  final Optional<Appended> findAppend(ByteString id) {
+    for (Landed earlier : committed) {
       if (earlier.id().equals(id) && remembered(earlier)) {
         return Optional.of(replayed(earlier));
       }

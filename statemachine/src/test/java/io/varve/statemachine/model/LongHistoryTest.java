@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What only shows in histories longer than the properties' own: kept chain hashes, and rows of
- * forgotten appends being trimmed from the store.
+ * Covers behavior that needs longer histories than the property tests have: stored chain hashes,
+ * and trimming of append ids outside the dedup window.
  */
 @Tag("integration")
 class LongHistoryTest {
@@ -32,7 +32,7 @@ class LongHistoryTest {
   private static final int WINDOW = 5_000;
 
   @Test
-  void replicasStayEqualAndForgottenAppendsAreTrimmed() {
+  void replicasStayEqualAndOldAppendIdsAreTrimmed() {
     StoreOptions options = StoreOptions.defaults();
     try (Scratch scratch = new Scratch();
         CoreReplica steady = new CoreReplica(scratch, options);
@@ -72,9 +72,7 @@ class LongHistoryTest {
     }
   }
 
-  /**
-   * The newest and the oldest remembered append, and two that are forgotten, one of them trimmed.
-   */
+  /** Retries the newest and oldest append in the dedup window, and two outside it, one trimmed. */
   private static void assertRetries(CoreReplica replica, long head) {
     int last = ENTRIES * APPENDS - 1;
     int firstRemembered = (int) ((head - WINDOW) / EVENTS); // Begins at head − N + 1.

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each log of a store gets what the model gives a log that is alone. */
+/** Each log of a shared store behaves like the model of a single log. */
 @Tag("integration")
 class ManyLogsTest {
   private static final List<String> NAMES = List.of("default", "a", "a.", "tenant-7");
@@ -40,7 +40,7 @@ class ManyLogsTest {
   private static final Generator<List<Plan>> HISTORIES =
       Plans.plans(15, List.of(Plans.NO_STEP_LIMIT)).list(NAMES.size(), NAMES.size());
 
-  /** One log: its history still to come, and what it must hold by now. */
+  /** One log, with its remaining history and expected state. */
   private static final class Tenant {
     final String name;
     final Iterator<Plan.Entry> entries;
@@ -55,15 +55,15 @@ class ManyLogsTest {
     }
   }
 
-  /** Two replicas: one is left in peace, the other forgets, restarts and goes back to snapshots. */
+  /** Two replicas: one undisturbed, and one with cache evictions, restarts and kills. */
   private static final class Cluster implements AutoCloseable {
     final Scratch scratch = new Scratch();
-    final CoreReplica calm = new CoreReplica(scratch, CoreReplica.SMALL);
-    final CoreReplica shaken;
+    final CoreReplica stable = new CoreReplica(scratch, CoreReplica.SMALL);
+    final CoreReplica disturbed;
     final List<ByteString> raftLog = new ArrayList<>();
 
     Cluster(boolean flushes) {
-      shaken =
+      disturbed =
           new CoreReplica(
               scratch, CoreReplica.SMALL.withNameCacheBytes(1).withFlushOnClose(flushes));
     }
@@ -71,33 +71,33 @@ class ManyLogsTest {
     List<AppendOutcome> apply(Command.Builder command) {
       raftLog.add(command.setFormat(Capability.LOGS.level()).build().toByteString());
       int index = raftLog.size() - 1;
-      List<AppendOutcome> outcomes = calm.apply(1, index, raftLog.get(index));
-      assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
+      List<AppendOutcome> outcomes = stable.apply(1, index, raftLog.get(index));
+      assertThat(disturbed.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
       return outcomes;
     }
 
-    void shake(Random random) {
+    void disturb(Random random) {
       switch (random.nextInt(16)) {
-        case 0 -> shaken.restart();
-        case 1 -> shaken.kill();
-        case 2, 3 -> shaken.takeSnapshot();
+        case 0 -> disturbed.restart();
+        case 1 -> disturbed.kill();
+        case 2, 3 -> disturbed.takeSnapshot();
         default -> {}
       }
-      for (int index = (int) shaken.appliedIndex() + 1; index < raftLog.size(); index++) {
-        shaken.apply(1, index, raftLog.get(index));
+      for (int index = (int) disturbed.appliedIndex() + 1; index < raftLog.size(); index++) {
+        disturbed.apply(1, index, raftLog.get(index));
       }
     }
 
     @Override
     public void close() {
-      calm.close();
-      shaken.close();
+      stable.close();
+      disturbed.close();
       scratch.close();
     }
   }
 
   @Test
-  void eachLogGetsWhatItWouldAlone() {
+  void interleavedLogsEachMatchAnIsolatedModel() {
     SEEDS.forEach(ManyLogsTest::checkIsolation);
   }
 
@@ -105,7 +105,7 @@ class ManyLogsTest {
     Random random = Generator.random(seed);
     List<Plan> plans = HISTORIES.next(random);
     try (Cluster cluster = new Cluster(random.nextBoolean())) {
-      List<Tenant> tenants = found(cluster, plans);
+      List<Tenant> tenants = bootstrap(cluster, plans);
       long clock = Planner.CLOCK_START;
       while (tenants.stream().anyMatch(tenant -> tenant.entries.hasNext())) {
         clock += random.nextInt(-1, 4);
@@ -118,18 +118,18 @@ class ManyLogsTest {
           // Its name stays taken.
           cluster.apply(create(List.of(leaving.name)));
         }
-        cluster.shake(random);
+        cluster.disturb(random);
       }
       for (Tenant tenant : tenants) {
-        requireHeld(tenant, cluster.calm);
-        requireHeld(tenant, cluster.shaken);
+        assertMatchesModel(tenant, cluster.stable);
+        assertMatchesModel(tenant, cluster.disturbed);
       }
-      assertThat(cluster.shaken.state(true)).isEqualTo(cluster.calm.state(true));
+      assertThat(cluster.disturbed.state(true)).isEqualTo(cluster.stable.state(true));
     }
   }
 
   @Test
-  void goingBackToATimeTakesEveryLogBack() {
+  void pointInTimeRestoreRewindsEveryLog() {
     SEEDS.forEach(ManyLogsTest::checkRestore);
   }
 
@@ -137,7 +137,7 @@ class ManyLogsTest {
     Random random = Generator.random(seed);
     List<Plan> plans = HISTORIES.next(random);
     try (Cluster cluster = new Cluster(true)) {
-      List<Tenant> tenants = found(cluster, plans);
+      List<Tenant> tenants = bootstrap(cluster, plans);
       List<LogModel> then = List.of();
       long until = Planner.CLOCK_START + random.nextInt(1, 4);
       for (long clock = Planner.CLOCK_START; clock < Planner.CLOCK_START + 12; clock++) {
@@ -146,7 +146,7 @@ class ManyLogsTest {
           then = tenants.stream().map(tenant -> new LogModel(tenant.model)).toList();
         }
       }
-      Path copy = cluster.calm.checkpoint();
+      Path copy = cluster.stable.checkpoint();
 
       RestoredStore.begin(copy, CoreReplica.SMALL, RestorePoint.recordedBy(until), Planner.id(99));
 
@@ -154,7 +154,7 @@ class ManyLogsTest {
       try (StoreCore core = StoreCore.open(copy, CoreReplica.SMALL)) {
         for (int i = 0; i < NAMES.size(); i++) {
           LogReader restored = reader(NAMES.get(i), core.reader(), core.logs());
-          // Ids that the copy had forgotten stay so, and a void has no time to go back to.
+          // Evicted append ids stay evicted, and voids have no timestamp to rewind by.
           assertThat(differences(then.get(i), restored))
               .as(NAMES.get(i))
               .allMatch(
@@ -162,13 +162,13 @@ class ManyLogsTest {
                       difference.startsWith("append ") || difference.startsWith("last number"));
           assertThat(restored.logIdentity())
               .isNotEqualTo(
-                  reader(NAMES.get(i), cluster.calm.reader(), cluster.calm.logs()).logIdentity());
+                  reader(NAMES.get(i), cluster.stable.reader(), cluster.stable.logs()).logIdentity());
         }
       }
     }
   }
 
-  private static List<Tenant> found(Cluster cluster, List<Plan> plans) {
+  private static List<Tenant> bootstrap(Cluster cluster, List<Plan> plans) {
     Command founding = Planner.founding(plans.get(0));
     cluster.apply(founding.toBuilder());
     cluster.apply(create(NAMES.subList(1, NAMES.size())));
@@ -230,7 +230,7 @@ class ManyLogsTest {
     }
   }
 
-  private static void requireHeld(Tenant tenant, CoreReplica replica) {
+  private static void assertMatchesModel(Tenant tenant, CoreReplica replica) {
     if (tenant.dropped) {
       assertThat(replica.logs().find(tenant.name).orElseThrow().dropped()).isTrue();
       assertThatThrownBy(() -> reader(tenant.name, replica.reader(), replica.logs()).head())

@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The core decides and answers as the model does, whatever the history. */
+/** The core's outcomes and reads match the model's on random histories. */
 class ModelAgreementTest {
 
   private static final Seeds SEEDS = Seeds.random(50);

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** The chain hash of a model, after docs/storage-format.md. It keeps every hash for ever. */
+/** The model's chain hash, as docs/storage-format.md specifies. Keeps every hash. */
 final class ModelChain {
   private final List<ByteString> hashes;
 
@@ -29,7 +29,7 @@ final class ModelChain {
     return hashes.get((int) position);
   }
 
-  /** Goes on by an event of the default log, and returns its stored form. */
+  /** Extends the chain with an event of the default log, and returns its stored form. */
   StoredEvent append(RecordedEvent event, int format, ByteString seed) {
     ByteString salt =
         sha256(
@@ -49,7 +49,7 @@ final class ModelChain {
                     .sum();
     ByteString kept = record.substring(0, erasableFrom);
     if (format == 2) {
-      // A message of one string is that string behind one byte.
+      // A StringValue is encoded as one tag byte and the length-prefixed string.
       kept = kept.concat(StringValue.of(event.getSource()).toByteString().substring(1));
     }
     hashes.add(

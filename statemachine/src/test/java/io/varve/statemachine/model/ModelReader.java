@@ -33,7 +33,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
-/** What the log answers to readers: filters over the model's list of events. */
+/** A reader that scans the model's list of events. */
 final class ModelReader implements LogReader {
 
   private final LogModel model;
@@ -144,7 +144,7 @@ final class ModelReader implements LogReader {
   public Optional<AppendOutcome.Appended> append(UUID id) {
     ByteBuffer bytes = ByteBuffer.allocate(16);
     bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip();
-    return model.landedAs(ByteString.copyFrom(bytes));
+    return model.findAppend(ByteString.copyFrom(bytes));
   }
 
   @Override

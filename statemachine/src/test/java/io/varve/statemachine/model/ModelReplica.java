@@ -8,10 +8,7 @@ import io.varve.statemachine.LogReader;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/**
- * A replica made of models, correct unless its model is a mutant. It is what the properties are
- * tried on to show that they convict.
- */
+/** A replica backed by a model. With a mutant, it shows that the property tests detect bugs. */
 class ModelReplica implements Replica {
 
   private LogModel model;
@@ -87,7 +84,7 @@ class ModelReplica implements Replica {
   public Object state(boolean withIndex) {
     return List.of(
         model.events(),
-        model.landed(),
+        model.committed(),
         model.taken(),
         model.dedupWindow(),
         withIndex ? appliedIndex : 0);

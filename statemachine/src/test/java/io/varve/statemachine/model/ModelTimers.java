@@ -9,7 +9,7 @@ import io.varve.statemachine.AppendOutcome.Appended;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TimerSlot;
 
-/** The model's timer records, after docs/storage-format.md. Times are whole microseconds. */
+/** The model's timer records, per docs/storage-format.md. Times are whole microseconds. */
 final class ModelTimers {
   static final String SOURCES = "_varve/timers/";
   static final String SET = "_varve/TimerSet";

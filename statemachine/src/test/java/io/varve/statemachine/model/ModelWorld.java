@@ -23,16 +23,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/**
- * The model, a replica that is left in peace, and one that forgets, restarts and goes back to
- * snapshots.
- */
+/** The model, an undisturbed replica, and one with cache evictions, restarts and kills. */
 final class ModelWorld implements AutoCloseable {
   final Scratch scratch = new Scratch();
   final LogModel model;
   final LogReader expected;
-  final CoreReplica calm = new CoreReplica(scratch, CoreReplica.SMALL);
-  final CoreReplica shaken;
+  final CoreReplica stable = new CoreReplica(scratch, CoreReplica.SMALL);
+  final CoreReplica disturbed;
   final List<ByteString> raftLog = new ArrayList<>();
   final Random random;
   final String log;
@@ -47,7 +44,7 @@ final class ModelWorld implements AutoCloseable {
     this.model = model;
     expected = new ModelReader(model);
     random = new Random(seed);
-    shaken =
+    disturbed =
         new CoreReplica(
             scratch,
             CoreReplica.SMALL
@@ -75,7 +72,7 @@ final class ModelWorld implements AutoCloseable {
   List<AppendOutcome> apply(Command command) {
     List<AppendOutcome> outcomes =
         replicate(LogNames.isDefault(log) ? command : addressed(command));
-    LogModel.Budget budget = Comparison.believable(scopeStepLimit, command, outcomes, model.head());
+    LogModel.Budget budget = Comparison.plausibleBudget(scopeStepLimit, command, outcomes, model.head());
     assertThat(Comparison.normalized(outcomes))
         .as("outcomes")
         .isEqualTo(Comparison.normalized(model.apply(command, budget)));
@@ -100,16 +97,16 @@ final class ModelWorld implements AutoCloseable {
   private List<AppendOutcome> replicate(Command command) {
     raftLog.add(command.toByteString());
     int index = raftLog.size() - 1;
-    List<AppendOutcome> outcomes = calm.apply(1, index, raftLog.get(index));
-    assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
+    List<AppendOutcome> outcomes = stable.apply(1, index, raftLog.get(index));
+    assertThat(disturbed.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
     switch (random.nextInt(40)) {
-      case 0 -> shaken.restart();
-      case 1 -> shaken.kill();
-      case 2, 3 -> shaken.takeSnapshot();
+      case 0 -> disturbed.restart();
+      case 1 -> disturbed.kill();
+      case 2, 3 -> disturbed.takeSnapshot();
       default -> {}
     }
-    for (int next = (int) shaken.appliedIndex() + 1; next <= index; next++) {
-      shaken.apply(1, next, raftLog.get(next));
+    for (int next = (int) disturbed.appliedIndex() + 1; next <= index; next++) {
+      disturbed.apply(1, next, raftLog.get(next));
     }
     return outcomes;
   }
@@ -127,12 +124,12 @@ final class ModelWorld implements AutoCloseable {
       case 0 ->
           apply(
               Planner.erase(
-                  reader(calm),
-                  RelatedRecords.of(reader(calm), some).positions(),
+                  reader(stable),
+                  RelatedRecords.of(reader(stable), some).positions(),
                   model.recordedMicros() + 1));
       case 1 -> {
-        // A notice never goes before what it names, nor an event before its key's older ones.
-        // System records expire only by a rule.
+        // A notice never expires before its erased events, nor an event before older ones of its
+        // key. System records expire only by a rule.
         List<Long> events =
             some.stream()
                 .filter(this::isOldestOfKey)
@@ -141,12 +138,12 @@ final class ModelWorld implements AutoCloseable {
                 .toList();
         Command first =
             Planner.expire(
-                reader(calm).stretches(events.subList(0, events.size() / 2), Long.MAX_VALUE));
-        Command overlapping = Planner.expire(reader(calm).stretches(events, Long.MAX_VALUE));
+                reader(stable).stretches(events.subList(0, events.size() / 2), Long.MAX_VALUE));
+        Command overlapping = Planner.expire(reader(stable).stretches(events, Long.MAX_VALUE));
         apply(first);
         apply(overlapping);
       }
-      case 2 -> follow(rule(""), rule("b"));
+      case 2 -> applyRetention(rule(""), rule("b"));
       default -> {}
     }
   }
@@ -163,18 +160,18 @@ final class ModelWorld implements AutoCloseable {
     return rule.build();
   }
 
-  private void follow(Rule general, Rule ofB) {
-    long ripe = model.recordedMicros() - random.nextInt(3);
-    Instant now = Instant.EPOCH.plus(ripe, ChronoUnit.MICROS).plusSeconds(60);
+  private void applyRetention(Rule general, Rule ofB) {
+    long cutoff = model.recordedMicros() - random.nextInt(3);
+    Instant now = Instant.EPOCH.plus(cutoff, ChronoUnit.MICROS).plusSeconds(60);
     List<Long> due =
         model.events().stream()
-            .filter(event -> isDue(event, event.source().startsWith("b") ? ofB : general, ripe))
+            .filter(event -> isDue(event, event.source().startsWith("b") ? ofB : general, cutoff))
             .map(StoredEvent::position)
             .toList();
     List<Rule> rules = List.of(general, ofB);
-    assertThat(new ExpiryPass(reader(calm), rules, now, () -> {}).count("")).isEqualTo(due.size());
+    assertThat(new ExpiryPass(reader(stable), rules, now, () -> {}).count("")).isEqualTo(due.size());
     List<Long> removed = new ArrayList<>();
-    ExpiryPass pass = new ExpiryPass(reader(calm), rules, now, () -> {});
+    ExpiryPass pass = new ExpiryPass(reader(stable), rules, now, () -> {});
     for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
       next.forEach(
           one -> LongStream.rangeClosed(one.getFirst(), one.getLast()).forEach(removed::add));
@@ -206,17 +203,17 @@ final class ModelWorld implements AutoCloseable {
         .orElse(event);
   }
 
-  private boolean isDue(StoredEvent event, Rule rule, long ripe) {
+  private boolean isDue(StoredEvent event, Rule rule, long cutoff) {
     return !model.hasExpired(event.position())
         && !event.source().equals(ModelIndexes.SOURCE)
-        && event.recordedMicros() <= ripe
+        && event.recordedMicros() <= cutoff
         && model.pendingTimers().stream()
             .noneMatch(timer -> timer.slot().position() == event.position())
         && ((rule.getMaxCount() > 0
                 && event.version() <= model.version(event.source()) - rule.getMaxCount())
             || (rule.hasMaxAge()
                 && endOf(event).recordedMicros()
-                    <= ripe
+                    <= cutoff
                         - (rule.getMaxAge().getSeconds() - 60) * 1_000_000
                         - rule.getMaxAge().getNanos() / 1_000)
             || (rule.getNewestPerKey()
@@ -229,8 +226,8 @@ final class ModelWorld implements AutoCloseable {
 
   @Override
   public void close() {
-    calm.close();
-    shaken.close();
+    stable.close();
+    disturbed.close();
     scratch.close();
   }
 }

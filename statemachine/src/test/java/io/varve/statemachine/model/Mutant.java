@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Models with one seeded bug each. The comparison with the sound model must convict every one. */
+/** Models with one seeded bug each. Comparison with the correct model must detect every one. */
 @SuppressWarnings("ImmutableEnumChecker") // Constructor references hold nothing.
 enum Mutant {
   WINDOW_ONE_TOO_LONG(Model.WindowOneTooLong::new),
@@ -194,7 +194,7 @@ enum Mutant {
           Append append, int index, Budget budget) {
         Optional<AppendOutcome> outcome = super.decideByConditions(append, index, budget);
         if (append.hasAppendId() && outcome.filter(o -> o instanceof Conflict).isPresent()) {
-          landed()
+          committed()
               .add(
                   new Landed(
                       append.getAppendId().getId(),
@@ -460,8 +460,8 @@ enum Mutant {
       }
 
       @Override
-      protected AppendOutcome takeRun(Append append, long recordedMicros) {
-        AppendOutcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome applyPush(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.applyPush(append, recordedMicros);
         return outcome instanceof Refused r && r.expectedSequence() > 1
             ? new Refused(r.refusal(), r.field(), r.message(), r.expectedSequence() - 1)
             : outcome;
@@ -507,8 +507,8 @@ enum Mutant {
       }
 
       @Override
-      protected AppendOutcome takeRun(Append append, long recordedMicros) {
-        AppendOutcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome applyPush(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.applyPush(append, recordedMicros);
         if (outcome instanceof Refused refused && refused.refusal() == Refusal.ORIGIN_DIVERGED) {
           Append.Builder rest = append.toBuilder().clearEvents();
           List<Taken> before = taken(append.getOrigin());
@@ -517,7 +517,7 @@ enum Mutant {
               number.event().ifPresent(rest::addEvents);
             }
           }
-          land(rest.build(), recordedMicros);
+          commit(rest.build(), recordedMicros);
         }
         return outcome;
       }
@@ -529,10 +529,10 @@ enum Mutant {
       }
 
       @Override
-      protected AppendOutcome takeRun(Append append, long recordedMicros) {
-        AppendOutcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome applyPush(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.applyPush(append, recordedMicros);
         if (outcome instanceof Appended appended && appended.replayed()) {
-          land(append, recordedMicros);
+          commit(append, recordedMicros);
         }
         return outcome;
       }
@@ -544,7 +544,7 @@ enum Mutant {
       }
 
       @Override
-      protected AppendOutcome takeRun(Append append, long recordedMicros) {
+      protected AppendOutcome applyPush(Append append, long recordedMicros) {
         List<Taken> before = List.copyOf(taken(append.getOrigin()));
         if (append.getOrigin().getFirstSequence() <= before.size()) {
           Append.Builder skipped = append.toBuilder().clearEvents();
@@ -558,26 +558,26 @@ enum Mutant {
                       () -> skipped.getOriginBuilder().addVoids(number.number()));
             }
           }
-          return super.takeRun(skipped.build(), recordedMicros);
+          return super.applyPush(skipped.build(), recordedMicros);
         }
-        return super.takeRun(append, recordedMicros);
+        return super.applyPush(append, recordedMicros);
       }
     }
 
-    /** Like append ids, beyond the window. */
+    /** Evicts origins outside the dedup window, like append ids. */
     private static final class OriginsAreForgotten extends Model {
       OriginsAreForgotten(LogModel state) {
         super(state);
       }
 
       @Override
-      protected AppendOutcome takeRun(Append append, long recordedMicros) {
+      protected AppendOutcome applyPush(Append append, long recordedMicros) {
         List<Taken> before = taken(append.getOrigin());
         if (!before.isEmpty()
             && before.stream().allMatch(number -> number.position() <= head() - dedupWindow())) {
           before.clear();
         }
-        return super.takeRun(append, recordedMicros);
+        return super.applyPush(append, recordedMicros);
       }
     }
 
@@ -592,15 +592,15 @@ enum Mutant {
       }
     }
 
-    /** But for those that events follow. */
+    /** Only trailing voids are affected. */
     private static final class VoidsTakeNoNumber extends Model {
       VoidsTakeNoNumber(LogModel state) {
         super(state);
       }
 
       @Override
-      protected AppendOutcome takeRun(Append append, long recordedMicros) {
-        AppendOutcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome applyPush(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.applyPush(append, recordedMicros);
         List<Taken> numbers = taken(append.getOrigin());
         while (!numbers.isEmpty() && numbers.get(numbers.size() - 1).event().isEmpty()) {
           numbers.remove(numbers.size() - 1);
@@ -662,7 +662,7 @@ enum Mutant {
       }
     }
 
-    /** What a tombstone removed is shown as it was before. */
+    /** A deleted key still shows its last value. */
     private static final class LatestForgetsTombstones extends Model {
       LatestForgetsTombstones(LogModel state) {
         super(state);

@@ -32,8 +32,8 @@ import java.util.StringTokenizer;
 import java.util.UUID;
 
 /**
- * How transcripts write things, described in {@code transcripts/README.md}. What it writes of a
- * command it can read again, so that a counterexample found by a property is a transcript.
+ * The transcript syntax, described in {@code transcripts/README.md}. Commands round-trip, so a
+ * property test's counterexample is a valid transcript.
  */
 final class Notation {
 
@@ -200,7 +200,7 @@ final class Notation {
     return ByteString.copyFrom(bytes);
   }
 
-  /** The append id of a name, as readers ask for it. */
+  /** Returns a name's append id as the UUID that readers take. */
   static UUID uuid(String name) {
     ByteBuffer bytes = appendId(name).asReadOnlyByteBuffer();
     return new UUID(bytes.getLong(), bytes.getLong());
@@ -238,7 +238,7 @@ final class Notation {
 
   // ---- Writing
 
-  /** A command, as a transcript would give it. */
+  /** Formats a command. */
   static List<String> lines(Command command) {
     List<String> lines = new ArrayList<>();
     if (command.hasFounding()) {
@@ -309,7 +309,7 @@ final class Notation {
     return timestamp.getSeconds() + "." + String.format(Locale.ROOT, "%09d", timestamp.getNanos());
   }
 
-  /** A condition, as asked. */
+  /** Formats a condition. */
   static String line(Condition condition) {
     StringBuilder line = new StringBuilder();
     if (condition.hasExpectedVersion()) {
@@ -360,7 +360,7 @@ final class Notation {
     return lines;
   }
 
-  /** What landed. */
+  /** Formats a successful append's result. */
   static String line(Appended appended) {
     StringBuilder line = new StringBuilder("appended ");
     if (appended.firstPosition() == 0) {
@@ -403,7 +403,7 @@ final class Notation {
     return event.position() + " " + word(event.source()) + " " + word(event.type());
   }
 
-  /** A recorded event. */
+  /** Formats a recorded event. */
   static String line(StoredEvent event) {
     if (event.isMissing()) {
       return "missing " + event.data().toStringUtf8();

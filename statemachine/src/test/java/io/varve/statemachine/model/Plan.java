@@ -5,14 +5,13 @@ import io.varve.proto.v1.NewEvent;
 import java.util.List;
 
 /**
- * A history as a property generates it: positions, versions and retries are said relative to the
- * state they will meet, so that the interesting edges are hit often. {@link Planner} turns it into
- * commands.
+ * A generated history. Positions, versions and retries are relative to the state they will be
+ * applied to, so that edge cases are frequent. {@link Planner} turns it into commands.
  *
- * @param dedupWindow what the log is founded with, 1 to 20
- * @param scopeStepLimit what the log is founded with
- * @param beforeFounding entries that come too early
- * @param entries what the log then sees
+ * @param dedupWindow the log's dedup window, 1 to 20
+ * @param scopeStepLimit the log's step limit
+ * @param beforeFounding the entries before bootstrap
+ * @param entries the entries after bootstrap
  */
 record Plan(
     long dedupWindow, long scopeStepLimit, List<Entry> beforeFounding, List<Entry> entries) {
@@ -26,7 +25,7 @@ record Plan(
   sealed interface Entry {}
 
   /**
-   * Appends that travel together.
+   * A batch of appends.
    *
    * @param clockStep how far the leader's clock moved since the last entry, in microseconds; may be
    *     negative
@@ -39,10 +38,10 @@ record Plan(
     }
   }
 
-  /** Another founding, with other settings; must be ignored. */
+  /** A second bootstrap command, with other settings; must be ignored. */
   record LateFounding(int dedupWindow) implements Entry {}
 
-  /** An entry that is Ratis's own: it moves the applied index and nothing else. */
+  /** An entry internal to Ratis, which only advances the applied index. */
   record RaftsOwn() implements Entry {}
 
   /**
@@ -71,7 +70,7 @@ record Plan(
    * One of a few names, so that unrelated appends use the same one.
    *
    * @param name which
-   * @param known the head that the caller says it knew
+   * @param known the append's known position
    */
   record Named(int name, Known known) implements IdPlan {}
 
@@ -85,20 +84,19 @@ record Plan(
   record Again(int back, boolean otherEvents, boolean otherConditions) implements IdPlan {}
 
   /**
-   * A run of a client's buffer, in place of an append id; the append has no conditions then. What
-   * the buffer holds is made of this plan's events when it is first needed, and stays.
+   * A push from a client's buffer, which has no append id or conditions. The buffer is filled from
+   * this plan's events on first use, and keeps them.
    *
    * @param buffer which buffer of the client
-   * @param back how far before the number expected next the run begins; negative = a gap
-   * @param length how many numbers it has, at least 1
-   * @param voids which of the numbers made now are voids, by bit
-   * @param altered the index of a number that comes otherwise than it landed, if it landed; −1 =
-   *     none does
+   * @param back how far before the next expected sequence number it starts; negative for a gap
+   * @param length the count of sequence numbers, at least 1
+   * @param voids a bit mask of the new sequence numbers that are voids
+   * @param altered the index of an item to send with different content, if committed; −1 for none
    */
   record RunPlan(int buffer, int back, int length, int voids, int altered) implements IdPlan {}
 
   /**
-   * A head that a caller says it knew.
+   * An append's known position.
    *
    * @param base what it is near
    * @param offset how far from it
@@ -123,7 +121,7 @@ record Plan(
    *
    * @param source the source
    * @param expected which kind
-   * @param offset for an exact version: how far from the truth
+   * @param offset for an exact version: how far from the actual version
    */
   record VersionPlan(String source, Expected expected, int offset) implements ConditionPlan {}
 

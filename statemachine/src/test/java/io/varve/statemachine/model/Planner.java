@@ -39,20 +39,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns a {@link Plan} into commands, entry by entry, looking at the state each will meet. Within
- * an entry it looks at what earlier appends of the entry will have left.
+ * Turns a {@link Plan} into commands, resolving each append against the state it will be applied
+ * to, including earlier appends of the same entry.
  */
 final class Planner {
 
   /** Names that {@link Named} ids are drawn from: 0 to this, exclusive. */
   static final int ID_NAMES = 6;
 
-  /** The client that all runs come from, and how many buffers it has: {@code b0}, {@code b1}, … */
+  /** The client that sends all pushes, and its number of buffers: {@code b0}, {@code b1}, … */
   static final String CLIENT = "client";
 
   static final int BUFFERS = 3;
 
-  /** What the leader's clock says before the first entry, in microseconds. */
+  /** The leader's clock before the first entry, in microseconds. */
   static final long CLOCK_START = 1_000_000;
 
   private long clockMicros = CLOCK_START;
@@ -60,7 +60,7 @@ final class Planner {
   private long nextFreshId = ID_NAMES;
   private final List<Append> sentWithId = new ArrayList<>();
 
-  /** What each buffer holds, from number 1 on; empty = a void. */
+  /** Each buffer's contents, from sequence number 1; empty for a void. */
   private final List<List<Optional<NewEvent>>> buffers = new ArrayList<>();
 
   Planner() {
@@ -69,12 +69,12 @@ final class Planner {
     }
   }
 
-  /** The command that founds the log. */
+  /** The command that bootstraps the log. */
   static Command founding(Plan plan) {
     return founding(plan.dedupWindow(), plan.scopeStepLimit(), 7);
   }
 
-  /** The next entry's command, or empty when the entry is Ratis's own. */
+  /** The next entry's command, or empty when the entry is internal to Ratis. */
   Optional<Command> command(Entry entry, LogModel state) {
     if (entry instanceof Appends appends) {
       clockMicros += appends.clockStep();
@@ -126,7 +126,7 @@ final class Planner {
               .setKnownPosition(knownPosition(named.known(), state)));
     } else if (plan.id() instanceof Again again) {
       if (sentWithId.isEmpty()) {
-        // Nothing to repeat yet: an id of its own, to be repeated later.
+        // Nothing to retry yet, so use a fresh id that can be retried later.
         append.setAppendId(
             AppendId.newBuilder().setId(id(nextFreshId++)).setKnownPosition(state.head()));
       } else {
@@ -144,7 +144,7 @@ final class Planner {
     if (plan.id() instanceof RunPlan run) {
       fill(append.clearEvents().clearConditions(), run, plan.events(), state);
     }
-    spoil(append, plan.defect());
+    injectDefect(append, plan.defect());
     return append.build();
   }
 
@@ -169,7 +169,7 @@ final class Planner {
     }
   }
 
-  /** Something else under the same number. */
+  /** Returns different content for the same sequence number. */
   private static Optional<NewEvent> altered(Optional<NewEvent> held) {
     if (held.isEmpty()) {
       return Optional.of(NewEvent.newBuilder().setSource("a").setType("a").build());
@@ -214,7 +214,7 @@ final class Planner {
         .build();
   }
 
-  private static void spoil(Append.Builder append, Defect defect) {
+  private static void injectDefect(Append.Builder append, Defect defect) {
     ExpectedVersion.Builder version = ExpectedVersion.newBuilder();
     ConcurrencyScope.Builder scope = ConcurrencyScope.newBuilder();
     switch (defect) {
@@ -271,7 +271,7 @@ final class Planner {
     }
   }
 
-  /** An origin in place of conditions, and at least one event. */
+  /** Turns the append into a push: an origin, no conditions, and at least one event. */
   private static Origin.Builder run(Append.Builder append, long first) {
     if (append.getEventsCount() == 0) {
       append.addEvents(NewEvent.newBuilder().setSource("a").setType("a"));
@@ -285,7 +285,7 @@ final class Planner {
         .setFirstSequence(first);
   }
 
-  /** A scope with a sound item and another one behind it. */
+  /** Returns a scope with a valid item followed by {@code item}. */
   private static Condition scopeOf(FilterItem.Builder item) {
     return Condition.newBuilder()
         .setConcurrencyScope(

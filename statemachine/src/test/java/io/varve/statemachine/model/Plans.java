@@ -35,7 +35,7 @@ import java.util.Random;
 
 /**
  * Generates {@link Plan}s. The alphabets are tiny and the same for every kind of label, so that
- * collisions, conflicts, replays and mix-ups between kinds are the rule.
+ * collisions, conflicts, replays and mix-ups between kinds are frequent.
  */
 final class Plans {
 
@@ -207,7 +207,7 @@ final class Plans {
     return random -> withContent(labelled.next(random), key.next(random), content.next(random));
   }
 
-  /** What no condition looks at, yet every read must return and every digest must cover. */
+  /** Adds the fields that conditions ignore, but reads must return and digests must cover. */
   private static NewEvent withContent(NewEvent event, String key, int content) {
     NewEvent.Builder filled = event.toBuilder().setKey(key);
     filled.setTombstone(!key.isEmpty() && (content & 3) == 3);

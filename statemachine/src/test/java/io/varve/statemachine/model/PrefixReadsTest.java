@@ -112,7 +112,9 @@ class PrefixReadsTest {
     }
   }
 
-  /** A prefix's marker stands at the log's first, and covers all later holes too. */
+  /**
+   * Compares gap markers by position: a prefix read's is at the first gap and covers later ones.
+   */
   private static Object comparable(StoredEvent event) {
     return event.isMissing() ? event.position() : event;
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an audit proves of a log of some size that has let go of events, and what it finds. */
+/** Audits of a log with erased or expired events: chain hashes and tamper detection. */
 class ProofAfterRemovalTest {
   private static final int EVENTS = 5_000;
 
@@ -62,7 +62,7 @@ class ProofAfterRemovalTest {
 
   @Test
   @Tag("integration")
-  void aHashThatWasNotedBeforeHoldsAfterwards() {
+  void erasurePreservesChainHash() {
     String noted;
     try (TestLog log = filled()) {
       noted = HexFormat.of().formatHex(log.reader().chainHash(4_000).orElseThrow().toByteArray());
@@ -76,7 +76,7 @@ class ProofAfterRemovalTest {
   }
 
   @Test
-  void aStubThatNoNoticeNamesIsFoundThoughTheChainHolds() throws Exception {
+  void auditDetectsStubWithoutNoticeDespiteValidChain() throws Exception {
     erase(List.of(10L));
     try (RawStore raw = RawStore.open(directory, false)) {
       RawStore.Row row = raw.rows("events").get(19);
@@ -92,7 +92,7 @@ class ProofAfterRemovalTest {
   }
 
   @Test
-  void aForgedEventBetweenStubsIsFound() {
+  void auditDetectsForgedEventBetweenErasedEvents() {
     erase(List.of(10L, 12L));
     forge(10);
     assertThat(StoreAudit.run(directory).problems())
@@ -100,7 +100,7 @@ class ProofAfterRemovalTest {
   }
 
   @Test
-  void aForgedEventBetweenHolesIsFound() {
+  void auditDetectsForgedEventBetweenExpiredRanges() {
     try (TestLog log = filled()) {
       expire(log, LongStream.rangeClosed(1, 3_000).filter(position -> position != 11));
     }
@@ -119,7 +119,7 @@ class ProofAfterRemovalTest {
 
   @Test
   @Tag("integration")
-  void rowsMergeSoThatTheStoreGrowsWithWhatIsKept() {
+  void expiredRangesMergeSoRowCountTracksRetainedEvents() {
     try (TestLog log = filled()) {
       AppendOutcome.Appended original = log.reader().append(new UUID(1, 2_500)).orElseThrow();
       ByteString kept = log.reader().chainHash(4_990).orElseThrow();
@@ -152,7 +152,7 @@ class ProofAfterRemovalTest {
   }
 
   @Test
-  void whatFollowsFromOtherRulesOrIsMalformedRemovesNothing() {
+  void expiryWithWrongRulesVersionOrInvalidRangeRemovesNothing() {
     try (TestLog log = filled()) {
       Stretch first = log.reader().stretches(List.of(1L), Long.MAX_VALUE).get(0);
       Command.Builder command = Planner.expire(List.of(first)).toBuilder();

@@ -16,12 +16,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/**
- * A store opened behind Varve's back: keys and values of column families, to be read and damaged.
- */
+/** A store opened directly with RocksDB, to read and corrupt its rows. */
 final class RawStore implements AutoCloseable {
 
-  /** A row. */
   static final class Row {
     private final byte[] key;
     private final byte[] value;
@@ -50,7 +47,7 @@ final class RawStore implements AutoCloseable {
     }
   }
 
-  /** Opens a store that nobody has open. */
+  /** Opens a store, which must not be open elsewhere. */
   static RawStore open(Path store, boolean readOnly) {
     RocksDB.loadLibrary();
     try (Options options = new Options();

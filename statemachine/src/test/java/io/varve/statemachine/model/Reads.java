@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Asks a reader everything, so that two readers can be compared by their answers. */
+/** Runs every kind of query on a reader, so that two readers can be compared. */
 final class Reads {
 
   /** Filters that every comparison reads by: one for each kind of label, and combinations. */
@@ -39,14 +39,14 @@ final class Reads {
               FilterItem.newBuilder().addTypes("c").addTags("a"),
               FilterItem.newBuilder().addTypes("c")));
 
-  /** How questions for the position at a time begin. */
+  /** The key prefix of position-at-time queries. */
   static final String POSITION_AT = "position at ";
 
   private Reads() {}
 
   /**
-   * Every question and its answer, in a fixed order. Events are read completely once and named by
-   * their positions after that.
+   * Returns every query and its result, in a fixed order. Events appear in full once, and by
+   * position after that.
    */
   static Map<String, Object> all(LogReader reader) {
     return all(reader, reader.head());
@@ -152,7 +152,7 @@ final class Reads {
     return pages;
   }
 
-  /** The position of an event; negative if it is not the one that stands there. */
+  /** Returns an event's position, negated if the log has a different event there. */
   private static long position(StoredEvent event, List<StoredEvent> events) {
     return events.contains(event) ? event.position() : -event.position();
   }
@@ -180,7 +180,7 @@ final class Reads {
     return starts;
   }
 
-  /** What a cursor walks over, by position; a negative number is a mistake. */
+  /** Returns the positions that a cursor visits; a negative number marks an error. */
   private static List<Object> positions(EventCursor cursor, long head, List<StoredEvent> events) {
     List<Object> positions = new ArrayList<>();
     try (cursor) {
@@ -192,7 +192,7 @@ final class Reads {
         if (!next.get().isMissing()) {
           positions.add(position(next.get(), events));
         } else if (!next.get().data().toStringUtf8().contains("perhaps")) {
-          // What a filter says of expired events is no one answer: ErasureAndExpiryTest holds it.
+          // Skips a filter's gap markers, which may vary. ErasureAndExpiryTest checks them.
           positions.add(next.get());
         }
         next = cursor.next();

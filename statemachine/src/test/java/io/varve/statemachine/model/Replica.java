@@ -5,13 +5,13 @@ import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
 import java.util.List;
 
-/** A copy of the log that applies Raft entries and survives what happens to a node. */
+/** A copy of the log that applies Raft entries and survives restarts and kills. */
 interface Replica extends AutoCloseable {
 
-  /** Applies an entry of ours. */
+  /** Applies an entry that has a command. */
   List<AppendOutcome> apply(long term, long index, ByteString command);
 
-  /** Passes an entry of Ratis's own. */
+  /** Advances past an entry internal to Ratis. */
   void advance(long term, long index);
 
   /** The newest applied Raft index; −1 = none. */
@@ -20,13 +20,13 @@ interface Replica extends AutoCloseable {
   /** Reads; valid until the next restart, kill or installation. */
   LogReader reader();
 
-  /** Stops in good order and starts again. */
+  /** Shuts down cleanly and restarts. */
   void restart();
 
-  /** Is killed and starts again with what had reached the disk. */
+  /** Simulates a kill, and restarts with only the flushed state. */
   void kill();
 
-  /** Takes a snapshot of what is applied. The one before is forgotten. */
+  /** Takes a snapshot of the applied state, replacing the previous one. */
   void takeSnapshot();
 
   /** Throws its own store away and starts from another replica's newest snapshot. */

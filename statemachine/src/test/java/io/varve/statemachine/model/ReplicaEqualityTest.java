@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas fed the same commands hold equal state and give equal outcomes, whatever happens to them
- * on the way and however the appends are grouped.
+ * Replicas fed the same commands hold equal state and give equal outcomes, regardless of restarts, kills, snapshots and batching.
  */
 @Tag("integration")
 class ReplicaEqualityTest {
@@ -50,7 +49,7 @@ class ReplicaEqualityTest {
   }
 
   @Test
-  void groupingDoesNotMatter() {
+  void batchingDoesNotChangeOutcomesOrState() {
     SEEDS.forEach(this::checkRegrouped);
     tally.assertShares(
         SEEDS,
@@ -66,14 +65,14 @@ class ReplicaEqualityTest {
     }
   }
 
-  /** What happens after each entry, over and over. */
+  /** Generates the disturbances to inject, one per entry, used cyclically. */
   static Generator<List<Disturbance>> disturbanceScripts() {
     return Generator.weighted(10, Generator.just(Disturbance.NONE))
         .or(5, Generator.oneOf(List.of(Disturbance.values())))
         .list(5, 25);
   }
 
-  /** How large the pieces are, over and over. */
+  /** Generates group sizes, used cyclically. */
   static Generator<List<Integer>> groupSizes() {
     return Generator.between(1, 4).list(1, 6);
   }

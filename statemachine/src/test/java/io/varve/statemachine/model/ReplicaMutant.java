@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Replicas whose model is sound but that do not survive what happens to a node. The comparison of
- * replicas must convict every one.
+ * Replicas with a correct model and one seeded recovery bug each. The comparison of replicas must
+ * detect every one.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Constructor references hold nothing.
 enum ReplicaMutant {
@@ -41,7 +41,7 @@ enum ReplicaMutant {
     @Override
     public void restart() {
       super.restart();
-      model().landed().clear();
+      model().committed().clear();
     }
   }
 
@@ -80,7 +80,7 @@ enum ReplicaMutant {
     @Override
     public void install(Replica other) {
       super.install(other);
-      model().landed().clear();
+      model().committed().clear();
     }
   }
 

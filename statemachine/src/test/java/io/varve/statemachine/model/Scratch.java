@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * A directory of a test's own, gone when it is closed. Hands out fresh places inside it.
+ * A temporary directory that is deleted on close.
  *
- * <p>In memory where Linux offers that: thousands of stores are opened, each with a handful of
- * fsyncs, and none of these tests is about what a disk keeps.
+ * <p>Uses tmpfs where available: the tests open thousands of stores, each with several fsyncs, and
+ * none depends on disk durability.
  */
 final class Scratch implements AutoCloseable {
 
@@ -36,7 +36,7 @@ final class Scratch implements AutoCloseable {
     return root.resolve(name + "-" + places++);
   }
 
-  /** Copies a flat directory to a fresh place. */
+  /** Copies a flat directory to a new path. */
   Path copy(Path directory) {
     Path target = fresh("copy");
     try (Stream<Path> files = Files.list(directory)) {

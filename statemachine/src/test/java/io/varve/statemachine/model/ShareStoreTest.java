@@ -37,13 +37,13 @@ class ShareStoreTest extends ReopenedStoreTest {
   }
 
   @Test
-  void belowItsLevelAShareIsRefusedAsReleasedNodesRefuseIt() {
+  void shareBelowLevel7IsRejectedWithOlderReleasesError() {
     bootstrap(6);
     assertThat(((Refused) append(read("p/"))).message()).endsWith("an event needs a source");
   }
 
   @Test
-  void recordFromBeforeItsLevelIsNoShareAndNotErasableThen() {
+  void shareRecordBelowLevel7IsNotErasableAndNeverGrantsAccess() {
     bootstrap(6);
     append(ShareRecords.record(read("forged/").getShare()).toBuilder());
     Command.Builder erase = Command.newBuilder().setFormat(6);

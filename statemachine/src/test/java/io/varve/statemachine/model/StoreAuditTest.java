@@ -47,7 +47,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sound store has no problem, and no damage goes unseen. */
+/** The audit passes an intact store and detects corruption. */
 @Tag("integration")
 class StoreAuditTest {
 
@@ -69,14 +69,14 @@ class StoreAuditTest {
           "appends",
           "meta");
   private static final Scratch SCRATCH = new Scratch();
-  private static Path sound = Path.of("");
+  private static Path intact = Path.of("");
 
   @BeforeAll
-  static void writeASoundStore() {
-    sound = soundStore(EVENTS);
+  static void writeIntactStore() {
+    intact = intactStore(EVENTS);
   }
 
-  private static Path soundStore(int events) {
+  private static Path intactStore(int events) {
     Path store = SCRATCH.fresh("store");
     Path checkpoint = SCRATCH.fresh("sound");
     try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
@@ -96,8 +96,8 @@ class StoreAuditTest {
   }
 
   @Test
-  void aSoundStoreHasNoProblem() {
-    Report report = StoreAudit.run(sound);
+  void intactStorePassesAudit() {
+    Report report = StoreAudit.run(intact);
 
     assertThat(report.problems()).isEmpty();
     assertThat(report.clean()).isTrue();
@@ -110,7 +110,7 @@ class StoreAuditTest {
   }
 
   @Test
-  void aNewStoreHasNoProblem() {
+  void emptyStorePassesAudit() {
     Path store = SCRATCH.fresh("new");
     StoreCore.open(store, CoreReplica.SMALL).close();
 
@@ -123,21 +123,21 @@ class StoreAuditTest {
   }
 
   @Test
-  void theChainHashCanBeAskedAtAPosition() {
-    Report early = StoreAudit.run(sound, 1_024);
+  void reportsChainHashAtRequestedPosition() {
+    Report early = StoreAudit.run(intact, 1_024);
 
     assertThat(early.clean()).isTrue();
     assertThat(early.chainPosition()).isEqualTo(1_024);
-    assertThat(early.chainHash()).isNotEqualTo(StoreAudit.run(sound).chainHash());
-    try (RawStore raw = RawStore.open(sound, true)) {
+    assertThat(early.chainHash()).isNotEqualTo(StoreAudit.run(intact).chainHash());
+    try (RawStore raw = RawStore.open(intact, true)) {
       assertThat(raw.rows("meta").stream().map(row -> HexFormat.of().formatHex(row.value())))
           .contains(early.chainHash());
     }
   }
 
   @Test
-  void anAuditChangesNothing() throws IOException {
-    Path copy = SCRATCH.copy(sound);
+  void auditModifiesNoFiles() throws IOException {
+    Path copy = SCRATCH.copy(intact);
     Map<String, FileTime> before = files(copy);
 
     StoreAudit.run(copy);
@@ -146,7 +146,7 @@ class StoreAuditTest {
   }
 
   @Test
-  void whatIsNoStoreIsRefused() throws IOException {
+  void emptyOrMissingDirectoryIsRejected() throws IOException {
     Path empty = Files.createDirectory(SCRATCH.fresh("empty"));
 
     assertThatThrownBy(() -> StoreAudit.run(empty)).isInstanceOf(StoreException.class);
@@ -155,7 +155,7 @@ class StoreAuditTest {
   }
 
   @Test
-  void aStoreThatNothingWasFlushedToIsTold() {
+  void neverFlushedStoreIsReportedAsEmpty() {
     Path store = SCRATCH.fresh("unflushed");
     StoreCore.open(store, CoreReplica.SMALL.withFlushOnClose(false)).close();
 
@@ -174,8 +174,8 @@ class StoreAuditTest {
   }
 
   @Test
-  void aReadOfASourceFailsAtAMissingVersion() {
-    Path copy = SCRATCH.copy(sound);
+  void sourceReadFailsAtMissingVersion() {
+    Path copy = SCRATCH.copy(intact);
     try (RawStore raw = RawStore.open(copy, false)) {
       raw.delete("by_source", key(1, 2));
     }
@@ -192,7 +192,7 @@ class StoreAuditTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"by_source", "labels"})
-  void aWrongPositionWithinABlockIsFound(String column) {
+  void detectsWrongPositionWithinABlock(String column) {
     Path store = SCRATCH.fresh("blocks");
     try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
       core.apply(
@@ -214,7 +214,7 @@ class StoreAuditTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> everyKindOfDamageIsFound() {
+  Stream<DynamicTest> detectsEveryKindOfCorruption() {
     Map<String, Damage> damages = new LinkedHashMap<>();
     damages.put(
         "a payload altered",
@@ -457,26 +457,25 @@ class StoreAuditTest {
                 DynamicTest.dynamicTest(
                     damage.getKey(),
                     () -> {
-                      Report report = audit(damage.getValue().deed);
+                      Report report = audit(damage.getValue().action);
                       assertThat(report.clean()).isFalse();
-                      for (String sign : damage.getValue().signs) {
+                      for (String expectedProblem : damage.getValue().expectedProblems) {
                         assertThat(report.problems())
-                            .as(sign)
-                            .anyMatch(problem -> problem.contains(sign));
+                            .as(expectedProblem)
+                            .anyMatch(problem -> problem.contains(expectedProblem));
                       }
                     }));
   }
 
   /**
-   * Any row lost and any bit turned is found, in every column family; but for what nothing else in
-   * the store speaks of: that an append id was remembered and which it was, the applied index and
-   * term, and the settings.
+   * Covers every column family, except data that cannot be cross-checked: the presence and value of
+   * an append id, the applied index and term, and the settings.
    */
   @Test
-  void noRandomDamageGoesUnseen() {
+  void detectsRandomRowLossAndBitFlips() {
     Random random = new Random(20261121);
-    // It has every kind of row but a kept chain hash, and is audited much sooner.
-    Path small = soundStore(160);
+    // This store has every kind of row except a stored chain hash, and is much faster to audit.
+    Path small = intactStore(160);
 
     for (int i = 0; i < 80; i++) {
       String column = COLUMNS.get(i % COLUMNS.size());
@@ -499,14 +498,14 @@ class StoreAuditTest {
                     + HexFormat.of().formatHex(row.key())
                     + (bit < 0 || lost ? " lost" : " bit " + bit + " turned");
           };
-      assertThat(isFound(column.equals("meta") ? sound : small, damage)).as("%s", done[0]).isTrue();
+      assertThat(isFound(column.equals("meta") ? intact : small, damage)).as("%s", done[0]).isTrue();
     }
   }
 
   /** At the newest format level, where a row holds many entries. */
   @ParameterizedTest
   @ValueSource(strings = {"", "other"})
-  void randomAlteredDeletedOrAddedRowIsNamed(String log) {
+  void reportsRandomlyAlteredDeletedOrAddedRow(String log) {
     Path store = SCRATCH.fresh("newest");
     try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
       List<Command.Builder> commands = new ArrayList<>(List.of(founding().toBuilder()));
@@ -580,7 +579,7 @@ class StoreAuditTest {
   /** Counts and sums of positions stay the same. */
   @ParameterizedTest
   @ValueSource(strings = {"sources", "names", "by_source", "latest", "by_origin"})
-  void swappedValuesAreFound(String column) {
+  void detectsSwappedValues(String column) {
     Report report =
         audit(
             raw -> {
@@ -597,7 +596,7 @@ class StoreAuditTest {
     try {
       return !audit(store, damage).clean();
     } catch (StoreException e) {
-      return true; // Without its format it is no store any more.
+      return true; // A store without its format row cannot be opened.
     }
   }
 
@@ -606,28 +605,28 @@ class StoreAuditTest {
     int from = 0;
     int to = row.value().length;
     if (column.equals("appends")) {
-      from = 16; // Behind the id.
+      from = 16; // Skips the id.
     } else if (column.equals("meta") && row.key().length == 1) {
-      from = row.key()[0] == 1 ? 16 : to; // Behind the term and the index; settings not at all.
+      from = row.key()[0] == 1 ? 16 : to; // Skips the term, the index and all settings.
     }
     return from >= to ? -1 : 8 * from + random.nextInt(8 * (to - from));
   }
 
   // ---- Damage
 
-  /** What is done to a store, and what problems must speak of. */
+  /** A corruption, and the problems that the audit must report for it. */
   private static final class Damage {
-    private final Consumer<RawStore> deed;
-    private final List<String> signs;
+    private final Consumer<RawStore> action;
+    private final List<String> expectedProblems;
 
-    Damage(Consumer<RawStore> deed, String... signs) {
-      this.deed = deed;
-      this.signs = List.of(signs);
+    Damage(Consumer<RawStore> action, String... expectedProblems) {
+      this.action = action;
+      this.expectedProblems = List.of(expectedProblems);
     }
   }
 
   private static Report audit(Consumer<RawStore> damage) {
-    return audit(sound, damage);
+    return audit(intact, damage);
   }
 
   private static Report audit(Path store, Consumer<RawStore> damage) {
@@ -694,7 +693,7 @@ class StoreAuditTest {
     return files;
   }
 
-  // ---- A sound store
+  // ---- An intact store
 
   private static Command founding() {
     return Command.newBuilder()
@@ -708,7 +707,7 @@ class StoreAuditTest {
         .build();
   }
 
-  /** One append with an id, or every tenth time a run of one of three buffers, with a void. */
+  /** One append with an id, or every tenth time a push from one of three buffers, with a void. */
   private static Command appends(int from) {
     Append.Builder append = Append.newBuilder();
     if (from % 40 == 36) {

@@ -5,16 +5,14 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Every key and value of a store, as they stand on disk, knowing nothing of what they mean. */
+/** A raw dump of a store's keys and values. */
 final class StoreDump {
 
   private static final HexFormat HEX = HexFormat.of();
 
   private StoreDump() {}
 
-  /**
-   * What is in a store that nobody has open: per column family its keys and values, in hexadecimal.
-   */
+  /** Returns a closed store's keys and values by column family, in hexadecimal. */
   static Map<String, Map<String, String>> of(Path store) {
     Map<String, Map<String, String>> dump = new TreeMap<>();
     try (RawStore raw = RawStore.open(store, true)) {

@@ -19,12 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Counts what a run met, so that a degenerate generator is noticed. */
+/** Counts the cases that a run covered, to detect a degenerate generator. */
 final class Tally {
 
   private static final double MIN_PERCENT = 2;
 
-  /** Over few histories a share wobbles by a factor of two: they prove only that it is not nil. */
+  /** In a short run, shares vary by a factor of two, so this only shows that a case occurs. */
   private static final double MIN_PERCENT_OF_A_SHORT_RUN = 0.4;
 
   private static final int SHORT_RUN = 1_000;
@@ -61,18 +61,18 @@ final class Tally {
   private long appends;
   private long tries;
 
-  /** A new history begins. */
+  /** Starts a new history. */
   void nextTry() {
     sent.clear();
     tries++;
   }
 
-  /** Counts something that is not an append's. */
+  /** Counts one occurrence of a case. */
   void count(String what) {
     counts.merge(what, 1L, Long::sum);
   }
 
-  /** Counts appends by their outcomes and by what they asked. */
+  /** Counts appends by outcome and by kind of request. */
   void count(AppendBatch batch, List<AppendOutcome> outcomes, long head) {
     for (int i = 0; i < batch.getAppendsCount(); i++) {
       appends++;
@@ -117,12 +117,12 @@ final class Tally {
       count("origin runs with voids");
     }
     if (!appended.replayed()) {
-      long landed =
+      long committed =
           appended.firstPosition() == 0
               ? 0
               : appended.lastPosition() - appended.firstPosition() + 1;
       long events = append.getEventsCount();
-      count(landed < events ? "origin runs landed, some of them skipped" : "origin runs landed");
+      count(committed < events ? "origin runs landed, some of them skipped" : "origin runs landed");
     }
   }
 
@@ -138,18 +138,18 @@ final class Tally {
     return "refused " + ((Refused) outcome).refusal();
   }
 
-  /** How often something was met per hundred appends. */
+  /** Returns a case's occurrences per hundred appends. */
   double percent(String what) {
     return appends == 0 ? 0 : 100.0 * counts.getOrDefault(what, 0L) / appends;
   }
 
   /**
-   * Every kind of append was met often enough to be worth a claim: {@value #MIN_PERCENT} in a
-   * hundred, {@value #MIN_PERCENT_OF_A_SHORT_RUN} in a run of fewer than {@value #SHORT_RUN}
-   * histories. Says nothing of runs too short to tell, as when one history is tried again.
+   * Asserts that every kind of append makes up at least {@value #MIN_PERCENT} percent, or {@value
+   * #MIN_PERCENT_OF_A_SHORT_RUN} in a run of fewer than {@value #SHORT_RUN} histories. Skips very
+   * short runs, such as the replay of one history.
    *
    * @param seeds the seeds that were counted
-   * @param more what else must have been
+   * @param more additional required cases
    */
   void assertShares(Seeds seeds, List<String> more) {
     assertOnlyShares(seeds, Stream.concat(KINDS.stream(), more.stream()).toList());
@@ -160,11 +160,11 @@ final class Tally {
     if (tries < MIN_TRIES) {
       return;
     }
-    double least = tries < SHORT_RUN ? MIN_PERCENT_OF_A_SHORT_RUN : MIN_PERCENT;
+    double minPercent = tries < SHORT_RUN ? MIN_PERCENT_OF_A_SHORT_RUN : MIN_PERCENT;
     for (String what : kinds) {
       assertThat(percent(what))
           .as("%s: share of %s in %s", seeds, what, this)
-          .isGreaterThanOrEqualTo(least);
+          .isGreaterThanOrEqualTo(minPercent);
     }
   }
 

@@ -32,7 +32,7 @@ class TimerStoreTest extends ReopenedStoreTest {
   }
 
   @Test
-  void belowItsLevelATimerIsRefusedAsReleasedNodesRefuseIt() {
+  void timerBelowLevel6IsRejectedWithOlderReleasesError() {
     bootstrap(5);
 
     assertThat(append(set("t")))
@@ -145,7 +145,7 @@ class TimerStoreTest extends ReopenedStoreTest {
   }
 
   @Test
-  void timersNoticeAtLevel6DoesNotHideAnEarlierOneOfTheApplication() {
+  void expiredTimerNoticeAtLevel6DoesNotHideEarlierApplicationNotice() {
     bootstrap(6);
     append(NewEvent.newBuilder().setSource("presence/a").setType("Seen"));
     erase(1);

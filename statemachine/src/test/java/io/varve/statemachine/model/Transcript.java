@@ -18,19 +18,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A story told in commands and answers, in the format that {@code transcripts/README.md} describes.
- * Replaying one yields its text again, with the answers that a replica really gives.
+ * A script of commands and results, in the format of {@code transcripts/README.md}. Replaying it
+ * yields the same text with a replica's actual results.
  */
 final class Transcript {
 
   private static final String ANSWER = "=>";
 
   private final Replica replica;
-  private final List<String> told = new ArrayList<>();
+  private final List<String> output = new ArrayList<>();
   private Optional<AppendBatch.Builder> entry = Optional.empty();
   private Optional<Append.Builder> append = Optional.empty();
 
-  /** Where in {@link #told} the answers of the entry's appends belong: after their last lines. */
+  /** The indexes in {@link #output} at which to insert the results of the entry's appends. */
   private final List<Integer> ends = new ArrayList<>();
 
   private int lastLine;
@@ -40,7 +40,7 @@ final class Transcript {
     this.replica = replica;
   }
 
-  /** The transcript as the replica would have it. */
+  /** Returns the transcript with the replica's results. */
   static String replay(String text, Replica replica) {
     Transcript transcript = new Transcript(replica);
     int number = 0;
@@ -53,16 +53,16 @@ final class Transcript {
       }
     }
     transcript.endEntry();
-    return String.join("\n", transcript.told) + "\n";
+    return String.join("\n", transcript.output) + "\n";
   }
 
   private void line(String line) {
     String stripped = line.strip();
     if (stripped.startsWith(ANSWER)) {
-      return; // What it says will be said again, if it is true.
+      return; // Expected results are replaced by actual ones.
     }
     if (stripped.isEmpty() || stripped.startsWith("#")) {
-      told.add(line);
+      output.add(line);
       return;
     }
     List<String> words = Notation.words(line);
@@ -70,23 +70,23 @@ final class Transcript {
       case "append" -> {
         endAppend();
         append = Optional.of(Notation.append(words));
-        tell(line);
+        echo(line);
       }
       case "event" -> {
         currentAppend().addEvents(Notation.event(words));
-        tell(line);
+        echo(line);
       }
       case "expect" -> {
         currentAppend().addConditions(Notation.expectation(words));
-        tell(line);
+        echo(line);
       }
       case "scope" -> {
         currentAppend().addConditions(Notation.scope(words));
-        tell(line);
+        echo(line);
       }
       default -> {
         endEntry();
-        tell(line);
+        echo(line);
         statement(words);
       }
     }
@@ -178,7 +178,7 @@ final class Transcript {
     return lines.isEmpty() ? List.of("nothing") : lines;
   }
 
-  /** Which page is asked for. */
+  /** The parameters of a paged read. */
   private record Page(String prefix, String after, int limit) {
     static Page of(List<String> words) {
       String prefix = "";
@@ -245,7 +245,7 @@ final class Transcript {
     append = Optional.empty();
   }
 
-  /** Applies the entry that has been told so far, if any, and inserts the answers. */
+  /** Applies the pending entry, if any, and inserts its results. */
   private void endEntry() {
     endAppend();
     if (entry.isEmpty()) {
@@ -255,20 +255,20 @@ final class Transcript {
     entry = Optional.empty();
     ByteString bytes = command.toByteString();
     List<AppendOutcome> outcomes = replica.apply(1, index++, bytes);
-    for (int i = outcomes.size() - 1; i >= 0; i--) { // From the end, so that places stay true.
+    for (int i = outcomes.size() - 1; i >= 0; i--) { // Backward, so that indexes stay valid.
       List<String> lines = new ArrayList<>();
       Notation.lines(outcomes.get(i)).forEach(line -> lines.add("  " + ANSWER + " " + line));
-      told.addAll(ends.get(i), lines);
+      output.addAll(ends.get(i), lines);
     }
     ends.clear();
   }
 
-  private void tell(String line) {
-    told.add(line.stripTrailing());
-    lastLine = told.size();
+  private void echo(String line) {
+    output.add(line.stripTrailing());
+    lastLine = output.size();
   }
 
   private void answer(List<String> lines) {
-    lines.forEach(line -> told.add(ANSWER + " " + line));
+    lines.forEach(line -> output.add(ANSWER + " " + line));
   }
 }

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Every transcript holds, word for word, for the core and for the model. */
+/** The core and the model reproduce every transcript exactly. */
 class TranscriptTest {
 
   @TestFactory
-  Stream<DynamicTest> coreKeepsItsTranscripts() throws IOException {
+  Stream<DynamicTest> coreMatchesTranscripts() throws IOException {
     return transcripts().stream()
         .map(
             file ->
@@ -33,7 +33,7 @@ class TranscriptTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> modelKeepsItsTranscripts() throws IOException {
+  Stream<DynamicTest> modelMatchesTranscripts() throws IOException {
     return transcripts().stream()
         .map(
             file ->
@@ -43,7 +43,7 @@ class TranscriptTest {
   }
 
   @Test
-  void aTranscriptThatIsNotTrueIsNoticed() {
+  void replayReplacesWrongResultWithActualResult() {
     String story =
         """
         founding window=5

@@ -22,39 +22,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Scopes whose decision takes many steps, in a log where two tags alternate and meet only in its
- * first event: the dearest there is. The count of steps is the same on every replica, whatever it
- * has cached, wherever the events stand, and it is bounded.
+ * Worst-case scopes: two tags alternate, and occur together only in the first event. The step count
+ * is bounded, and the same on every replica, regardless of caches and where events are stored.
  */
 class WideScopeTest {
 
   private static final StoreOptions OPTIONS = StoreOptions.defaults();
   private static final StoreOptions SMALL_CACHES = OPTIONS.withNameCacheBytes(1);
 
-  /** Alternations of the two tags. */
-  private static final int STRETCH = 300;
+  private static final int ALTERNATIONS = 300;
 
   /** Nothing above 0 may have both tags. */
-  private static final Condition DEAR = scope("after=0 tag=left tag=right");
+  private static final Condition EXPENSIVE = scope("after=0 tag=left tag=right");
 
   @Test
   @Tag("integration")
-  void theCountIsTheSameWhereverTheEventsStand() {
-    long steps = stepsOf(OPTIONS, (log, probe) -> log.enter(alternations(0, STRETCH), probe));
+  void stepCountIsIndependentOfCachesBatchingAndRestarts() {
+    long steps = stepsOf(OPTIONS, (log, probe) -> log.enter(alternations(0, ALTERNATIONS), probe));
 
-    assertThat(steps).isBetween((long) STRETCH, 3L * STRETCH); // Near the lists' length.
-    assertThat(stepsOf(SMALL_CACHES, (log, probe) -> log.enter(alternations(0, STRETCH), probe)))
+    assertThat(steps).isBetween((long) ALTERNATIONS, 3L * ALTERNATIONS); // Near the lists' length.
+    assertThat(stepsOf(SMALL_CACHES, (log, probe) -> log.enter(alternations(0, ALTERNATIONS), probe)))
         .as("with small caches")
         .isEqualTo(steps);
-    assertThat(stepsOf(OPTIONS, (log, probe) -> log.enterTogether(alternations(0, STRETCH), probe)))
+    assertThat(stepsOf(OPTIONS, (log, probe) -> log.enterTogether(alternations(0, ALTERNATIONS), probe)))
         .as("all in one entry")
         .isEqualTo(steps);
     assertThat(
             stepsOf(
                 OPTIONS,
                 (log, probe) -> {
-                  log.enter(alternations(0, STRETCH / 2));
-                  log.enterTogether(alternations(STRETCH / 2, STRETCH), probe);
+                  log.enter(alternations(0, ALTERNATIONS / 2));
+                  log.enterTogether(alternations(ALTERNATIONS / 2, ALTERNATIONS), probe);
                 }))
         .as("half of it in the entry")
         .isEqualTo(steps);
@@ -62,7 +60,7 @@ class WideScopeTest {
             stepsOf(
                 SMALL_CACHES,
                 (log, probe) -> {
-                  log.enter(alternations(0, STRETCH));
+                  log.enter(alternations(0, ALTERNATIONS));
                   log.replica.restart();
                   log.enter(List.of(), probe);
                 }))
@@ -72,7 +70,7 @@ class WideScopeTest {
             stepsOf(
                 OPTIONS,
                 (log, probe) -> {
-                  log.enter(alternations(0, STRETCH));
+                  log.enter(alternations(0, ALTERNATIONS));
                   log.replica.takeSnapshot();
                   log.replica.install(log.replica);
                   log.enter(List.of(), probe);
@@ -83,7 +81,7 @@ class WideScopeTest {
             stepsOf(
                 OPTIONS,
                 (log, probe) -> {
-                  log.enter(alternations(0, STRETCH));
+                  log.enter(alternations(0, ALTERNATIONS));
                   // Decisions and appends that warm the caches for these labels.
                   log.enter(List.of(), append(scope("after=5 tag=left tag=right")));
                   log.enter(List.of(), append(scope("after=0 tag=left")));
@@ -94,12 +92,12 @@ class WideScopeTest {
   }
 
   @Test
-  void aWideScopeIsRefusedAndLeavesNothingBehind() {
+  void tooWideScopeIsRejectedWithoutSideEffects() {
     try (Log log = new Log(OPTIONS, 50)) {
-      log.enter(alternations(0, STRETCH));
+      log.enter(alternations(0, ALTERNATIONS));
       Append wide =
-          Notation.append(Notation.words("append id=wide known=" + STRETCH))
-              .addConditions(DEAR)
+          Notation.append(Notation.words("append id=wide known=" + ALTERNATIONS))
+              .addConditions(EXPENSIVE)
               .addEvents(event("probe"))
               .build();
 
@@ -113,39 +111,39 @@ class WideScopeTest {
                 assertThat(refused.field()).isEqualTo("append.conditions[0].concurrency_scope");
                 assertThat(refused.message()).contains("50 steps");
               });
-      assertThat(log.replica.reader().head()).isEqualTo(STRETCH);
+      assertThat(log.replica.reader().head()).isEqualTo(ALTERNATIONS);
       assertThat(log.replica.reader().append(Notation.uuid("wide"))).isEmpty();
       // A newer position makes the same scope cheap.
       assertThat(
-              log.enter(List.of(), append(scope("after=" + (STRETCH - 5) + " tag=left tag=right"))))
+              log.enter(List.of(), append(scope("after=" + (ALTERNATIONS - 5) + " tag=left tag=right"))))
           .isInstanceOf(Appended.class);
     }
   }
 
   @Test
-  void theLimitIsForAllScopesOfAnAppendTogether() {
-    long steps = stepsOf(OPTIONS, (log, probe) -> log.enter(alternations(0, STRETCH), probe));
+  void stepLimitIsSharedByAllScopesOfAnAppend() {
+    long steps = stepsOf(OPTIONS, (log, probe) -> log.enter(alternations(0, ALTERNATIONS), probe));
     try (Log log = new Log(OPTIONS, 2 * steps - 1)) {
-      log.enter(alternations(0, STRETCH));
+      log.enter(alternations(0, ALTERNATIONS));
 
-      assertThat(log.enter(List.of(), append(DEAR))).isInstanceOf(Conflict.class);
-      assertThat(log.enter(List.of(), append(DEAR, scope("after=0 tag=left tag=right"))))
+      assertThat(log.enter(List.of(), append(EXPENSIVE))).isInstanceOf(Conflict.class);
+      assertThat(log.enter(List.of(), append(EXPENSIVE, scope("after=0 tag=left tag=right"))))
           .isInstanceOfSatisfying(
               Refused.class,
               refused ->
                   assertThat(refused.field()).isEqualTo("append.conditions[1].concurrency_scope"));
-      assertThat(log.enter(List.of(), append(DEAR), append(DEAR)))
+      assertThat(log.enter(List.of(), append(EXPENSIVE), append(EXPENSIVE)))
           .as("the next append has a budget of its own")
           .isInstanceOf(Conflict.class);
     }
   }
 
   @Test
-  void refusalsAboveTheHeadAndExpectedVersionsTakeNoSteps() {
+  void outOfRangeScopesAndExpectedVersionsCostNoSteps() {
     try (Log log = new Log(OPTIONS, 1)) {
-      log.enter(alternations(0, STRETCH));
+      log.enter(alternations(0, ALTERNATIONS));
 
-      assertThat(log.enter(List.of(), append(DEAR, scope("after=" + (STRETCH + 1) + " tag=left"))))
+      assertThat(log.enter(List.of(), append(EXPENSIVE, scope("after=" + (ALTERNATIONS + 1) + " tag=left"))))
           .isInstanceOfSatisfying(
               Refused.class,
               refused -> assertThat(refused.refusal()).isEqualTo(Refusal.OUT_OF_RANGE));
@@ -172,21 +170,21 @@ class WideScopeTest {
       for (int i = 0; i < 2; i++) {
         List<Append> wide = new ArrayList<>();
         for (int j = 0; j < 1_000; j++) {
-          wide.add(append(DEAR));
+          wide.add(append(EXPENSIVE));
         }
         assertThat(log.enterTogether(wide)).isInstanceOf(Refused.class);
       }
     }
   }
 
-  /** The least limit under which a probe is decided: the steps it takes. */
-  private static long stepsOf(StoreOptions options, BiConsumer<Log, Append> story) {
+  /** Returns a probe's step count: the smallest limit at which it is not refused. */
+  private static long stepsOf(StoreOptions options, BiConsumer<Log, Append> scenario) {
     long tooFew = 0;
-    long enough = 16L * STRETCH;
-    assertThat(decides(options, enough, story)).isTrue();
+    long enough = 16L * ALTERNATIONS;
+    assertThat(decides(options, enough, scenario)).isTrue();
     while (enough - tooFew > 1) {
       long middle = (tooFew + enough) / 2;
-      if (decides(options, middle, story)) {
+      if (decides(options, middle, scenario)) {
         enough = middle;
       } else {
         tooFew = middle;
@@ -195,9 +193,9 @@ class WideScopeTest {
     return enough;
   }
 
-  private static boolean decides(StoreOptions options, long limit, BiConsumer<Log, Append> story) {
+  private static boolean decides(StoreOptions options, long limit, BiConsumer<Log, Append> scenario) {
     try (Log log = new Log(options, limit)) {
-      story.accept(log, append(DEAR));
+      scenario.accept(log, append(EXPENSIVE));
       if (log.last instanceof Refused refused) {
         assertThat(refused.refusal()).isEqualTo(Refusal.SCOPE_TOO_WIDE);
         return false;
@@ -244,7 +242,7 @@ class WideScopeTest {
     return Notation.scope(Notation.words("scope " + words));
   }
 
-  /** A replica of a log founded with a step limit. */
+  /** A replica of a log bootstrapped with a step limit. */
   private static final class Log implements AutoCloseable {
     private final Scratch scratch = new Scratch();
     private final CoreReplica replica;
@@ -260,13 +258,13 @@ class WideScopeTest {
               .toByteString());
     }
 
-    /** Appends in entries of their own, and then more in one; the outcome of the last of all. */
+    /** Applies one entry per append, then {@code more} as one entry. Returns the last outcome. */
     AppendOutcome enter(List<Append> appends, Append... more) {
       appends.forEach(append -> enterTogether(List.of(append)));
       return more.length == 0 ? last : enterTogether(List.of(more));
     }
 
-    /** Appends in one entry; the outcome of the last. */
+    /** Applies all appends as one entry, and returns the last outcome. */
     AppendOutcome enterTogether(List<Append> appends, Append... more) {
       AppendBatch.Builder batch = AppendBatch.newBuilder().addAllAppends(appends);
       batch.addAllAppends(List.of(more));

@@ -1,7 +1,7 @@
 /**
- * What the log promises, written as plainly as possible, and the tests that hold the core to it:
- * the model ({@link io.varve.statemachine.model.LogModel}), the properties that compare it with the
- * core over generated histories, and the transcripts a newcomer reads first.
+ * The log's executable specification: the reference model ({@link
+ * io.varve.statemachine.model.LogModel}), property tests that compare it with the core on generated
+ * histories, and transcripts, which are the best introduction.
  */
 @NullMarked
 package io.varve.statemachine.model;

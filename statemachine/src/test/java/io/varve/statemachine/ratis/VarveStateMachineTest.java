@@ -65,13 +65,13 @@ class VarveStateMachineTest {
   private final List<Throwable> halts = new ArrayList<>();
   private final AtomicInteger requests = new AtomicInteger();
 
-  /** What was told of damage while the store was read. */
+  /** The corruption reported during reads of the store. */
   private final List<String> damaged = new ArrayList<>();
 
-  /** What keeps the machine from applying anything more. */
+  /** The errors that stop the state machine from applying entries. */
   private final List<Throwable> unusable = new ArrayList<>();
 
-  /** What the disk did not do. */
+  /** The disk operations that failed. */
   private final List<String> diskFailures = new CopyOnWriteArrayList<>();
 
   private static final class Recorder implements ApplyListener {
@@ -205,7 +205,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void entriesAndNotificationsTheStoreHasAreSkipped() throws IOException {
+  void alreadyAppliedEntriesAndNotificationsAreSkipped() throws IOException {
     Entries.fill(store.core(), 5);
     store.core().advance(1, 6);
     start();
@@ -228,7 +228,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void anEntryThatCannotBeAppliedHaltsAndNothingAfterItIsApplied() throws IOException {
+  void applyFailureHaltsAndRejectsLaterEntries() throws IOException {
     start();
     applyUpTo(2);
 
@@ -246,7 +246,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void theLatestSnapshotIsTheLastOneTakenWhateverWasAppliedSince() throws IOException {
+  void latestSnapshotDoesNotAdvanceWithAppliedIndex() throws IOException {
     start();
     assertThat(machine.getLatestSnapshot()).isNull();
     applyUpTo(3);
@@ -259,7 +259,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aSnapshotThatCannotBeCompletedLeavesNothingBehind() throws IOException {
+  void failedSnapshotLeavesNoTemporaryFiles() throws IOException {
     start();
     applyUpTo(3);
     Files.delete(root.resolve("raft/sm"));
@@ -272,7 +272,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void theLogIsPurgedUpToTheSnapshotBeforeTheNewOne() throws IOException {
+  void raftLogIsPurgedUpToThePreviousSnapshot() throws IOException {
     start();
     applyUpTo(3);
     assertThat(machine.takeSnapshot()).as("nothing is complete yet").isEqualTo(-1);
@@ -284,7 +284,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void theLogBehindASnapshotThatIsBeingSentIsKeptAndSoIsTheSnapshot() throws IOException {
+  void snapshotInTransferAndLaterRaftLogAreRetained() throws IOException {
     start();
     applyUpTo(3);
     takeSnapshot();
@@ -318,7 +318,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aSnapshotIsAskedForByBytesOfLog() throws IOException {
+  void snapshotIsRequestedOnceWhenLogBytesExceedThreshold() throws IOException {
     start(2_000);
     applyUpTo(3);
     assertThat(requests).hasValue(0);
@@ -330,7 +330,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aSnapshotNewerThanTheStoreBecomesTheStoreAtTheStart() throws IOException {
+  void newerSnapshotReplacesStoreAtStartup() throws IOException {
     start();
     applyUpTo(9);
     takeSnapshot();
@@ -348,7 +348,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aSnapshotThatCannotBeOpenedAtTheStartIsAFailureOfTheDisk() throws IOException {
+  void unopenableSnapshotAtStartupIsADiskFailure() throws IOException {
     start();
     applyUpTo(9);
     takeSnapshot();
@@ -367,7 +367,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void anInstalledSnapshotBecomesTheStore() throws IOException {
+  void installedSnapshotReplacesStore() throws IOException {
     start();
     applyUpTo(3);
     takeSnapshot();
@@ -392,7 +392,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void ratisIsNotSentBackWhenAnInstalledSnapshotCannotBeOpened() throws IOException {
+  void unopenableInstalledSnapshotDoesNotFallBackToOlderOne() throws IOException {
     start();
     applyUpTo(3);
     takeSnapshot();
@@ -410,7 +410,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aDamagedInstalledSnapshotIsNotAdopted() throws IOException {
+  void corruptInstalledSnapshotIsRejectedAndStopsApply() throws IOException {
     start();
     applyUpTo(3);
     receive(50);
@@ -425,25 +425,25 @@ class VarveStateMachineTest {
     assertThat(halts).isEmpty();
     assertThat(store.reader().head()).as("the store is as it was").isEqualTo(3);
 
-    // The server must start again for the node to find out.
+    // The server must be able to restart, so that the node detects the corruption.
     machine.close();
     start();
     assertThat(unusable).hasSize(2);
-    // Ratis's apply thread must come to its end, or closing the server would wait for ever.
+    // Ratis's apply thread must finish, or closing the server would hang.
     apply(51, Entries.append("s"));
     assertThat(machine.takeSnapshot()).isEqualTo(-1);
     assertThat(store.reader().head()).as("nothing more is applied").isEqualTo(3);
   }
 
   @Test
-  void aReceivedFileThatCouldNotBeSyncedOnceIsNeverInstalled() throws IOException {
+  void receivedSnapshotIsNeverInstalledAfterFsyncFailure() throws IOException {
     start();
     applyUpTo(3);
     receive(50);
     Path file = root.resolve("raft/tmp/snapshot-4711/snapshot-1-50/CURRENT");
     byte[] content = Files.readAllBytes(file);
     Files.delete(file);
-    // A device that refuses to be synced.
+    // Fsync fails on this device.
     Files.createSymbolicLink(file, Path.of("/dev/null"));
     Awaitility.await().until(() -> !diskFailures.isEmpty());
     Files.delete(file);
@@ -457,20 +457,20 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aReceivedSnapshotThatRatisCannotPublishIsAFailureOfTheDisk() throws IOException {
+  void failureToPublishReceivedSnapshotIsADiskFailure() throws IOException {
     start();
     applyUpTo(3);
     receive(50);
     machine.pause();
 
-    // Ratis has failed to rename it, and begins anew.
+    // Ratis has failed to rename it, and restarts the transfer.
     Files.createDirectories(root.resolve("raft/tmp/snapshot-4712"));
 
     Awaitility.await().until(() -> !diskFailures.isEmpty());
   }
 
   @Test
-  void aDamagedSnapshotIsNotSentAndAnotherTakesItsPlace() throws IOException {
+  void corruptSnapshotIsMarkedUnusableAndReplaced() throws IOException {
     start();
     applyUpTo(3);
     takeSnapshot();
@@ -493,7 +493,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aSnapshotWithADamagedListOfChecksumsIsReplaced() throws IOException {
+  void snapshotWithCorruptChecksumFileIsReplaced() throws IOException {
     start();
     applyUpTo(3);
     takeSnapshot();
@@ -511,7 +511,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void aDamagedFileThatTheStoreReadsTooIsDamageToTheStore() throws IOException {
+  void corruptSnapshotFileSharedWithStoreIsReportedAsStoreCorruption() throws IOException {
     start();
     applyUpTo(3);
     takeSnapshot();
@@ -529,7 +529,7 @@ class VarveStateMachineTest {
   }
 
   @Test
-  void noFollowerIsSentAllOfADamagedFile() throws IOException {
+  void snapshotTransferAbortsBeforeCompletingACorruptFile() throws IOException {
     start();
     applyUpTo(200);
     takeSnapshot();
@@ -548,7 +548,7 @@ class VarveStateMachineTest {
     }
   }
 
-  /** How many files of a snapshot have arrived whole when the sending of it ends. */
+  /** Returns the number of files sent completely before the transfer ends. */
   private int filesSent(SnapshotInfo snapshot) throws IOException {
     List<InstallSnapshotRequestProto> chunks = new ArrayList<>();
     for (FileInfo file : snapshot.getFiles()) {
@@ -584,7 +584,7 @@ class VarveStateMachineTest {
     return whole;
   }
 
-  /** Puts a snapshot where Ratis collects what it receives. */
+  /** Puts a snapshot into Ratis's directory for incoming transfers. */
   private void receive(long index) {
     machine.snapshots().beginTransfer("4711");
     Path received = root.resolve("raft/tmp/snapshot-4711");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a store and its snapshots say of their files, against what a flipped bit makes of them. */
+/** The checksums of store and snapshot files detect bit flips. */
 class CheckedFilesTest {
 
   private static final int FLIPS_PER_FILE = 8;
@@ -49,7 +49,7 @@ class CheckedFilesTest {
     file.check(read -> {});
   }
 
-  /** Whichever bit of it is wrong, the file is found and named. Leaves it as it was. */
+  /** Asserts that random bit flips are reported with the file's directory, and undoes them. */
   private static void assertFindsEveryFlip(CheckedFile file, Path damaged) throws IOException {
     SplittableRandom random = new SplittableRandom(17);
     long bits = Files.size(damaged) * Byte.SIZE;
@@ -66,7 +66,7 @@ class CheckedFilesTest {
   }
 
   @Test
-  void everyBitOfAnOpenStoresTablesCounts() throws IOException {
+  void detectsBitFlipsInSstFilesOfOpenStore() throws IOException {
     List<CheckedFile> tables = core.reader().files();
     assertThat(tables).hasSizeGreaterThan(4).allMatch(FileChecksum.class::isInstance);
     for (CheckedFile table : tables) {
@@ -75,7 +75,7 @@ class CheckedFilesTest {
   }
 
   @Test
-  void everyBitOfASnapshotCounts() throws IOException {
+  void detectsBitFlipsInSnapshotFiles() throws IOException {
     SnapshotDirectory directory = SnapshotDirectory.open(root.resolve("sm"), root.resolve("tmp"));
     Path checkpoint = directory.prepare(1, 2_000);
     core.checkpoint(checkpoint);
@@ -84,10 +84,10 @@ class CheckedFilesTest {
 
     List<CheckedFile> files = SnapshotDirectory.files(root.resolve("sm"));
 
-    try (Stream<Path> lying = Files.list(snapshot)) {
+    try (Stream<Path> onDisk = Files.list(snapshot)) {
       assertThat(files)
           .extracting(CheckedFile::path)
-          .containsExactlyInAnyOrderElementsOf(lying.toList());
+          .containsExactlyInAnyOrderElementsOf(onDisk.toList());
     }
     for (CheckedFile file : files) {
       if (!file.path().endsWith("CHECKSUMS") && Files.size(file.path()) > 0) {
@@ -97,7 +97,7 @@ class CheckedFilesTest {
   }
 
   @Test
-  void aSnapshotsListOfChecksumsIsItselfChecked() throws IOException {
+  void detectsBitFlipsInSnapshotChecksumFile() throws IOException {
     SnapshotDirectory directory = SnapshotDirectory.open(root.resolve("sm"), root.resolve("tmp"));
     Path checkpoint = directory.prepare(1, 2_000);
     core.checkpoint(checkpoint);
@@ -107,7 +107,7 @@ class CheckedFilesTest {
     for (int flip = 0; flip < 60; flip++) {
       long bit = random.nextLong(Files.size(list) * Byte.SIZE);
       BitFlip.at(list, bit);
-      // A changed checksum or length shows in the file that it is of.
+      // A changed checksum or length fails the check of the file that it describes.
       assertThatThrownBy(
               () -> {
                 for (CheckedFile file : SnapshotDirectory.files(root.resolve("sm"))) {
@@ -121,14 +121,14 @@ class CheckedFilesTest {
   }
 
   @Test
-  void aFileThatWasDeletedIsNotDamaged() throws IOException {
+  void deletedFileIsNotReportedAsCorrupt() throws IOException {
     FileChecksum file = FileChecksum.of(Files.write(root.resolve("file"), new byte[100]));
     Files.delete(file.path());
     assertThatThrownBy(() -> check(file)).isInstanceOf(NoSuchFileException.class);
   }
 
   @Test
-  void lengthsThatFillNoBlockAreReadToTheirEnds() throws IOException {
+  void checkReadsWholeFileRegardlessOfBlockAlignment() throws IOException {
     for (int length : new int[] {0, 1, 4_095, 4_096, 4_097, 262_144, 262_145, 700_001}) {
       byte[] bytes = new byte[length];
       new SplittableRandom(length).nextBytes(bytes);
@@ -146,7 +146,7 @@ class CheckedFilesTest {
   }
 
   @Test
-  void aCheckEndsWhenItsListenerSaysSo() throws IOException {
+  void progressListenerCanCancelCheck() throws IOException {
     FileChecksum file = FileChecksum.of(Files.write(root.resolve("file"), new byte[1 << 20]));
     AtomicLong read = new AtomicLong();
     assertThatThrownBy(

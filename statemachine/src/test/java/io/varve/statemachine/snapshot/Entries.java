@@ -8,12 +8,12 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.core.StoreCore;
 
-/** Commands for tests in which what they say does not matter. */
+/** Commands for tests that do not depend on their content. */
 public final class Entries {
 
   private Entries() {}
 
-  /** A founding. */
+  /** Returns a bootstrap command. */
   public static ByteString founding() {
     return Command.newBuilder()
         .setFormat(1)
@@ -46,7 +46,7 @@ public final class Entries {
         .toByteString();
   }
 
-  /** Applies a founding at index 0 and appends from 1 up to an index, all in term 1. */
+  /** Applies a bootstrap command at index 0 and appends from 1 up to an index, all in term 1. */
   public static void fill(StoreCore core, long upTo) {
     for (long index = core.appliedIndex() + 1; index <= upTo; index++) {
       core.apply(1, index, index == 0 ? founding() : append("s" + index % 7));

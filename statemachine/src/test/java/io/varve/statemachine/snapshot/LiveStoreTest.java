@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store's replacement by a snapshot, and every state a kill can leave in it. */
+/** Replacing the store with a snapshot, and recovery from a kill at each step. */
 class LiveStoreTest {
 
   @TempDir Path root;
@@ -32,7 +32,7 @@ class LiveStoreTest {
     return LiveStore.open(root.resolve("store"), StoreOptions.defaults());
   }
 
-  /** A snapshot with a founding and so many events, at index {@code events}. */
+  /** Returns a snapshot at index {@code events}, with that many events. */
   private StoreSnapshot snapshot(long events) {
     SnapshotDirectory directory = SnapshotDirectory.open(root.resolve("sm"), root.resolve("tmp"));
     try (StoreCore core = StoreCore.open(root.resolve("other"), StoreOptions.defaults())) {
@@ -44,7 +44,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void aStoreIsFoundAgain() {
+  void storeSurvivesReopen() {
     try (LiveStore store = open()) {
       assertThat(store.core().appliedIndex()).isEqualTo(-1);
       Entries.fill(store.core(), 10);
@@ -58,7 +58,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void aSnapshotReplacesTheStoreUnderItsReader() {
+  void replaceSwitchesReaderWhileOpenCursorsKeepOldStore() {
     StoreSnapshot snapshot = snapshot(50);
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
@@ -91,7 +91,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void pagesAndSingleAnswersComeFromTheNewestStore() {
+  void queriesUseNewStoreAfterReplace() {
     StoreSnapshot snapshot = snapshot(50);
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
@@ -124,7 +124,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void killedWhileTheNextGenerationWasPrepared() throws IOException {
+  void killWhilePreparingNextGenerationKeepsOldStore() throws IOException {
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
     }
@@ -139,7 +139,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void killedRightAfterTheNextGenerationWasRenamed() throws IOException {
+  void killAfterRenamingNextGenerationOpensNewStore() throws IOException {
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
     }
@@ -172,7 +172,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void aDamagedSnapshotReplacesNothing() throws IOException {
+  void corruptSnapshotDoesNotReplaceStore() throws IOException {
     StoreSnapshot snapshot = snapshot(50);
     Path sst =
         SnapshotDirectory.paths(snapshot).stream()
@@ -194,7 +194,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void damageIsToldAndNotRead() throws IOException {
+  void corruptionFailsReadsAndNotifiesListener() throws IOException {
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 50);
     }
@@ -207,29 +207,29 @@ class LiveStoreTest {
               .orElseThrow();
     }
     BitFlip.at(events, 1_000);
-    List<Throwable> told = new ArrayList<>();
+    List<Throwable> reported = new ArrayList<>();
 
     try (LiveStore store =
         LiveStore.open(
-            root.resolve("store"), StoreOptions.defaults(), (what, cause) -> told.add(cause))) {
+            root.resolve("store"), StoreOptions.defaults(), (what, cause) -> reported.add(cause))) {
       assertThat(store.reader().head()).isEqualTo(50);
-      assertThat(told).isEmpty();
+      assertThat(reported).isEmpty();
       assertThatThrownBy(() -> store.reader().event(1)).isInstanceOf(CorruptStoreException.class);
-      assertThat(told).hasSize(1);
+      assertThat(reported).hasSize(1);
       try (EventCursor cursor = store.reader().log(1, Direction.FORWARD)) {
         assertThatThrownBy(cursor::next).isInstanceOf(CorruptStoreException.class);
       }
-      assertThat(told).hasSize(2);
+      assertThat(reported).hasSize(2);
     }
   }
 
   @Test
-  void aDamagedStoreIsReadUntilItsSuccessorHasComeAsFar() {
+  void corruptStoreServesReadsUntilReplacementCatchesUp() {
     StoreSnapshot snapshot = snapshot(50);
-    List<Throwable> told = new ArrayList<>();
+    List<Throwable> reported = new ArrayList<>();
     try (LiveStore store =
         LiveStore.open(
-            root.resolve("store"), StoreOptions.defaults(), (what, cause) -> told.add(cause))) {
+            root.resolve("store"), StoreOptions.defaults(), (what, cause) -> reported.add(cause))) {
       Entries.fill(store.core(), 60);
       store.core().flush();
       for (CheckedFile table : store.reader().files()) {
@@ -241,7 +241,7 @@ class LiveStoreTest {
       assertThat(store.core().appliedIndex()).isEqualTo(-1);
       assertThat(store.reader().head()).isEqualTo(60);
       assertThatThrownBy(() -> store.reader().event(1)).isInstanceOf(CorruptStoreException.class);
-      assertThat(told).as("the successor is not damaged").isEmpty();
+      assertThat(reported).as("the successor is not damaged").isEmpty();
       store.replace(snapshot);
       Entries.fill(store.core(), 59);
       store.switchReadersIfCaughtUp();
@@ -254,7 +254,7 @@ class LiveStoreTest {
   }
 
   @Test
-  void afterItIsClosedReadsAreRefusedAndCursorsEndSafely() {
+  void closeRejectsNewReadsButKeepsOpenCursorsUsable() {
     LiveStore store = open();
     Entries.fill(store.core(), 5);
     LogReader reader = store.reader();

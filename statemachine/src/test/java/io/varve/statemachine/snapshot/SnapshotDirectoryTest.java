@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every state a kill can leave between two steps of taking or receiving a snapshot. */
+/** Recovery from a kill at each step of taking or receiving a snapshot. */
 class SnapshotDirectoryTest {
 
   @TempDir Path root;
@@ -45,7 +45,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void aPublishedSnapshotIsListedAndVerifies() throws IOException {
+  void publishedSnapshotIsListedAndVerifies() throws IOException {
     SnapshotDirectory directory = open();
 
     StoreSnapshot taken = take(directory, 3, 17, "abc");
@@ -61,7 +61,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void theLatestIsTheOneWithTheHighestIndexNotTheLastName() throws IOException {
+  void snapshotsAreOrderedByIndexNotByName() throws IOException {
     SnapshotDirectory directory = open();
     take(directory, 2, 100, "a");
     take(directory, 10, 99, "b");
@@ -72,7 +72,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void killedWhileTheCheckpointWasWritten() throws IOException {
+  void killDuringCheckpointKeepsPreviousSnapshot() throws IOException {
     StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(open().prepare(1, 9), "000002.sst", "half");
 
@@ -81,7 +81,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void killedBeforeTheCompleteSnapshotWasRenamed() throws IOException {
+  void killBeforeRenameKeepsPreviousSnapshot() throws IOException {
     StoreSnapshot earlier = take(open(), 1, 5, "a");
     SnapshotDirectory directory = open();
     write(directory.prepare(1, 9), "000002.sst", "all");
@@ -92,7 +92,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void killedRightAfterTheRename() throws IOException {
+  void killAfterRenameKeepsNewSnapshot() throws IOException {
     take(open(), 1, 5, "a");
     StoreSnapshot newer = take(open(), 1, 9, "b");
 
@@ -100,7 +100,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void killedWhileFilesWereReceived() throws IOException {
+  void killDuringTransferDiscardsPartialSnapshot() throws IOException {
     StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(temporary.resolve("snapshot-4711").resolve("snapshot-1-9"), "000002.sst", "half");
 
@@ -109,7 +109,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void killedAfterThePublishedDirectoryWasRenamedAway() throws IOException {
+  void killMidDirectorySwapRestoresPreviousSnapshot() throws IOException {
     StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(temporary.resolve("snapshot-4711").resolve("snapshot-1-9"), "000002.sst", "all");
     Files.move(published, root.resolve("sm.tmp20261121_101112"));
@@ -119,24 +119,24 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void killedBeforeTheDirectoryThatWasReplacedIsDeleted() throws IOException {
+  void killAfterDirectorySwapKeepsReceivedSnapshot() throws IOException {
     SnapshotDirectory before = open();
     take(before, 1, 5, "a");
     Files.move(published, root.resolve("sm.tmp20261121_101112"));
-    StoreSnapshot received = take(open0(), 1, 9, "b");
+    StoreSnapshot received = take(openAfterSwap(), 1, 9, "b");
 
     assertThat(open().list()).containsExactly(received);
     assertThat(names(root)).containsExactlyInAnyOrder("sm", "tmp");
   }
 
-  /** Opens without putting anything right: as if the directory had just been renamed in. */
-  private SnapshotDirectory open0() throws IOException {
+  /** Creates the published directory before opening, as if it had just been renamed into place. */
+  private SnapshotDirectory openAfterSwap() throws IOException {
     Files.createDirectories(published);
     return open();
   }
 
   @Test
-  void aPublishedDirectoryWithoutChecksumsIsNoSnapshot() throws IOException {
+  void snapshotWithoutChecksumFileIsDeletedOnOpen() throws IOException {
     StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(published.resolve("snapshot-1-9"), "000002.sst", "?");
 
@@ -145,7 +145,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void aCutOrForeignListOfChecksumsIsNoSnapshot() throws IOException {
+  void snapshotWithTruncatedOrMismatchedChecksumFileIsIgnored() throws IOException {
     SnapshotDirectory directory = open();
     StoreSnapshot cut = take(directory, 1, 5, "a");
     Path list = cut.directory().resolve("CHECKSUMS");
@@ -164,7 +164,7 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void everyKindOfDamageIsFound() throws IOException {
+  void verifyDetectsAlteredTruncatedAndMissingFiles() throws IOException {
     SnapshotDirectory directory = open();
     StoreSnapshot flipped = take(directory, 1, 1, "abc");
     Files.writeString(flipped.directory().resolve("000001.sst"), "abd");
@@ -179,9 +179,9 @@ class SnapshotDirectoryTest {
     }
   }
 
-  /** As for want of descriptors. */
+  /** Simulates an open failure, such as running out of file descriptors. */
   @Test
-  void aFileThatCannotBeOpenedIsNotDamaged() throws IOException {
+  void unopenableFileIsAnIoErrorNotCorruption() throws IOException {
     SnapshotDirectory directory = open();
     StoreSnapshot snapshot = take(directory, 1, 1, "abc");
     for (String name : List.of("000001.sst", "CHECKSUMS")) {
@@ -196,13 +196,13 @@ class SnapshotDirectoryTest {
   }
 
   @Test
-  void aFileThatIsALinkToAnEarlierSnapshotsIsNotReadAgain() throws IOException {
+  void hardLinkedFileReusesChecksumOfEarlierSnapshot() throws IOException {
     SnapshotDirectory directory = open();
     StoreSnapshot first = take(directory, 1, 1, "abc");
     Path path = directory.prepare(1, 2);
     Files.createDirectories(path);
     Files.createLink(path.resolve("000001.sst"), first.directory().resolve("000001.sst"));
-    // Were it read now, the list would hold what it says now.
+    // Reading the file again would now yield a different checksum.
     Files.writeString(first.directory().resolve("000001.sst"), "xyz");
     directory.complete(1, 2, List.of());
 

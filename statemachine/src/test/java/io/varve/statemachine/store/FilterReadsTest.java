@@ -20,12 +20,12 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What reading by a filter looks at: entries of the indexes and the events that match. */
+/** A filtered read touches only index entries and matching events. */
 class FilterReadsTest {
 
   private static final int EVENTS = 20_000;
 
-  /** Two alternatives, of 20 events each; the second ands labels of 40 events and of all. */
+  /** Two items of 20 matches each; the second intersects selective labels with a universal one. */
   private static final Filter FILTER =
       Filter.newBuilder()
           .addAnyOf(FilterItem.newBuilder().addTags("t:7"))
@@ -44,7 +44,7 @@ class FilterReadsTest {
         .build();
   }
 
-  /** How many entries of the store a walk looks at. */
+  /** Returns the number of store entries that a cursor reads. */
   private static long touched(
       LogStore store, int expected, Function<CommittedLog, EventCursor> open) {
     long before = store.entriesRead();
@@ -61,7 +61,7 @@ class FilterReadsTest {
   }
 
   @Test
-  void aFilterIsAnsweredFromTheIndexesNeverByScanningTheLog() {
+  void filteredReadUsesIndexesInsteadOfScanning() {
     try (TestLog log = TestLog.founded(directory)) {
       for (int i = 0; i < EVENTS; ) {
         Append.Builder append = Append.newBuilder();
@@ -79,7 +79,7 @@ class FilterReadsTest {
       long backward =
           touched(store, MATCHES, log -> log.filter(FILTER, EVENTS, Direction.BACKWARD));
       long newest = touched(store, 3, log -> log.filter(FILTER, EVENTS, Direction.BACKWARD));
-      // A few looks into each of four lists for a match, and the match itself.
+      // Each match costs a few seeks in each of four lists, plus reading the event.
       assertThat(forward).isLessThan(MATCHES * 20);
       assertThat(backward).isLessThan(MATCHES * 20);
       assertThat(newest).isLessThan(120);

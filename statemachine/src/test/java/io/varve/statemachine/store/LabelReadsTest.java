@@ -20,9 +20,9 @@ class LabelReadsTest {
 
   @TempDir private Path directory;
 
-  /** One set of reads for all lists and both ways, so that it stands anywhere when asked. */
+  /** Reuses one reader for all lists and both directions, so that seeks start anywhere. */
   @Test
-  void findsTheNeighboursThatASortedSetFinds() {
+  void floorAndCeilingMatchASortedSet() {
     SplittableRandom random = new SplittableRandom(5);
     List<NavigableSet<Long>> lists = new ArrayList<>();
     try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {

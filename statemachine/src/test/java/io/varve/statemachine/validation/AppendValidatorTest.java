@@ -50,7 +50,7 @@ class AppendValidatorTest {
   }
 
   @Test
-  void acceptsTheLongestRunAndTheLastNumber() {
+  void acceptsLongestPushAndMaxSequenceNumber() {
     List<Long> voids = LongStream.range(7, 7 + 4_095).boxed().toList();
     assertThat(validator.check(run(ORIGIN.toBuilder().addAllVoids(voids), EVENT))).isEmpty();
     assertThat(
@@ -147,7 +147,7 @@ class AppendValidatorTest {
 
   @ParameterizedTest
   @MethodSource("malformed")
-  void refusesWhatIsMalformedWhateverTheLimits(String field, Append append) {
+  void rejectsMalformedAppendRegardlessOfLimits(String field, Append append) {
     assertThat(AppendStructure.check(append, Capability.NEWEST_LEVEL))
         .isEqualTo(validator.check(append));
     assertRefused(validator.check(append), field, "");
@@ -233,7 +233,7 @@ class AppendValidatorTest {
 
   @ParameterizedTest
   @MethodSource("tooLarge")
-  void refusesWhatIsOverALimit(String field, String named, Append append) {
+  void rejectsAppendOverALimit(String field, String named, Append append) {
     assertRefused(validator.check(append), field, named);
     assertThat(AppendStructure.check(append, Capability.NEWEST_LEVEL))
         .as("no matter of structure")
@@ -241,7 +241,7 @@ class AppendValidatorTest {
   }
 
   @Test
-  void acceptsWhatIsJustWithinTheLimits() {
+  void acceptsAppendExactlyAtTheLimits() {
     String name512 = "é".repeat(256);
     NewEvent event =
         event(name512, name512, name512).toBuilder()
@@ -297,7 +297,7 @@ class AppendValidatorTest {
     return append(EVENT).toBuilder().setAppendId(id).build();
   }
 
-  /** The condition comes second, behind one that is well-formed. */
+  /** Returns an append with a valid condition followed by {@code condition}. */
   private static Append conditions(Condition condition) {
     return when(append(EVENT), exactly("s", 0), condition);
   }

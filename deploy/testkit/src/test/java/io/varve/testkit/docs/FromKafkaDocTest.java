@@ -34,14 +34,14 @@ class FromKafkaDocTest {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/from-kafka.md"),
         Path.of("src/test/java/io/varve/testkit/docs/FromKafkaDocTest.java"));
   }
 
   @Test
-  void produces(VarveClient client) {
+  void appendReturnsItsPosition(VarveClient client) {
     // snippet: produce
     AppendResult.Appended appended =
         client
@@ -57,7 +57,7 @@ class FromKafkaDocTest {
   }
 
   @Test
-  void consumes(VarveClient client) {
+  void filteredSubscriptionResumesAfterStoredPosition(VarveClient client) {
     client.append(NewEvent.builder("order-42", "OrderPlaced").build());
     client.append(NewEvent.builder("order-42", "OrderShipped").build());
     long committed = 1;
@@ -95,7 +95,7 @@ class FromKafkaDocTest {
   }
 
   @Test
-  void decides(VarveClient client) {
+  void appendSucceedsAtTheVersionThatWasRead(VarveClient client) {
     client.append(NewEvent.builder("order-42", "OrderPlaced").build());
     // snippet: decide
     long version = 0;

@@ -33,7 +33,7 @@ class FromKurrentDbDocTest {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/from-kurrentdb.md"),
         Path.of("src/test/java/io/varve/testkit/docs/FromKurrentDbDocTest.java"));

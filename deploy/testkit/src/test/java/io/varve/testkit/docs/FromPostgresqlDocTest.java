@@ -34,7 +34,7 @@ class FromPostgresqlDocTest {
   }
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/from-postgresql.md"),
         Path.of("src/test/java/io/varve/testkit/docs/FromPostgresqlDocTest.java"));
@@ -55,7 +55,7 @@ class FromPostgresqlDocTest {
   }
 
   @Test
-  void decidesOnWhatAQueryFound(VarveClient client) {
+  void scopedAppendSucceedsWhenQueryResultIsUnchanged(VarveClient client) {
     for (int seat = 1; seat < 50; seat++) {
       client.append(NewEvent.builder("booking-" + seat, "SeatBooked").tag("flight:9").build());
     }
@@ -79,7 +79,7 @@ class FromPostgresqlDocTest {
   }
 
   @Test
-  void repeatsARequest(VarveClient client) {
+  void retryWithSameAppendIdIsDeduplicated(VarveClient client) {
     NewEvent event = NewEvent.builder("account-17", "AccountOpened").build();
     // snippet: idempotency
     AppendId id = client.newAppendId(); // replaces idempotency_key

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @VarveTest(freshLogPerTest = true)
 class GroupsDocTest {
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/groups.md"),
         Path.of("src/test/java/io/varve/testkit/docs/GroupsDocTest.java"),
@@ -45,7 +45,7 @@ class GroupsDocTest {
   }
 
   @Test
-  void anOrderGetsOneInvoice(VarveClient varve) {
+  void orderGetsOneInvoiceDespiteRedelivery(VarveClient varve) {
     // snippet: consumer
     Commands commands = Commands.of(varve);
     GroupConsumer consumer =

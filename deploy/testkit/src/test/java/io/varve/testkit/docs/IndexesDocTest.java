@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @VarveTest(freshLogPerTest = true)
 class IndexesDocTest {
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/indexes.md"),
         Path.of("src/test/java/io/varve/testkit/docs/IndexesDocTest.java"));
@@ -62,7 +62,7 @@ class IndexesDocTest {
   private final EventSourceId second = EventSourceId.of("order-2");
 
   @Test
-  void olderUseIsRejected(Specification specification) {
+  void couponUsedBeforeIndexCreationIsRejected(Specification specification) {
     // snippet: specification
     specification
         .given(new OrderPlaced(first, "SPRING"), COUPON)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SchemasDocTest {
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/schemas.md"),
         Path.of("src/test/java/io/varve/testkit/docs/SchemasDocTest.java"));
@@ -36,7 +36,7 @@ class SchemasDocTest {
   // end
 
   @Test
-  void aRecordGivesItsSchema(VarveClient varve) {
+  void schemaDerivedFromRecordRejectsMissingField(VarveClient varve) {
     // snippet: add
     EventSchema schema = EventSchemas.of(SeatSold.class);
     assertThat(varve.schemas().check(schema).invalid()).isZero();

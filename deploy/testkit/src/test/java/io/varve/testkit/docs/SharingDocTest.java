@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @VarveTest
 class SharingDocTest {
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/sharing.md"),
         Path.of("src/test/java/io/varve/testkit/docs/SharingDocTest.java"));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class TestingYourCodeDocTest {
 
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     Path example = Path.of("../../docs/examples/spring-boot");
     SnippetPage.assertShows(
         Path.of("../../docs/testing-your-code.md"),
@@ -116,7 +116,7 @@ class TestingYourCodeDocTest {
   // end
 
   @Test
-  void isThereWithoutJUnit() {
+  void embeddedNodeWorksWithoutTheJUnitExtension() {
     // snippet: embedded
     try (EmbeddedVarve varve = EmbeddedVarve.start()) {
       VarveClient client = varve.client(); // or give varve.target() to what you test

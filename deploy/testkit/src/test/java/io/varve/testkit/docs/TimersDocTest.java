@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 @VarveTest(freshLogPerTest = true)
 class TimersDocTest {
   @Test
-  void thePageShowsExactlyTheseSnippets() throws IOException {
+  void pageShowsExactlyTheseSnippets() throws IOException {
     SnippetPage.assertShows(
         Path.of("../../docs/timers.md"),
         Path.of("src/test/java/io/varve/testkit/docs/TimersDocTest.java"));

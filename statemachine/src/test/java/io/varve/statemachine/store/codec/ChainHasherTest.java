@@ -18,7 +18,7 @@ class ChainHasherTest {
   }
 
   @Test
-  void isTheSpecifiedHash() throws Exception {
+  void hashMatchesSpecificationAndGoldenValue() throws Exception {
     MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
     byte[] content = sha256.digest("salt-of-16-bytes{}".getBytes(StandardCharsets.UTF_8));
     sha256.update(new byte[32]);
@@ -36,7 +36,7 @@ class ChainHasherTest {
   }
 
   @Test
-  void continuesFromAKeptHash() {
+  void resumesFromAStoredHash() {
     ChainHasher whole = new ChainHasher();
     whole.append(RECORD, 2, 6, RECORD.length - 2);
     ChainHasher continued = new ChainHasher(whole.current());

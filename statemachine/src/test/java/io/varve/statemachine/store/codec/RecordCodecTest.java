@@ -46,7 +46,7 @@ class RecordCodecTest {
 
   private static final NewEvent BARE = NewEvent.newBuilder().setSource("a").setType("b").build();
 
-  /** As docs/storage-format.md has it, by hand. */
+  /** The expected header, spelled out from docs/storage-format.md. */
   private static final String FULL_HEADER =
       "01" // format
           + "ac02" // position 300
@@ -109,18 +109,18 @@ class RecordCodecTest {
   }
 
   @Test
-  void readsBackWhatIsNotSet() {
-    long most = Long.MAX_VALUE;
-    byte[] record = record(BARE, most, most, most);
+  void eventWithUnsetFieldsRoundTrips() {
+    long max = Long.MAX_VALUE;
+    byte[] record = record(BARE, max, max, max);
 
     assertThat(StoredEvent.of(record).toMessage())
-        .isEqualTo(TestRecords.recorded(BARE, most, most, most).build());
+        .isEqualTo(TestRecords.recorded(BARE, max, max, max).build());
     assertThat(StoredEvent.of(record).header().size()).isEqualTo(record.length - 16);
   }
 
   @Test
-  void theMessageHasRoomForTheLongestNumbersAndManyTags() {
-    long most = Long.MAX_VALUE - 1_000;
+  void messageFitsLongestVarintsAndManyTags() {
+    long max = Long.MAX_VALUE - 1_000;
     NewEvent event =
         FULL.toBuilder()
             .addAllTags(Collections.nCopies(256, ""))
@@ -130,18 +130,18 @@ class RecordCodecTest {
 
     assertThat(
             StoredEvent.of(
-                    record(event, most, most, most, most, new OriginName("c", "b").headerPart()))
+                    record(event, max, max, max, max, new OriginName("c", "b").headerPart()))
                 .toMessage())
         .isEqualTo(
-            TestRecords.recorded(event, most, most, most)
+            TestRecords.recorded(event, max, max, max)
                 .setClientId("c")
                 .setBufferId("b")
-                .setClientSequence(most)
+                .setClientSequence(max)
                 .build());
   }
 
   @Test
-  void aBatchHasEventsOfEveryLengthWhetherTheirMessagesAreKnownOrNot() throws Exception {
+  void batchEncodesEventsOfAnySizeWithOrWithoutCachedMessage() throws Exception {
     List<StoredEvent> events = new ArrayList<>();
     EventBatch.Builder expected = EventBatch.newBuilder();
     // Their lengths take one to four bytes.
@@ -180,7 +180,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void tellsWhetherARecordHoldsAnEvent() {
+  void encodedEventMatchesOnlyItsOwnRecord() {
     EncodedEvents encoded = new EncodedEvents();
     encoded.encode(List.of(BARE, FULL, FULL.toBuilder().clearData().build()));
     byte[] full = record(FULL, 300, 2, 1_000_000, 200, new OriginName("c", "b").headerPart());
@@ -193,7 +193,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void anUnknownFormatOrACutRecordIsAnError() {
+  void unknownFormatOrTruncatedRecordIsRejected() {
     byte[] record = record(FULL, 1, 1, 1);
     byte[] newer = record.clone();
     newer[0] = 9;
@@ -210,7 +210,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void theDigestIsOverTheCallersPartAndThePayload() throws Exception {
+  void digestCoversCallerSuppliedFieldsAndPayload() throws Exception {
     EncodedEvents encoded = new EncodedEvents();
     encoded.encode(List.of(BARE, FULL));
 

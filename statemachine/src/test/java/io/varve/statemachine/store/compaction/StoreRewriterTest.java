@@ -107,7 +107,7 @@ class StoreRewriterTest {
 
   @Test
   @Tag("integration")
-  void tablesThatALookupReleasedLastAreDeleted() {
+  void obsoleteTablesAreDeletedAfterConcurrentLookups() {
     Family events = store.families().get(EventsColumn.NAME);
     List<byte[]> keys = LongStream.rangeClosed(1, EVENTS).mapToObj(EventsColumn::key).toList();
     for (int round = 0; round < 5; round++) {

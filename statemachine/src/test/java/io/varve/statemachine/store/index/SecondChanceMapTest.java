@@ -15,7 +15,7 @@ class SecondChanceMapTest {
   }
 
   @Test
-  void forgetsWhatWasNotUsedWhenTold() {
+  void trimEvictsOldestUnusedEntry() {
     put("a", "b", "c");
 
     assertThat(map.get("a")).as("used, and nothing forgotten yet").isNotNull();
@@ -29,7 +29,7 @@ class SecondChanceMapTest {
   }
 
   @Test
-  void forgetsTheOldestIfAllWereUsed() {
+  void trimEvictsOldestEntryIfAllWereUsed() {
     put("a", "b", "c");
     Stream.of("c", "b", "a").forEach(map::get);
 

@@ -16,7 +16,7 @@ class TailTableTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 50_000})
-  void aReaderSeesEverythingAddedBeforeWhileTheTableGrows(int lists) {
+  void concurrentReaderSeesAllEarlierAddsWhileTableGrows(int lists) {
     TailTable table = new TailTable();
     AtomicInteger added = new AtomicInteger();
     CompletableFuture<Void> writer =

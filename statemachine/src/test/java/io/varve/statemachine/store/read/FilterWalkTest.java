@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Matches of a filter, against looking at every position. */
+/** Compares a filter's matches with a full scan. */
 class FilterWalkTest {
 
   private static final int LAST = 200;
@@ -27,7 +27,7 @@ class FilterWalkTest {
 
   @ParameterizedTest
   @EnumSource(Direction.class)
-  void findsEveryMatchHoweverLittleIsDoneAtATime(Direction direction) {
+  void findsEveryMatchRegardlessOfStepBudget(Direction direction) {
     boolean forward = direction == Direction.FORWARD;
     int pauses = 0;
     for (int run = 0; run < 2_000; run++) {

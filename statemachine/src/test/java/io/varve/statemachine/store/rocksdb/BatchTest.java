@@ -25,7 +25,7 @@ class BatchTest {
   @TempDir private Path directory;
 
   @Test
-  void laysOutWhatRocksDbLaysOut() throws Exception {
+  void encodingMatchesRocksDbWriteBatch() throws Exception {
     RocksDB.loadLibrary();
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
     descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY));
@@ -67,7 +67,7 @@ class BatchTest {
   }
 
   @Test
-  void isEmptyAgainWhenCleared() throws Exception {
+  void clearEmptiesBatchAndShrinksItsBuffer() throws Exception {
     Batch batch = new Batch();
     batch.put(3, 1).writeByte(7);
     batch.value(20 << 20).skip(20 << 20);
@@ -82,7 +82,7 @@ class BatchTest {
   }
 
   @Test
-  void isWrittenAllOrNothing() {
+  void putsBecomeVisibleOnlyAfterWrite() {
     try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {
       Batch batch = new Batch();
       store.defaultLog().sources().put(batch, "a", 1);

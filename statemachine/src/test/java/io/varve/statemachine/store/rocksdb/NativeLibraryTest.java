@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/** Each process loads the library once; so each test has processes of its own. */
+/** A process loads the library only once, so each test starts its own JVM. */
 class NativeLibraryTest {
 
   private static final int KILLED = 137;
@@ -29,14 +29,14 @@ class NativeLibraryTest {
   private Path store = Path.of("");
 
   @BeforeEach
-  void layOut() throws IOException {
+  void createDirectories() throws IOException {
     temporary = Files.createDirectory(directory.resolve("tmp"));
     store = directory.resolve("store");
   }
 
   @Test
   @Tag("integration")
-  void nothingStaysBehindWhenTheProcessIsKilled() throws Exception {
+  void killedProcessLeavesNoUnpackedLibrary() throws Exception {
     assertThat(openAndDie("-Djava.io.tmpdir=" + temporary)).endsWith("open\n");
 
     assertThat(files(temporary)).isEmpty();
@@ -45,7 +45,7 @@ class NativeLibraryTest {
 
   @Test
   @Tag("integration")
-  void whatAKillLeftWhileItWasLoadedIsReplaced() throws Exception {
+  void partiallyUnpackedLibraryIsReplaced() throws Exception {
     Files.createDirectory(store);
     Files.writeString(
         store.resolve(Environment.getJniLibraryFileName("rocksdbjni")), "half a library");
@@ -56,14 +56,14 @@ class NativeLibraryTest {
   }
 
   @Test
-  void anInstalledLibraryIsNotUnpacked() throws Exception {
+  void installedLibraryIsNotUnpacked() throws Exception {
     Path installed = Files.createDirectory(directory.resolve("installed"));
     String name = Environment.getJniLibraryFileName("rocksdb");
     try (InputStream packed = RocksDB.class.getClassLoader().getResourceAsStream(name)) {
       Files.copy(packed, installed.resolve(name));
     }
 
-    // Were it unpacked after all, there would be no place for it.
+    // Unpacking would fail, since these directories do not exist.
     assertThat(
             openAndDie(
                 "-Djava.library.path=" + installed,
@@ -73,7 +73,7 @@ class NativeLibraryTest {
   }
 
   @Test
-  void whereItCannotBeLoadedFromAnywhereTheReasonsAreTold() throws Exception {
+  void loadFailureReportsEveryAttemptedLocation() throws Exception {
     Path missing = directory.resolve("missing");
 
     assertThat(openAndDie("-Djava.io.tmpdir=" + missing, "-Dtest.unpackIn=" + directory + "/no"))
@@ -84,7 +84,7 @@ class NativeLibraryTest {
         .contains("noexec");
   }
 
-  /** Opens a store in a process that then dies as if it was killed; tells what it printed. */
+  /** Opens a store in a child process that then halts as if killed, and returns its output. */
   private String openAndDie(String... flags) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -103,7 +103,7 @@ class NativeLibraryTest {
     }
   }
 
-  /** The process. */
+  /** The child process's main class. */
   static final class Opener {
 
     private Opener() {}
@@ -119,7 +119,7 @@ class NativeLibraryTest {
       } catch (RuntimeException e) {
         System.out.println(e.getMessage());
       }
-      // Like SIGKILL, this runs nothing that was to be run at the end.
+      // Like SIGKILL, this skips shutdown hooks.
       Runtime.getRuntime().halt(KILLED);
     }
   }

@@ -47,7 +47,7 @@ class TableBlocksTest {
   }
 
   @Test
-  void aFlippedBitInWhatIsReadIsFound() throws IOException {
+  void detectsBitFlipsInDataBlocks() throws IOException {
     // The table's entries come first in the file; without a filter, nearly all of it is entries.
     long entries = Files.size(table) * 9 / 10;
     SplittableRandom random = new SplittableRandom(29);
@@ -65,16 +65,16 @@ class TableBlocksTest {
     assertThat(read.get()).isBetween(entries / 2, entries * 2);
   }
 
-  /** A directory can be opened as a file, but not read: as if the file lay on a bad sector. */
+  /** A directory can be opened as a file but not read, which simulates a bad sector. */
   @Test
-  void aFileThatCannotBeReadIsDamaged() throws IOException {
+  void unreadableFileIsReportedAsCorrupt() throws IOException {
     Files.delete(table);
     Files.createDirectory(table);
     assertThatThrownBy(() -> file.check(read -> {})).isInstanceOf(CorruptStoreException.class);
   }
 
   @Test
-  void aFileThatWasDeletedIsNotDamaged() throws IOException {
+  void deletedFileIsNotReportedAsCorrupt() throws IOException {
     Files.delete(table);
     assertThatThrownBy(() -> file.check(read -> {})).isInstanceOf(NoSuchFileException.class);
   }

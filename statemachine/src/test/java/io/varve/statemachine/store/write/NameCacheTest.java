@@ -51,7 +51,7 @@ class NameCacheTest {
   }
 
   @Test
-  void aScanEvictsOldNamesButNotOnesInUse() {
+  void scanEvictsColdNamesButKeepsHotOnes() {
     NameCache cache = new NameCache(1 << 20);
     cache.find(0, 0, "hot").set(0, 7);
     for (int i = 0; i < 100_000; i++) {
