@@ -82,7 +82,9 @@ final class ScenarioPlayer {
       case "members" -> {
         String members =
             texts(value).stream().map(one -> node(one).address()).collect(joining(","));
-        nodes.values().forEach(node -> node.membersHeader = step.required("version") + " " + members);
+        nodes
+            .values()
+            .forEach(node -> node.membersHeader = step.required("version") + " " + members);
       }
       case "kill" -> node(value.asText()).kill();
       case "fill" -> log.fill(step.path("source").asText("s"), value.asInt());

@@ -106,7 +106,11 @@ class TaggedEventsTest {
         .isEqualTo(backward);
     assertThat(
             positions(
-                ReadOptions.builder().filter(filter).fromPosition(committed.get(1)).limit(3).build()))
+                ReadOptions.builder()
+                    .filter(filter)
+                    .fromPosition(committed.get(1))
+                    .limit(3)
+                    .build()))
         .isEqualTo(committed.subList(1, 4));
     EventsPage page =
         client.readPageAsync(ReadOptions.builder().filter(filter).limit(5).build()).join();
@@ -320,7 +324,8 @@ class TaggedEventsTest {
 
   private static Optional<AppendResult.ConflictingEvent> newest(
       AppendResult.Appended committed, String source) {
-    return Optional.of(new AppendResult.ConflictingEvent(committed.firstPosition(), source, "Both"));
+    return Optional.of(
+        new AppendResult.ConflictingEvent(committed.firstPosition(), source, "Both"));
   }
 
   /** A command that may commit only once. */

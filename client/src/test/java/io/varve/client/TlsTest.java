@@ -74,7 +74,8 @@ class TlsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void untrustedCertificateOrPlaintextClientFailsToConnect() throws IOException, GeneralSecurityException {
+  void untrustedCertificateOrPlaintextClientFailsToConnect()
+      throws IOException, GeneralSecurityException {
     FakeNode node = secured(TlsServerCredentials.create(certificate.toFile(), key.toFile()));
     for (TlsOptions tls :
         new TlsOptions[] {TlsOptions.trusting(otherCertificate), TlsOptions.systemTrust()}) {

@@ -28,8 +28,8 @@ function chances(state) {
 const say = (what) => process.stdout.write(JSON.stringify(what) + '\n');
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** As ShownOrder.java: what was replaced must not come back, and a writer's events come in order. */
-class ShownOrder {
+/** As ViewOrderChecker.java: what was replaced must not come back, and a writer's events come in order. */
+class ViewOrderChecker {
   findings = [];
   changes = 0;
   #shown = new Map(); // key -> {writer, number}
@@ -78,7 +78,7 @@ async function open(client) {
 }
 
 for (let i = 0; i < Number(count); i++) {
-  const client = { order: new ShownOrder(), random: chances(Number(seed) + i), appended: [], refused: [], rejected: new Set(), i };
+  const client = { order: new ViewOrderChecker(), random: chances(Number(seed) + i), appended: [], refused: [], rejected: new Set(), i };
   await open(client);
   clients.push(client);
 }

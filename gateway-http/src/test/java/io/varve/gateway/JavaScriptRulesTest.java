@@ -39,7 +39,8 @@ class JavaScriptRulesTest {
 
   @Test
   void allJavaScriptPassesEslintAndTypeCheck() throws IOException, InterruptedException {
-    assertThat(outputOf(CHECKOUT, "eslint", "--max-warnings", "0", "--config", RULES, ".")).isEmpty();
+    assertThat(outputOf(CHECKOUT, "eslint", "--max-warnings", "0", "--config", RULES, "."))
+        .isEmpty();
     assertThat(outputOf(CHECKOUT, "tsc", "--project", "tsconfig.json")).isEmpty();
   }
 

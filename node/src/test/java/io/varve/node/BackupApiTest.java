@@ -202,7 +202,8 @@ class BackupApiTest {
     assertThat(refusal(send(stub(node, TOKEN).copyStore(), begin(other))).getCode())
         .isNotEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
 
-    assertThat(note(node, TOKEN, noteRequest().clearLogIdentity()).getField()).isEqualTo("log_identity");
+    assertThat(note(node, TOKEN, noteRequest().clearLogIdentity()).getField())
+        .isEqualTo("log_identity");
     assertThat(note(node, TOKEN, noteRequest().clearTaken()).getField()).isEqualTo("taken");
   }
 

@@ -95,7 +95,9 @@ class GatewayTokensClusterTest {
       assertDenied("append.origin", errorOf(() -> cluster.stub(node).append(request(append))));
       for (String wrong :
           List.of("Bearer " + TOKEN + "0", "Bearer ", "Bearer", "Basic " + TOKEN, TOKEN, "")) {
-        assertDenied("append.origin", errorOf(() -> stubWithAuthorization(node, wrong).append(request(append))));
+        assertDenied(
+            "append.origin",
+            errorOf(() -> stubWithAuthorization(node, wrong).append(request(append))));
       }
     }
     assertThat(head()).isEqualTo(before);
@@ -109,7 +111,8 @@ class GatewayTokensClusterTest {
           append("mine", "T").toBuilder()
               .addEvents(append("_varve/identity", "GrantsChanged").getEvents(0))
               .build();
-      assertDenied("append.events[1].source", errorOf(() -> cluster.stub(node).append(request(append))));
+      assertDenied(
+          "append.events[1].source", errorOf(() -> cluster.stub(node).append(request(append))));
     }
     assertThat(head()).isEqualTo(before);
   }
@@ -121,7 +124,8 @@ class GatewayTokensClusterTest {
         Append run = ofOrigin("client-" + node + shown.length(), "device/2");
         assertThat(stubWithAuthorization(node, shown).append(request(run)).hasAppended()).isTrue();
         Append record = append("_varve/identity", "GrantsChanged");
-        assertThat(stubWithAuthorization(node, shown).append(request(record)).hasAppended()).isTrue();
+        assertThat(stubWithAuthorization(node, shown).append(request(record)).hasAppended())
+            .isTrue();
       }
     }
   }

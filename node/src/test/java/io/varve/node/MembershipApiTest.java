@@ -73,13 +73,15 @@ class MembershipApiTest {
     String taken = cluster.address("node-2");
     assertInvalid("id", "an id must have 1 to 64 characters", add(""));
     assertInvalid("id", "is 'a b'", add("a b"));
-    assertInvalid("peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
+    assertInvalid(
+        "peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
     assertInvalid("client_address", "the port must be", add("n4").setClientAddress("127.0.0.1:0"));
     assertInvalid(
         "client_address",
         "is the same as peer_address",
         add("n4").setClientAddress(UNSTARTED_MEMBER.peerAddress()));
-    assertInvalid("client_address", "already an address of node-2", add("n4").setClientAddress(taken));
+    assertInvalid(
+        "client_address", "already an address of node-2", add("n4").setClientAddress(taken));
     assertInvalid("peer_address", "n4 was never a member", add("n4").setPeerAddress(""));
     assertInvalid(
         "expected_members[1]",

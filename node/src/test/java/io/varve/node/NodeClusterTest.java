@@ -179,8 +179,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void followerSubscriptionHasNoGapsOrDuplicatesAcrossLeaderRestart()
-      throws Exception {
+  void followerSubscriptionHasNoGapsOrDuplicatesAcrossLeaderRestart() throws Exception {
     String leader = cluster.leader();
     String follower = cluster.follower();
     Stream<SubscribeRequest, SubscribeResponse> subscription = new Stream<>();

@@ -307,8 +307,7 @@ class NodeConfigTest {
     "h:3, n1:1, clientAddress, n1:1 is the peerAddress of 'n1' already",
     "h:3, h:3, clientAddress, h:3 is the peerAddress of 'n2' already"
   })
-  void duplicateAddressIsRejected(
-      String peer, String client, String key, String message) {
+  void duplicateAddressIsRejected(String peer, String client, String key, String message) {
     String members =
         "nodeId: n1\ndataDirectory: /d\nmembers:\n"
             + "  - {id: n1, peerAddress: 'n1:1', clientAddress: 'n1:2'}\n"
@@ -331,8 +330,7 @@ class NodeConfigTest {
   /** Editors and shells on Windows write one. */
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void fileMayStartWithByteOrderMark(String encoding, @TempDir Path directory)
-      throws IOException {
+  void fileMayStartWithByteOrderMark(String encoding, @TempDir Path directory) throws IOException {
     Path file = directory.resolve("node.yaml");
     String text = "\uFEFF" + MINIMAL.replace("/data", "/data # Köln").replace("\n", "\r\n");
     Files.write(file, text.getBytes(Charset.forName(encoding)));

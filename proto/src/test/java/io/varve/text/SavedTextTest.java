@@ -31,7 +31,8 @@ class SavedTextTest {
 
   @ParameterizedTest
   @MethodSource("everyWayToSaveIt")
-  void decodesUtf8AndUtf16ByByteOrderMark(byte[] bytes, @TempDir Path directory) throws IOException {
+  void decodesUtf8AndUtf16ByByteOrderMark(byte[] bytes, @TempDir Path directory)
+      throws IOException {
     assertThat(SavedText.read(Files.write(directory.resolve("file"), bytes))).isEqualTo(TEXT);
     assertThat(new String(utf8(bytes), StandardCharsets.UTF_8)).isEqualTo(TEXT);
   }

@@ -89,7 +89,8 @@ class AtomicityTest extends CommandTest {
       expected.add(IntStream.range(0, 7).mapToObj(n -> line(sources.get(n % 3), n)).toList());
     }
     for (int command = 0; command < running.size(); command++) {
-      assertThat(committedEvents(appended(get(running.get(command))))).isEqualTo(expected.get(command));
+      assertThat(committedEvents(appended(get(running.get(command)))))
+          .isEqualTo(expected.get(command));
     }
   }
 

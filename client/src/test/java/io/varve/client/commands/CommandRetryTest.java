@@ -38,7 +38,8 @@ class CommandRetryTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void retriesOnlyConcurrencyViolationsUpToMaxAttempts(CommandResult result, int allowed, boolean expected) {
+  void retriesOnlyConcurrencyViolationsUpToMaxAttempts(
+      CommandResult result, int allowed, boolean expected) {
     DecisionRetry retries = new DecisionRetry(RetryPolicy.defaults().withMaxAttempts(allowed));
     assertThat(CommandExecution.isTriedAgain(result, retries)).isEqualTo(expected);
   }

@@ -44,7 +44,8 @@ class DecisionTest extends CommandTest {
   /**
    * Asserts that the command commits with these checks when alone, and conflicts with the rival.
    */
-  private void assertConflictDetected(Function<Decision, Object> read, Runnable rival, Object... checks) {
+  private void assertConflictDetected(
+      Function<Decision, Object> read, Runnable rival, Object... checks) {
     CommandResult quiet = commands.execute(new Decide(id("target"), read, () -> {}));
     assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
     assertThat(quiet.checks()).hasSize(checks.length);
@@ -60,7 +61,8 @@ class DecisionTest extends CommandTest {
   void versionReadConflictsWithConcurrentAppend() {
     EventSourceId source = id("source");
     write(source);
-    assertConflictDetected(d -> d.version(source), () -> write(source), ExpectedVersion.exactly(source.value(), 1));
+    assertConflictDetected(
+        d -> d.version(source), () -> write(source), ExpectedVersion.exactly(source.value(), 1));
   }
 
   @Test
@@ -68,19 +70,22 @@ class DecisionTest extends CommandTest {
     EventSourceId source = id("source");
     write(source);
     write(source);
-    assertConflictDetected(d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 2));
+    assertConflictDetected(
+        d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 2));
   }
 
   @Test
   void emptySourceReadConflictsWithFirstAppend() {
     EventSourceId source = id("source");
-    assertConflictDetected(d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 0));
+    assertConflictDetected(
+        d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 0));
   }
 
   @Test
   void existsChecksExistenceButNotVersion() {
     EventSourceId source = id("source");
-    assertConflictDetected(d -> d.exists(source), () -> write(source), ExpectedVersion.notExists(source.value()));
+    assertConflictDetected(
+        d -> d.exists(source), () -> write(source), ExpectedVersion.notExists(source.value()));
     CommandResult more =
         commands.execute(new Decide(id("target"), d -> d.exists(source), () -> write(source)));
     assertThat(more).isInstanceOf(CommandResult.Appended.class);

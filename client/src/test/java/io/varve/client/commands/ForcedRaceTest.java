@@ -38,7 +38,7 @@ class ForcedRaceTest extends CommandTest {
   /** The number of concurrent races. Each has its own rival, which its command must detect. */
   private static final int CONCURRENCY = 32;
 
-  private static final List<Intruder.Moment> MOMENTS = List.of(Intruder.Moment.values());
+  private static final List<RaceInjector.Moment> MOMENTS = List.of(RaceInjector.Moment.values());
 
   private static ExecutorService threads;
 
@@ -52,7 +52,7 @@ class ForcedRaceTest extends CommandTest {
     threads.shutdownNow();
   }
 
-  private final VarveClient intercepted = Intruder.watch(client);
+  private final VarveClient intercepted = RaceInjector.watch(client);
   private final Commands raced = Commands.of(intercepted);
 
   @EventType
@@ -186,7 +186,7 @@ class ForcedRaceTest extends CommandTest {
     AtomicInteger caught = new AtomicInteger();
     repeat(
         time -> {
-          Intruder.Moment moment = moment(kind, time);
+          RaceInjector.Moment moment = moment(kind, time);
           EventSourceId source = id("raced");
           CommandResult result =
               race(
@@ -259,7 +259,7 @@ class ForcedRaceTest extends CommandTest {
   /** Shows that the race tests would detect a boundary that is read too late. */
   @Test
   void seededLateBoundaryBugMissesConflicts() {
-    Commands mistaken = Commands.of(Intruder.tooLate(client));
+    Commands mistaken = Commands.of(RaceInjector.tooLate(client));
     for (int time = 0; time < 20; time++) {
       EventSourceId source = id("late");
       CommandResult result =
@@ -297,10 +297,10 @@ class ForcedRaceTest extends CommandTest {
         .build();
   }
 
-  private static Intruder.Moment moment(Kind kind, int time) {
-    Intruder.Moment moment = MOMENTS.get(time % MOMENTS.size());
-    return kind.reads() && moment == Intruder.Moment.AFTER_BOUNDARY
-        ? Intruder.Moment.WITHIN_HANDLE
+  private static RaceInjector.Moment moment(Kind kind, int time) {
+    RaceInjector.Moment moment = MOMENTS.get(time % MOMENTS.size());
+    return kind.reads() && moment == RaceInjector.Moment.AFTER_BOUNDARY
+        ? RaceInjector.Moment.WITHIN_HANDLE
         : moment;
   }
 
@@ -308,7 +308,7 @@ class ForcedRaceTest extends CommandTest {
     Object make(Runnable withinHandle);
   }
 
-  private CommandResult race(Intruder.Moment moment, CommandMaker maker, Runnable rival) {
+  private CommandResult race(RaceInjector.Moment moment, CommandMaker maker, Runnable rival) {
     AtomicInteger acted = new AtomicInteger();
     Runnable act =
         () -> {
@@ -320,7 +320,7 @@ class ForcedRaceTest extends CommandTest {
     moment.plan(act, withinHandle);
     CommandResult result = raced.execute(maker.make(within.get()));
     assertThat(acted).as("the rival must have acted: %s", moment).hasValue(1);
-    assertThat(Intruder.waiting()).isFalse();
+    assertThat(RaceInjector.waiting()).isFalse();
     return result;
   }
 

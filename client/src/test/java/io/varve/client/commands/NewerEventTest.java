@@ -118,7 +118,8 @@ class NewerEventTest extends CommandTest {
   void commandSeesRawEventIfReadNewerReturnsEmpty() {
     long newer = bothSeatsTaken();
     Commands commands =
-        commandsWith(EventTypes.builder().readNewer(SeatTaken.class, event -> Optional.empty()).build());
+        commandsWith(
+            EventTypes.builder().readNewer(SeatTaken.class, event -> Optional.empty()).build());
     List<Long> raw = new java.util.ArrayList<>();
     for (Function<Decision, List<DecodedEvent>> read : reads()) {
       commands.execute(

@@ -173,7 +173,8 @@ class DeliveryQueueTest {
       }
     }
     start(66, "last");
-    assertThatThrownBy(() -> advanceClock(30_001)).hasMessageContaining("66 handlers have timed out");
+    assertThatThrownBy(() -> advanceClock(30_001))
+        .hasMessageContaining("66 handlers have timed out");
     assertThat(Thread.interrupted()).isTrue();
   }
 

@@ -52,7 +52,8 @@ class BufferStatusTest {
   void storeErrorTakesPrecedenceOverGatewayError() {
     BufferSnapshot snapshot = snapshot(0, 0, true);
     GatewayConnectivity down = GatewayConnectivity.down(NO_ANSWER);
-    assertThat(BufferStatus.of(snapshot, GatewayConnectivity.UP, down, Optional.empty()).lastError())
+    assertThat(
+            BufferStatus.of(snapshot, GatewayConnectivity.UP, down, Optional.empty()).lastError())
         .contains(NO_ANSWER);
     assertThat(
             BufferStatus.of(snapshot, GatewayConnectivity.UP, down, Optional.of(FULL_DISK))

@@ -132,7 +132,8 @@ class FailureActionTest {
 
   @ParameterizedTest
   @MethodSource("failuresOfLogOrStore")
-  void transientLogOrStoreFailuresRetryAndOthersStop(RuntimeException failure, FailureAction expected) {
+  void transientLogOrStoreFailuresRetryAndOthersStop(
+      RuntimeException failure, FailureAction expected) {
     assertThat(FailureAction.ofLogOrStore(failure)).isEqualTo(expected);
   }
 }

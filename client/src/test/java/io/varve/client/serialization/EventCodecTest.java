@@ -174,7 +174,8 @@ class EventCodecTest {
 
   @ParameterizedTest
   @MethodSource("ofKnownTypeAndUnreadable")
-  void unreadableKnownTypeFailsUnlessLenientOrHandledByReadOthers(NewEvent.Builder written, String why) {
+  void unreadableKnownTypeFailsUnlessLenientOrHandledByReadOthers(
+      NewEvent.Builder written, String why) {
     Event event = Events.recorded(written.build());
     EventCodec second = EventCodec.json(EventTypes.of(Moved.class));
     assertThatThrownBy(() -> second.value(event))

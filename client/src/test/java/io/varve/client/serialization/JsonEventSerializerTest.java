@@ -162,7 +162,8 @@ class JsonEventSerializerTest {
             "123456789012345678901234567890.123456789",
             "0.1000000000000000055511151231257827",
             "1e-30")) {
-      assertRoundTrips(new Exact(new BigDecimal(amount), new BigInteger("9".repeat(60))), Exact.class);
+      assertRoundTrips(
+          new Exact(new BigDecimal(amount), new BigInteger("9".repeat(60))), Exact.class);
     }
     assertThat(write(new Exact(new BigDecimal("1.10"), BigInteger.ONE)))
         .isEqualTo("{\"amount\":1.10,\"whole\":1}");

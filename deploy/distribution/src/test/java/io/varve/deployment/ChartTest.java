@@ -431,7 +431,8 @@ class ChartTest {
     "varve, nodes.podLabels.app\\.kubernetes\\.io/name=x, app.kubernetes.io/name",
     "1st.db, nodes.replicas=3, beginning with a letter"
   })
-  void invalidValuesAreRejectedWithReason(String release, String value, String words) throws Exception {
+  void invalidValuesAreRejectedWithReason(String release, String value, String words)
+      throws Exception {
     ProgramRun run =
         ProgramRun.of(Checkout.ROOT, Eventually.TIMEOUT, template(release, value).split(" "));
 

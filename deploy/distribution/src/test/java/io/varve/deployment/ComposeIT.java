@@ -64,11 +64,11 @@ class ComposeIT {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final Map<String, String> containers = new HashMap<>();
-  private Workplace place;
+  private ContainerWorkspace place;
 
   @BeforeEach
   void prepare(@TempDir Path directory) throws IOException {
-    place = new Workplace(directory);
+    place = new ContainerWorkspace(directory);
     Files.writeString(directory.resolve("override.yaml"), OVERRIDE.formatted(place.image));
   }
 
@@ -91,7 +91,7 @@ class ComposeIT {
 
   @Test
   void securedClusterServesThroughPartitionKillAndRestartOfEachNode() throws Exception {
-    List<String> page = Workplace.blocks("containers.md", "sh");
+    List<String> page = ContainerWorkspace.blocks("containers.md", "sh");
     assertThat(page).hasSize(4).first().asString().contains("docker build");
     try {
       runBlock(page.get(1));

@@ -65,7 +65,7 @@ final class ContainerCluster implements AutoCloseable {
               .withExposedPorts(CLIENT_PORT)
               .withCreateContainerCmdModifier(this::harden)
               .withEnv("VARVE_NODE_ID", id(node))
-              .withEnv("VARVE_JAVA_OPTS", Workplace.FRUGAL_JVM)
+              .withEnv("VARVE_JAVA_OPTS", ContainerWorkspace.FRUGAL_JVM)
               .withLogConsumer(log)
               .waitingFor(
                   Wait.forLogMessage("ready node=.*\\n", 1).withStartupTimeout(READY_LIMIT));

@@ -35,7 +35,7 @@ class KubernetesPageIT {
   /** All pods may share two cores. */
   static final String SMALL =
       "{resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 768Mi}}, env: [{name: VARVE_JAVA_OPTS, value: '"
-          + Workplace.FRUGAL_JVM
+          + ContainerWorkspace.FRUGAL_JVM
           + "'}]";
 
   private final String image = Operator.property("image");
@@ -55,7 +55,9 @@ class KubernetesPageIT {
   void chartIsInstalledOperatedAndRestored() throws Exception {
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
-        Workplace.blocks(PAGE, "yaml").get(0).replace("registry.example.com/varve:1", image)
+        ContainerWorkspace.blocks(PAGE, "yaml")
+                .get(0)
+                .replace("registry.example.com/varve:1", image)
             + "housekeeping: true\narbitraryUid: true\n"
             // What OpenShift would assign.
             + "podSecurityContext: {runAsUser: 1000680000, fsGroup: 1000680000}\n"
@@ -277,7 +279,7 @@ class KubernetesPageIT {
     follow(PAGE, "Encrypt backups", 1);
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
-        Workplace.blocks(PAGE, "yaml").get(1) + "\n  keySecret: varve-backup-key\n",
+        ContainerWorkspace.blocks(PAGE, "yaml").get(1) + "\n  keySecret: varve-backup-key\n",
         StandardOpenOption.APPEND);
     follow(PAGE, "Back up", 0);
     operator.type("kubectl delete job first-backup");
@@ -357,7 +359,7 @@ class KubernetesPageIT {
         """;
     Files.writeString(
         Files.createDirectories(operator.directory.resolve(name)).resolve("kustomization.yaml"),
-        Workplace.blocks(KUSTOMIZE, "yaml")
+        ContainerWorkspace.blocks(KUSTOMIZE, "yaml")
                 .get(0)
                 .replace(
                     "../k8s/production",

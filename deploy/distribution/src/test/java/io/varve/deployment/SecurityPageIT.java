@@ -21,7 +21,7 @@ class SecurityPageIT {
   void threeMachinesBecomeASecuredClusterWithAGateway() throws IOException {
     Machine.require();
     Path packages = Checkout.file("deploy/target/packages");
-    String install = Workplace.blocks("installation.md", "sh").get(1);
+    String install = ContainerWorkspace.blocks("installation.md", "sh").get(1);
     List<String> page =
         Markdown.blocks(Checkout.file("docs/security.md"), "On Linux machines", "sh").stream()
             .map(block -> "cd /root\n" + block)

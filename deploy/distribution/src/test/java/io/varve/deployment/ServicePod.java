@@ -40,7 +40,7 @@ final class ServicePod implements AutoCloseable {
         """
             .formatted(kubectl, image));
     List<String> classPath = new ArrayList<>(List.of("/opt/varve/lib/*"));
-    for (String entry : Workplace.callersClassPath()) {
+    for (String entry : ContainerWorkspace.callersClassPath()) {
       classPath.add("/tmp/" + classPath.size() + "-" + Path.of(entry).getFileName());
       operator.type(
           "%s cp '%s' service:%s".formatted(kubectl, entry, classPath.get(classPath.size() - 1)));
@@ -52,7 +52,7 @@ final class ServicePod implements AutoCloseable {
             .formatted(
                 kubectl,
                 token,
-                Workplace.FRUGAL_JVM,
+                ContainerWorkspace.FRUGAL_JVM,
                 String.join(":", classPath),
                 CallersProcess.class.getName(),
                 target);

@@ -167,8 +167,8 @@ class EventSchemasTest {
       /count | "1" | type
       /serial | true | type
       """)
-  void invalidValueIsRejectedWithPointerAndRule(String pointer, String value, String rule, VarveClient varve)
-      throws IOException {
+  void invalidValueIsRejectedWithPointerAndRule(
+      String pointer, String value, String rule, VarveClient varve) throws IOException {
     ObjectNode payload = written();
     JsonPointer at = JsonPointer.compile(pointer);
     ((ObjectNode) payload.at(at.head()))

@@ -101,7 +101,8 @@ class TenantsProjectionTest {
       runner.await("few-leaving", append(client, "few-leaving", "s"), TIMEOUT);
       client.logs().drop("few-leaving");
       runner.await("few-parked", append(client, "few-parked", "poison"), TIMEOUT);
-      assertThatThrownBy(() -> runner.await("few-broken", append(client, "few-broken", "s"), TIMEOUT))
+      assertThatThrownBy(
+              () -> runner.await("few-broken", append(client, "few-broken", "s"), TIMEOUT))
           .isInstanceOf(ProjectionException.class)
           .rootCause()
           .hasMessageContaining("has partitions");

@@ -32,7 +32,8 @@ class OpenApiTest extends RouteTest {
   }
 
   static Stream<String> operations() {
-    return OpenApi.ofClassPath().operations().stream().filter(operation -> !isTestedElsewhere(operation));
+    return OpenApi.ofClassPath().operations().stream()
+        .filter(operation -> !isTestedElsewhere(operation));
   }
 
   @Test

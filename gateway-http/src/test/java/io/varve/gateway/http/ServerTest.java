@@ -274,8 +274,7 @@ class ServerTest extends RouteTest {
         Eventually.value(
             () -> client.get("/metrics").text(),
             text -> text.contains("varve_gateway_held_body_bytes " + (6 << 20) + "\n"));
-        Http.Answer rejected =
-            client.postAs("/v1/push", rest, "Content-Type", "application/json");
+        Http.Answer rejected = client.postAs("/v1/push", rest, "Content-Type", "application/json");
         assertProblem(rejected, 429, "OVERLOADED", "");
         assertThat(rejected.header("retry-after")).isEqualTo("1");
       } catch (IOException e) {

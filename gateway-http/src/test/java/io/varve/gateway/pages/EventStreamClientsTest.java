@@ -94,7 +94,8 @@ class EventStreamClientsTest {
         (client, behindProxy) -> {
           for (String endpoint : endpoints.keySet()) {
             expected.put(
-                endpoint + " " + client, endpoint.equals(DIRECT) || behindProxy.startsWith("retries"));
+                endpoint + " " + client,
+                endpoint.equals(DIRECT) || behindProxy.startsWith("retries"));
           }
         });
     append();

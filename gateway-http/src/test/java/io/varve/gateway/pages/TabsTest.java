@@ -105,7 +105,8 @@ class TabsTest {
     long start = System.nanoTime();
     append("own");
     awaitPromptSync("own");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(MAX_SYNC_MILLIS));
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isLessThan(Duration.ofMillis(MAX_SYNC_MILLIS));
     awaitLeading(true);
 
     browser.driver().switchTo().window(first);

@@ -25,7 +25,7 @@ public final class Http1Sse implements SseClient {
 
   private final Socket socket = new Socket();
   private final InputStream in;
-  private final Deque<Said> messages = new ArrayDeque<>();
+  private final Deque<SseMessage> messages = new ArrayDeque<>();
   private final SseParser parser = new SseParser(messages::addLast);
   private final Map<String, String> headers = new HashMap<>();
   private final int status;
@@ -97,7 +97,7 @@ public final class Http1Sse implements SseClient {
   }
 
   @Override
-  public Optional<Said> poll() {
+  public Optional<SseMessage> poll() {
     try {
       while (messages.isEmpty()) {
         int length = Integer.parseInt(line(), 16);

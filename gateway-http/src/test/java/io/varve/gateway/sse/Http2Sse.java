@@ -26,9 +26,9 @@ import org.reactivestreams.Subscription;
 
 /** An HTTP/2 SSE client that requests one chunk at a time. Many can share a connection. */
 final class Http2Sse implements SseClient {
-  private static final Said ENDED = new Said("ended", "", "");
+  private static final SseMessage ENDED = new SseMessage("ended", "", "");
 
-  private final BlockingQueue<Said> messages = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SseMessage> messages = new LinkedBlockingQueue<>();
   private final SseParser parser;
   private final HttpResponse response;
   private final ClientRequestContext context;
@@ -50,7 +50,7 @@ final class Http2Sse implements SseClient {
   }
 
   /** Opens a stream that passes its messages to a consumer. */
-  static Http2Sse to(Consumer<Said> messages, ClientFactory factory, int port, String query) {
+  static Http2Sse to(Consumer<SseMessage> messages, ClientFactory factory, int port, String query) {
     return new Http2Sse(factory, port, query, false, Optional.of(messages));
   }
 
@@ -59,9 +59,9 @@ final class Http2Sse implements SseClient {
       int port,
       String query,
       boolean paused,
-      Optional<Consumer<Said>> customListener,
+      Optional<Consumer<SseMessage>> customListener,
       String... headers) {
-    Consumer<Said> listener = customListener.orElse(messages::add);
+    Consumer<SseMessage> listener = customListener.orElse(messages::add);
     this.parser = new SseParser(listener);
     WebClient client =
         WebClient.builder(SessionProtocol.H2C, Endpoint.of("127.0.0.1", port))
@@ -91,7 +91,7 @@ final class Http2Sse implements SseClient {
           @Override
           public void onNext(HttpObject object) {
             if (object instanceof ResponseHeaders status && status.status().code() != 200) {
-              listener.accept(new Said("status", "", status.status().codeAsText()));
+              listener.accept(new SseMessage("status", "", status.status().codeAsText()));
             } else if (object instanceof HttpData data) {
               parser.take(data.array(), 0, data.length());
             }
@@ -100,7 +100,7 @@ final class Http2Sse implements SseClient {
 
           @Override
           public void onError(Throwable failure) {
-            listener.accept(new Said("failed", "", failure.toString()));
+            listener.accept(new SseMessage("failed", "", failure.toString()));
             messages.add(ENDED);
           }
 
@@ -118,9 +118,9 @@ final class Http2Sse implements SseClient {
   }
 
   @Override
-  public Optional<Said> poll() {
+  public Optional<SseMessage> poll() {
     try {
-      Said said = messages.poll(60, TimeUnit.SECONDS);
+      SseMessage said = messages.poll(60, TimeUnit.SECONDS);
       if (said == null) {
         throw new AssertionError("nothing was said for a minute");
       }

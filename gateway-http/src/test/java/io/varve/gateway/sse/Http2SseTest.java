@@ -40,7 +40,7 @@ class Http2SseTest {
     try (ClientFactory factory = TestGateway.clientFactory()) {
       for (int i = 0; i < CUTS; i++) {
         try (Http2Sse client = new Http2Sse(factory, server.activeLocalPort(), "")) {
-          Said first = client.poll().orElseThrow();
+          SseMessage first = client.poll().orElseThrow();
           assertThat(first.event()).as(first.data()).isEqualTo("tick");
         }
       }

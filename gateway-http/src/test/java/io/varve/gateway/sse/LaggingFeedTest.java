@@ -27,7 +27,7 @@ class LaggingFeedTest {
 
       try (Http1Sse second = new Http1Sse(gateway.port(), "?source=s")) {
         assertThat(second.next("hello").json().get("head").asLong()).isEqualTo(position);
-        Said next = second.next();
+        SseMessage next = second.next();
         assertThat(next.event()).isEqualTo("message");
         assertThat(next.position()).isEqualTo(position);
         assertThat(second.next("caught-up").position()).isEqualTo(position);

@@ -134,7 +134,7 @@ class SlowClientsTest {
         }
       }
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=c&after=" + from)) {
-        Optional<Said> said = client.until(Said::isEvent);
+        Optional<SseMessage> said = client.until(SseMessage::isEvent);
         assertThat(said.orElseThrow().position()).isEqualTo(from + 1);
       }
     }

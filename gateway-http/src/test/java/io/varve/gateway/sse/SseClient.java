@@ -10,26 +10,26 @@ import java.util.function.Predicate;
 public interface SseClient extends AutoCloseable {
 
   /** Waits up to a minute for the next message. Returns empty at the end of the stream. */
-  Optional<Said> poll();
+  Optional<SseMessage> poll();
 
   /** Aborts the stream. */
   @Override
   void close();
 
   /** Returns the next message, and fails if the stream has ended. */
-  default Said next() {
+  default SseMessage next() {
     return poll().orElseThrow(() -> new AssertionError("the stream has ended"));
   }
 
   /** Skips to the next message with this event name. */
-  default Said next(String event) {
+  default SseMessage next(String event) {
     return until(said -> said.event().equals(event)).orElseThrow(() -> new AssertionError(event));
   }
 
   /** Skips to the first matching message. Returns empty if the stream ends first. */
-  default Optional<Said> until(Predicate<Said> wanted) {
+  default Optional<SseMessage> until(Predicate<SseMessage> wanted) {
     long begin = System.nanoTime();
-    for (Optional<Said> said = poll(); said.isPresent(); said = poll()) {
+    for (Optional<SseMessage> said = poll(); said.isPresent(); said = poll()) {
       if (wanted.test(said.get())) {
         return said;
       }
@@ -51,9 +51,9 @@ public interface SseClient extends AutoCloseable {
   }
 
   /** Reads all messages until the stream ends. */
-  default List<Said> rest() {
-    List<Said> rest = new ArrayList<>();
-    for (Optional<Said> said = poll(); said.isPresent(); said = poll()) {
+  default List<SseMessage> rest() {
+    List<SseMessage> rest = new ArrayList<>();
+    for (Optional<SseMessage> said = poll(); said.isPresent(); said = poll()) {
       rest.add(said.get());
     }
     return rest;

@@ -6,14 +6,14 @@ import java.util.function.Consumer;
 
 /** A strict parser of server-sent events. */
 final class SseParser {
-  private final Consumer<Said> listener;
+  private final Consumer<SseMessage> listener;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private String event = "";
   private String id = "";
   private final StringBuilder data = new StringBuilder();
   private boolean hasData;
 
-  SseParser(Consumer<Said> listener) {
+  SseParser(Consumer<SseMessage> listener) {
     this.listener = listener;
   }
 
@@ -35,7 +35,7 @@ final class SseParser {
   private void line(String text) {
     if (text.isEmpty()) {
       if (hasData) {
-        listener.accept(new Said(event.isEmpty() ? "message" : event, id, data.toString()));
+        listener.accept(new SseMessage(event.isEmpty() ? "message" : event, id, data.toString()));
       } else if (!event.isEmpty() || !id.isEmpty()) {
         throw new AssertionError("no data with event '" + event + "', id '" + id + "'");
       }
@@ -49,8 +49,8 @@ final class SseParser {
     String field = colon < 0 ? text : text.substring(0, colon);
     String value = colon < 0 ? "" : text.substring(colon + (text.startsWith(": ", colon) ? 2 : 1));
     switch (field) {
-      case "" -> listener.accept(new Said("comment", "", value));
-      case "retry" -> listener.accept(new Said("retry", "", value));
+      case "" -> listener.accept(new SseMessage("comment", "", value));
+      case "retry" -> listener.accept(new SseMessage("retry", "", value));
       case "event" -> event = value;
       case "id" -> id = value;
       case "data" -> {

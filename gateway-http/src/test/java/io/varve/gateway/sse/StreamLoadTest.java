@@ -41,7 +41,7 @@ class StreamLoadTest {
   private record Load(int streams, int followersOfEach, int eventsPerSecond, int seconds) {}
 
   /** Records the events that one stream receives. */
-  private static final class Follower implements Consumer<Said> {
+  private static final class Follower implements Consumer<SseMessage> {
     final int source;
     final List<Long> positions = new ArrayList<>();
     private boolean caughtUp;
@@ -52,7 +52,7 @@ class StreamLoadTest {
     }
 
     @Override
-    public synchronized void accept(Said said) {
+    public synchronized void accept(SseMessage said) {
       switch (said.event()) {
         case "message" -> positions.add(said.position());
         case "caught-up" -> caughtUp = true;
@@ -159,7 +159,7 @@ class StreamLoadTest {
     List<ClientFactory> factories = new ArrayList<>();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         Gateway gateway = new Gateway(varve.target());
-        Http1Many http1 = new Http1Many()) {
+        Http1SseClients http1 = new Http1SseClients()) {
       int port = gateway.port();
       for (int i = 0; i < 4; i++) {
         factories.add(TestGateway.clientFactory());

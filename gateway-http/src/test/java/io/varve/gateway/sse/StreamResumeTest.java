@@ -172,7 +172,7 @@ class StreamResumeTest {
         int take = random.nextInt(8) == 0 ? 2_000 : random.nextInt(60);
         boolean reconnectRequested = false; // The cluster may time out on a busy machine.
         for (int i = 0; i < take; i++) {
-          Optional<Said> said = client.poll();
+          Optional<SseMessage> said = client.poll();
           if (said.isEmpty()) {
             assertThat(reconnectRequested).as("a stream says so before it ends").isTrue();
             break;

@@ -92,22 +92,22 @@ class StreamServiceTest {
       String identity = varve.client().logIdentity().orElseThrow().toString();
       assertThat(client.header("varve-log-identity")).isEqualTo(identity);
 
-      Said retry = client.next();
+      SseMessage retry = client.next();
       assertThat(retry.event()).isEqualTo("retry");
       assertThat(Integer.parseInt(retry.data())).isBetween(1000, 3000);
-      Said hello = client.next();
+      SseMessage hello = client.next();
       assertThat(hello.event()).isEqualTo("hello");
       assertThat(hello.id()).isEmpty();
       assertThat(hello.json().get("logIdentity").textValue()).isEqualTo(identity);
       assertThat(hello.json().get("head").longValue()).isGreaterThanOrEqualTo(second);
 
-      Said event = client.next();
+      SseMessage event = client.next();
       assertThat(event.isEvent()).isTrue();
       assertThat(event.position()).isEqualTo(first);
       assertThat(event.json().get("source").textValue()).isEqualTo(source);
       assertThat(event.json().get("data").get("a").textValue()).isEqualTo("b\nc");
       assertThat(client.next().position()).isEqualTo(second);
-      Said caughtUp = client.next();
+      SseMessage caughtUp = client.next();
       assertThat(caughtUp.event()).isEqualTo("caught-up");
       assertThat(caughtUp.position()).isGreaterThanOrEqualTo(second);
       assertThat(caughtUp.json().get("position").longValue()).isEqualTo(caughtUp.position());
@@ -221,7 +221,7 @@ class StreamServiceTest {
         while (last < reported + 8) {
           last = append(fresh(), "T");
         }
-        Said checkpoint = client.next("checkpoint");
+        SseMessage checkpoint = client.next("checkpoint");
         assertThat(checkpoint.position()).isBetween(reported + 1, last);
         reported = checkpoint.position();
       }
@@ -262,9 +262,9 @@ class StreamServiceTest {
             asked.length == 1
                 ? new Http1Sse(gateway.port(), asked[0])
                 : new Http1Sse(gateway.port(), asked[0], asked[1])) {
-          List<Said> said = client.rest();
-          assertThat(said).extracting(Said::event).containsExactly("retry", "hello", "reset");
-          Said reset = said.get(2);
+          List<SseMessage> said = client.rest();
+          assertThat(said).extracting(SseMessage::event).containsExactly("retry", "hello", "reset");
+          SseMessage reset = said.get(2);
           assertThat(reset.id()).isEmpty();
           assertThat(reset.json().get("logIdentity").textValue())
               .isEqualTo(varve.client().logIdentity().orElseThrow().toString());
@@ -314,8 +314,8 @@ class StreamServiceTest {
           forwarder.redirectTo(port(varve));
           String identity = varve.client().logIdentity().orElseThrow().toString();
           for (Http1Sse client : List.of(one, all)) {
-            List<Said> said = client.rest();
-            assertThat(said).extracting(Said::event).containsOnly("reset");
+            List<SseMessage> said = client.rest();
+            assertThat(said).extracting(SseMessage::event).containsOnly("reset");
             assertThat(said.get(0).json().get("logIdentity").textValue()).isEqualTo(identity);
           }
           try (Http1Sse again = new Http1Sse(replaced.port(), "?after=0")) {
@@ -379,8 +379,7 @@ class StreamServiceTest {
         "?filter=%7B%22anyOf%22%3A%5B%5D%7D|filter|",
         "?filter=%7B%22anyOf%22%3A%5B%7B%7D%5D%7D|filter|",
       })
-  void invalidQueryReturns400BeforeStreaming(
-      String query, String field, String detail) {
+  void invalidQueryReturns400BeforeStreaming(String query, String field, String detail) {
     try (Http1Sse client = new Http1Sse(defaults.port(), query)) {
       assertThat(client.status()).isEqualTo(400);
       assertThat(client.header("content-type")).contains("application/problem+json");
@@ -501,8 +500,8 @@ class StreamServiceTest {
       gateway.streams().shutdown().join();
       List<Integer> retries = new ArrayList<>();
       for (Http1Sse client : clients) {
-        List<Said> said = client.rest();
-        assertThat(said).extracting(Said::event).containsExactly("retry", "reconnect");
+        List<SseMessage> said = client.rest();
+        assertThat(said).extracting(SseMessage::event).containsExactly("retry", "reconnect");
         assertThat(said.get(1).json().get("reason").textValue()).isEqualTo("shutdown");
         retries.add(Integer.parseInt(said.get(0).data()));
       }

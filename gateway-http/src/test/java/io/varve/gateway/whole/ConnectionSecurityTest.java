@@ -133,7 +133,9 @@ class ConnectionSecurityTest extends WholeGatewayTest {
             "\r\n" + body)) {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
-              () -> RawHttp.send(shortTimeoutGateway.port(), push("Transfer-Encoding: chunked\r\n", chunks)));
+              () ->
+                  RawHttp.send(
+                      shortTimeoutGateway.port(), push("Transfer-Encoding: chunked\r\n", chunks)));
       assertThat(answers).as(chunks).hasSize(1);
       assertThat(answers.get(0).status()).as(chunks + answers).isEqualTo(400);
     }
@@ -154,7 +156,10 @@ class ConnectionSecurityTest extends WholeGatewayTest {
             "GET http://evil.example/v1/push HTTP/1.1")) {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
-              () -> RawHttp.send(shortTimeoutGateway.port(), line + "\r\nHost: x\r\nConnection: close\r\n\r\n"));
+              () ->
+                  RawHttp.send(
+                      shortTimeoutGateway.port(),
+                      line + "\r\nHost: x\r\nConnection: close\r\n\r\n"));
       assertThat(answers.size()).as(line).isLessThanOrEqualTo(1);
       assertThat(answers)
           .as(line)
@@ -233,7 +238,8 @@ class ConnectionSecurityTest extends WholeGatewayTest {
       long before = head();
       try (RawHttp connection = new RawHttp(shortTimeoutGateway.port())) {
         Optional<RawHttp.Answer> answer =
-            sendSlowly(connection, push(framing, chunked ? "" : prefix), chunked ? "1\r\n \r\n" : " ");
+            sendSlowly(
+                connection, push(framing, chunked ? "" : prefix), chunked ? "1\r\n \r\n" : " ");
         assertThat(answer).isPresent();
         assertThat(answer.get().problem()).isEqualTo("504 DEADLINE_EXCEEDED");
       }
@@ -251,7 +257,9 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   void idleStreamOutlivesIdleAndRequestTimeouts() throws Exception {
     try (Http1Sse stream =
         new Http1Sse(
-            shortTimeoutGateway.port(), "?source=canvas%2Fquiet", "Authorization: Bearer " + aliceToken)) {
+            shortTimeoutGateway.port(),
+            "?source=canvas%2Fquiet",
+            "Authorization: Bearer " + aliceToken)) {
       stream.next("caught-up");
       // Sleep well past both timeouts, which are what this test checks.
       TimeUnit.MILLISECONDS.sleep(3 * SHORT.toMillis());
@@ -322,7 +330,8 @@ class ConnectionSecurityTest extends WholeGatewayTest {
     // Disconnecting releases the budget.
     Eventually.value(() -> asAlice.post("/v1/push", largest()), answer -> answer.status() != 429);
     Eventually.value(
-        () -> shortTimeoutHttp.get("/v1/source?source=canvas%2Fmain").status(), status -> status == 200);
+        () -> shortTimeoutHttp.get("/v1/source?source=canvas%2Fmain").status(),
+        status -> status == 200);
   }
 
   /** Returns 5 MiB of whitespace. */

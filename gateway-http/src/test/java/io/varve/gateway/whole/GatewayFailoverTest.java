@@ -14,7 +14,7 @@ import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.sse.Http1Sse;
-import io.varve.gateway.sse.Said;
+import io.varve.gateway.sse.SseMessage;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
@@ -173,7 +173,7 @@ class GatewayFailoverTest {
                 () -> {
                   try (first) {
                     boolean reconnectRequested = false;
-                    for (Optional<Said> said = first.poll();
+                    for (Optional<SseMessage> said = first.poll();
                         said.isPresent();
                         said = first.poll()) {
                       if (said.get().isEvent()) {

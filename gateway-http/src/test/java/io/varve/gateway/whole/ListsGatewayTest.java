@@ -9,7 +9,7 @@ import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.gateway.sse.Http1Sse;
-import io.varve.gateway.sse.Said;
+import io.varve.gateway.sse.SseMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,7 +38,7 @@ class ListsGatewayTest extends WholeGatewayTest {
 
   /** Returns the keys of the next events, or the type of an event that has no key. */
   private static List<String> keys(Http1Sse stream, int count) {
-    return Stream.generate(() -> stream.until(Said::isEvent).orElseThrow().json())
+    return Stream.generate(() -> stream.until(SseMessage::isEvent).orElseThrow().json())
         .limit(count)
         .map(event -> event.path(event.has("key") ? "key" : "type").asText())
         .toList();
@@ -201,8 +201,9 @@ class ListsGatewayTest extends WholeGatewayTest {
                         "/v1/push", "{\"bufferId\":\"" + buffer + "\",\"events\":[" + event + "]}")
                     .status())
             .isEqualTo(200);
-        String whole = other.until(Said::isEvent).orElseThrow().data();
-        Said said = own.until(any -> any.isEvent() || any.event().equals("own")).orElseThrow();
+        String whole = other.until(SseMessage::isEvent).orElseThrow().data();
+        SseMessage said =
+            own.until(any -> any.isEvent() || any.event().equals("own")).orElseThrow();
         String field = said.json().path("omitted").asText();
         omitted.add(field);
         assertThat(whole).contains(payloads.get(i));

@@ -417,8 +417,7 @@ class AppendApiTest {
   }
 
   @Test
-  void appendFailsUnavailableWhenLeaderIsUnreachable()
-      throws Exception {
+  void appendFailsUnavailableWhenLeaderIsUnreachable() throws Exception {
     node.raft.setLeader(Optional.of("n2"));
     node.others.put("n2", "127.0.0.1:1");
     Appends appends = new Appends();

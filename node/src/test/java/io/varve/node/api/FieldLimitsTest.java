@@ -830,7 +830,8 @@ class FieldLimitsTest {
         : name;
   }
 
-  private static void setInvalidValue(Message.Builder in, List<FieldDescriptor> path, Object value) {
+  private static void setInvalidValue(
+      Message.Builder in, List<FieldDescriptor> path, Object value) {
     FieldDescriptor field = path.get(0);
     if (path.size() > 1) {
       Message.Builder inner =

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreHistoryTest {
 
   private static final ByteString FORMER = ByteString.fromHex("00112233445566778899aabbccddeeff");
-  private static final ByteString UNRELATED = ByteString.fromHex("10112233445566778899aabbccddeeff");
+  private static final ByteString UNRELATED =
+      ByteString.fromHex("10112233445566778899aabbccddeeff");
   private static final ByteString KEPT = ByteString.fromHex("20112233445566778899aabbccddeeff");
   private static final ByteString NEW = ByteString.fromHex("30112233445566778899aabbccddeeff");
 
@@ -104,7 +105,8 @@ class RestoreHistoryTest {
     assertThat(errorOf(() -> append(UNRELATED, KEPT, 3)).getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
     assertThat(
-            errorOf(() -> node.stub().getAppend(lookup.setLogIdentity(UNRELATED).build())).getCode())
+            errorOf(() -> node.stub().getAppend(lookup.setLogIdentity(UNRELATED).build()))
+                .getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
   }
 

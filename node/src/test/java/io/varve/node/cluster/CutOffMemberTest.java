@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 class CutOffMemberTest extends WithOwnCluster {
 
   /** Ratis aborts an addition when a peer is silent for three maximum election timeouts. */
-  private static final Duration STAGING_TIMEOUT = TestCluster.QUICK.electionTimeoutMax().multipliedBy(3);
+  private static final Duration STAGING_TIMEOUT =
+      TestCluster.QUICK.electionTimeoutMax().multipliedBy(3);
 
   /** Grows the cluster under one leader; a new leader would not know how the members joined. */
   @BeforeEach

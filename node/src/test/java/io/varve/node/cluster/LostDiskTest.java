@@ -283,7 +283,11 @@ class LostDiskTest {
     assertThat(data.toFile().mkdirs()).isTrue();
     UUID foreign = UUID.randomUUID();
     new NodeIdentity(
-            foreignNode, foreign, Stage.VOTER, cluster.config(foreignNode).memberIds(), Optional.empty())
+            foreignNode,
+            foreign,
+            Stage.VOTER,
+            cluster.config(foreignNode).memberIds(),
+            Optional.empty())
         .store(cluster.config(foreignNode).identityFile());
     new RaftStorageFiles(cluster.config(foreignNode).raftDirectory(), foreign).format();
     return foreignNode;

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 class OutcomesTest extends WithOwnCluster {
   /** For read barriers that must succeed, however slowly. */
-  private static final RaftTuning LONG_READ_TIMEOUT = TestCluster.QUICK.withReadTimeout(Eventually.TIMEOUT);
+  private static final RaftTuning LONG_READ_TIMEOUT =
+      TestCluster.QUICK.withReadTimeout(Eventually.TIMEOUT);
 
   private static Append append(String source) {
     return Append.newBuilder().addEvents(TestCluster.event(source, 10)).build();

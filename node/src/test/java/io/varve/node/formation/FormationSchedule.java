@@ -170,7 +170,7 @@ final class FormationSchedule {
    * reconfiguration, because the new configuration may need that node.
    */
   private boolean toleratesDiskLoss(String id) {
-    FormationJudge judge = cluster.judge();
+    FormationChecker judge = cluster.judge();
     List<String> voters = judge.group().voters();
     long whole =
         voters.stream()

@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 final class ModelGroup {
 
   final VirtualTime time;
-  final FormationJudge judge;
+  final FormationChecker judge;
   final FormationBug bug;
   private final SimulatedNetwork network;
   private final Map<String, ModelRaftServer> servers = new HashMap<>();
   private boolean calm;
 
-  ModelGroup(VirtualTime time, SimulatedNetwork network, FormationJudge judge, FormationBug bug) {
+  ModelGroup(VirtualTime time, SimulatedNetwork network, FormationChecker judge, FormationBug bug) {
     this.bug = bug;
     this.time = time;
     this.network = network;

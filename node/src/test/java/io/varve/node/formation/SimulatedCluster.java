@@ -26,7 +26,7 @@ final class SimulatedCluster {
 
   private final VirtualTime time;
   private final SimulatedNetwork network;
-  private final FormationJudge judge;
+  private final FormationChecker judge;
   private final ModelGroup group;
   private final FormationBug bug;
   private final Map<String, Machine> machines = new TreeMap<>();
@@ -40,7 +40,7 @@ final class SimulatedCluster {
     List<MemberConfig> founders =
         IntStream.rangeClosed(1, founding).mapToObj(i -> member("n" + i)).toList();
     this.judge =
-        new FormationJudge(time, founders.stream().map(MemberConfig::id).toList(), this::disk);
+        new FormationChecker(time, founders.stream().map(MemberConfig::id).toList(), this::disk);
     this.group = new ModelGroup(time, network, judge, bug);
     founders.forEach(founder -> put(founder.id(), founders, Optional.empty(), new ModelDisk()));
   }
@@ -105,7 +105,7 @@ final class SimulatedCluster {
     return group;
   }
 
-  FormationJudge judge() {
+  FormationChecker judge() {
     return judge;
   }
 

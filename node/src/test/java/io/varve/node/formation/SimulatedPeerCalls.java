@@ -58,7 +58,8 @@ final class SimulatedPeerCalls implements PeerCalls {
     boolean onlyTheSilent = true;
     for (String other : others()) {
       CompletableFuture<ProbeResponse> answer = ask(other);
-      asked.add(answer.thenAccept(response -> answers.put(other, response)).exceptionally(lost -> null));
+      asked.add(
+          answer.thenAccept(response -> answers.put(other, response)).exceptionally(lost -> null));
       onlyTheSilent &= silent.contains(other) || answer.isDone();
     }
     try {

@@ -50,7 +50,7 @@ final class SimulatedProcess {
                 config,
                 members,
                 peers,
-                new SimulatedOwnNode(this, members, damage),
+                new SimulatedLocalNodeState(this, members, damage),
                 new SimulatedReads(this),
                 new SharedSettings(config, () -> config.founds() && members.version() == 0),
                 damage,
@@ -111,7 +111,7 @@ final class SimulatedProcess {
     return cluster.time();
   }
 
-  FormationJudge judge() {
+  FormationChecker judge() {
     return cluster.judge();
   }
 

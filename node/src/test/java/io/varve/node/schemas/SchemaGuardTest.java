@@ -222,7 +222,8 @@ class SchemaGuardTest {
     assertThatThrownBy(() -> add("", "Sold", 1, "{}")).hasMessageContaining("never changes");
     add("", "Sold", 2, "{\"type\":\"array\"}");
     assertThat(
-            Stream.of("1", "2", "3", "\"2\"", "0").map(number -> violatedRule("", ofGeneration(number))))
+            Stream.of("1", "2", "3", "\"2\"", "0")
+                .map(number -> violatedRule("", ofGeneration(number))))
         .containsExactly("required", "type", "", "generation", "generation");
     mode("", SchemaMode.SCHEMA_MODE_CLOSED);
     assertThat(violatedRule("", ofGeneration("3"))).isEqualTo("closed");
@@ -232,9 +233,11 @@ class SchemaGuardTest {
   void allMatchingSchemasApplyAndMostSpecificModeWins() {
     add("t-*", "Sold", 1, SEAT);
     add("t-a", "Sold", 1, "{\"maxProperties\":1}");
-    assertThat(Stream.of("t-a", "t-later", "t", "").map(log -> violatedRule(log, event("Sold", "{}"))))
+    assertThat(
+            Stream.of("t-a", "t-later", "t", "").map(log -> violatedRule(log, event("Sold", "{}"))))
         .containsExactly("required", "required", "", "");
-    assertThat(violatedRule("t-a", event("Sold", "{\"seat\":1,\"a\":1}"))).isEqualTo("maxProperties");
+    assertThat(violatedRule("t-a", event("Sold", "{\"seat\":1,\"a\":1}")))
+        .isEqualTo("maxProperties");
     mode("t-*", SchemaMode.SCHEMA_MODE_CLOSED);
     mode("t-a", SchemaMode.SCHEMA_MODE_OFF);
     assertThat(Stream.of("t-a", "t-b").map(log -> violatedRule(log, event("Other", ""))))
@@ -247,8 +250,10 @@ class SchemaGuardTest {
   void systemRecordsAndEmptyTombstonesAreExemptButIntentsAreNot() {
     add("", "Sold", 1, SEAT);
     mode("", SchemaMode.SCHEMA_MODE_CLOSED);
-    assertThat(violatedRule("", event("Other", "").setSource(SystemSource.IDENTITY.source()))).isEmpty();
-    assertThat(violatedRule("", event("Sold", "{}").setSource("_varve/intents/c"))).isEqualTo("required");
+    assertThat(violatedRule("", event("Other", "").setSource(SystemSource.IDENTITY.source())))
+        .isEmpty();
+    assertThat(violatedRule("", event("Sold", "{}").setSource("_varve/intents/c")))
+        .isEqualTo("required");
     assertThat(violatedRule("", event("Other", "").setTombstone(true))).isEmpty();
     assertThat(violatedRule("", event("Sold", "{}").setTombstone(true))).isEqualTo("required");
     assertThat(violatedRule("", event("Sold", ""))).isEqualTo("json");

@@ -114,8 +114,7 @@ class TokenPermissionsTest {
     "read, a_, a_1, true",
     "read, a-, a, false"
   })
-  void tokenIsLimitedToGrantedLogs(
-      String right, @Nullable String named, String log, boolean may) {
+  void tokenIsLimitedToGrantedLogs(String right, @Nullable String named, String log, boolean may) {
     Grant grant =
         new Grant("t", Set.of(Right.of(right)), List.of(), Stream.ofNullable(named).toList());
 

@@ -460,7 +460,10 @@ public final class SimulatedNetwork {
 
     @Override
     public void message(byte[] response) {
-      toClient(() -> startedListener().onMessage(method.parseResponse(new ByteArrayInputStream(response))));
+      toClient(
+          () ->
+              startedListener()
+                  .onMessage(method.parseResponse(new ByteArrayInputStream(response))));
     }
 
     @Override

@@ -91,7 +91,9 @@ public class ScopeCost {
         log.entry(
             StoredLog.withId(
                 next,
-                Append.newBuilder().addEvents(StoredLog.event(next)).addConditions(condition(next))));
+                Append.newBuilder()
+                    .addEvents(StoredLog.event(next))
+                    .addConditions(condition(next))));
   }
 
   private Condition condition(long next) {

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
  * one event of 128 random bytes with three labels, an append id, and an exact expected version of
  * one of 8,192 sources. 256 of them make an entry.
  *
- * <p>Prints a line for each point: curve, x, and the median, minimum and maximum microseconds of the
- * applying thread. The points of a curve are measured in rotation.
+ * <p>Prints a line for each point: curve, x, and the median, minimum and maximum microseconds of
+ * the applying thread. The points of a curve are measured in rotation.
  */
 public final class ApplyBenchmark implements AutoCloseable {
   private static final int APPENDS_PER_ENTRY = 256;

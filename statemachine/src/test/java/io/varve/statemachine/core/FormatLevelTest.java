@@ -74,7 +74,8 @@ class FormatLevelTest {
   void newerCommandFormatFailsBeforeActivation() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       assertThrows(
-          UnknownCommandException.class, () -> applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A"))));
+          UnknownCommandException.class,
+          () -> applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A"))));
     }
   }
 
@@ -100,9 +101,13 @@ class FormatLevelTest {
   void suppliedRecordedTimeIsKeptUnlessOutOfOrderOrInTheFuture() {
     try (TestLog log = TestLog.foundedAt(directory, Capability.FIRST_LEVEL)) {
       log.apply(ACTIVATION);
-      assertEquals(SUPPLIED_TIME, recorded(applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A")))));
-      assertEquals(SUPPLIED_TIME, recorded(applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A")))));
-      assertEquals(SUPPLIED_TIME + 5, recorded(applyAppend(log, 2, SUPPLIED_TIME + 5, append(event("a", "A")))));
+      assertEquals(
+          SUPPLIED_TIME, recorded(applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A")))));
+      assertEquals(
+          SUPPLIED_TIME, recorded(applyAppend(log, 2, SUPPLIED_TIME, append(event("a", "A")))));
+      assertEquals(
+          SUPPLIED_TIME + 5,
+          recorded(applyAppend(log, 2, SUPPLIED_TIME + 5, append(event("a", "A")))));
       assertEquals(SUPPLIED_TIME + 5, log.reader().event(3).orThrow().recordedMicros());
       assertEquals(2, log.reader().positionAt(SUPPLIED_TIME + 4));
 
@@ -163,7 +168,8 @@ class FormatLevelTest {
           numbered.toBuilder()
               .setOrigin(numbered.getOrigin().toBuilder().setFirstSequence(2))
               .build();
-      assertEquals("append.recorded", ((Refused) applyAppend(log, 2, SUPPLIED_TIME + 2, next)).field());
+      assertEquals(
+          "append.recorded", ((Refused) applyAppend(log, 2, SUPPLIED_TIME + 2, next)).field());
       assertFalse(((Appended) log.appendOne(next)).replayed());
     }
   }
@@ -172,7 +178,8 @@ class FormatLevelTest {
     return ((Appended) outcome).recordedMicros();
   }
 
-  private static AppendOutcome applyAppend(TestLog log, int format, long recordedMicros, Append append) {
+  private static AppendOutcome applyAppend(
+      TestLog log, int format, long recordedMicros, Append append) {
     Timestamp recorded =
         Timestamp.newBuilder()
             .setSeconds(recordedMicros / 1_000_000)

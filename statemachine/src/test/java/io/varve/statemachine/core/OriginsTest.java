@@ -162,7 +162,8 @@ class OriginsTest {
 
   @Test
   void voidConsumesSequenceNumberWithoutAnEvent() {
-    Appended appended = log.appended(run(1, List.of(1L, 3L), event("a", "Two"), event("a", "Four")));
+    Appended appended =
+        log.appended(run(1, List.of(1L, 3L), event("a", "Two"), event("a", "Four")));
 
     assertThat(appended)
         .isEqualTo(

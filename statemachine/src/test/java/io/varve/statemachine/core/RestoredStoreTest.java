@@ -185,7 +185,8 @@ class RestoredStoreTest {
     }
     assertRejected(RestorePoint.at(8), "position 8 is not in this backup, which ends at 7");
     assertRejected(RestorePoint.at(6), "position 6 is in the middle of an append: use 4 or 7");
-    assertRejected(RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
+    assertRejected(
+        RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
 
     RestorePoint between = RestorePoint.recordedBy(TestLog.RECORDED + 25);
     RestoreResult taken =

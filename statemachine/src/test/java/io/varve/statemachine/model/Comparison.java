@@ -119,7 +119,8 @@ final class Comparison {
       long rounds = Math.max(0, head - scope.getAfter()) + 3;
       for (FilterItem item : ModelIndexes.unwrap(scope.getFilter()).getAnyOfList()) {
         long labels = 5L + item.getTagsCount() + item.getFieldsCount();
-        long maxSeekCost = Math.max(item.getTypesCount(), Long.SIZE - Long.numberOfLeadingZeros(head));
+        long maxSeekCost =
+            Math.max(item.getTypesCount(), Long.SIZE - Long.numberOfLeadingZeros(head));
         steps += rounds * labels * Math.max(1, maxSeekCost);
       }
     }
@@ -169,7 +170,8 @@ final class Comparison {
       outcomes.add(deliver(first, entry));
       if (command.isPresent()) {
         state.apply(
-            command.get(), plausibleBudget(plan.scopeStepLimit(), command.get(), outcomes.get(i), head));
+            command.get(),
+            plausibleBudget(plan.scopeStepLimit(), command.get(), outcomes.get(i), head));
         tally.count(command.get().getAppendBatch(), outcomes.get(i), head);
       }
       for (int r = 1; r < replicas.size(); r++) {
@@ -322,7 +324,8 @@ final class Comparison {
         }
       }
       joinedOutcomes.addAll(joiner.deliver(joined, pending));
-      story.check("outcomes of joined entries", withoutTimes(outcomes), withoutTimes(joinedOutcomes));
+      story.check(
+          "outcomes of joined entries", withoutTimes(outcomes), withoutTimes(joinedOutcomes));
       Map<String, Object> reads = Reads.all(whole.reader());
       story.checkReads(reads, Reads.all(cut.reader()));
       story.checkReads(withoutTimes(reads), withoutTimes(Reads.all(joined.reader())));
@@ -368,7 +371,9 @@ final class Comparison {
   }
 
   private static List<AppendOutcome> withoutTimes(List<AppendOutcome> outcomes) {
-    return outcomes.stream().map(outcome -> (AppendOutcome) withoutTimes((Object) outcome)).toList();
+    return outcomes.stream()
+        .map(outcome -> (AppendOutcome) withoutTimes((Object) outcome))
+        .toList();
   }
 
   private static Map<String, Object> withoutTimes(Map<String, Object> reads) {

@@ -22,8 +22,8 @@ import java.util.Set;
  * A replica made of a {@link StoreCore} on disk.
  *
  * <p>With {@code flushOnClose} a restart keeps everything and a kill falls back to a copy of the
- * newest snapshot, the oldest store that Ratis can encounter. Without it a restart and a kill are the
- * same: the store reopens with what was flushed.
+ * newest snapshot, the oldest store that Ratis can encounter. Without it a restart and a kill are
+ * the same: the store reopens with what was flushed.
  */
 final class CoreReplica implements Replica {
 

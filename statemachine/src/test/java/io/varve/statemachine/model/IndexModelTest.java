@@ -70,7 +70,8 @@ class IndexModelTest {
         new ModelWorld(random.nextLong(), new LogModel(), ofTenant ? "log" : "default")) {
       runHistory(world, plan);
       assertThat(
-              Reads.differences(Reads.all(world.expected), Reads.all(world.reader(world.disturbed))))
+              Reads.differences(
+                  Reads.all(world.expected), Reads.all(world.reader(world.disturbed))))
           .allMatch(difference -> ofTenant && difference.startsWith("log identity"));
       assertThat(world.disturbed.state(true)).isEqualTo(world.stable.state(true));
       checkRewind(world);

@@ -58,8 +58,8 @@ class LogModel {
 
   /**
    * Whether deciding a scope took more steps than the log allows. The model does not walk posting
-   * lists, so it cannot count; a comparison uses the core's outcome if it is plausible: see
-   * {@link Comparison}.
+   * lists, so it cannot count; a comparison uses the core's outcome if it is plausible: see {@link
+   * Comparison}.
    */
   interface Budget {
     /** No scope is too wide. */

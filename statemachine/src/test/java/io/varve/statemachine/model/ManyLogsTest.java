@@ -162,7 +162,8 @@ class ManyLogsTest {
                       difference.startsWith("append ") || difference.startsWith("last number"));
           assertThat(restored.logIdentity())
               .isNotEqualTo(
-                  reader(NAMES.get(i), cluster.stable.reader(), cluster.stable.logs()).logIdentity());
+                  reader(NAMES.get(i), cluster.stable.reader(), cluster.stable.logs())
+                      .logIdentity());
         }
       }
     }

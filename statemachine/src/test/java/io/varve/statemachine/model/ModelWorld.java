@@ -72,7 +72,8 @@ final class ModelWorld implements AutoCloseable {
   List<AppendOutcome> apply(Command command) {
     List<AppendOutcome> outcomes =
         replicate(LogNames.isDefault(log) ? command : addressed(command));
-    LogModel.Budget budget = Comparison.plausibleBudget(scopeStepLimit, command, outcomes, model.head());
+    LogModel.Budget budget =
+        Comparison.plausibleBudget(scopeStepLimit, command, outcomes, model.head());
     assertThat(Comparison.normalized(outcomes))
         .as("outcomes")
         .isEqualTo(Comparison.normalized(model.apply(command, budget)));
@@ -169,7 +170,8 @@ final class ModelWorld implements AutoCloseable {
             .map(StoredEvent::position)
             .toList();
     List<Rule> rules = List.of(general, ofB);
-    assertThat(new ExpiryPass(reader(stable), rules, now, () -> {}).count("")).isEqualTo(due.size());
+    assertThat(new ExpiryPass(reader(stable), rules, now, () -> {}).count(""))
+        .isEqualTo(due.size());
     List<Long> removed = new ArrayList<>();
     ExpiryPass pass = new ExpiryPass(reader(stable), rules, now, () -> {});
     for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas fed the same commands hold equal state and give equal outcomes, regardless of restarts, kills, snapshots and batching.
+ * Replicas fed the same commands hold equal state and give equal outcomes, regardless of restarts,
+ * kills, snapshots and batching.
  */
 @Tag("integration")
 class ReplicaEqualityTest {

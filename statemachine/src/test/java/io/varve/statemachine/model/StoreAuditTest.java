@@ -498,7 +498,9 @@ class StoreAuditTest {
                     + HexFormat.of().formatHex(row.key())
                     + (bit < 0 || lost ? " lost" : " bit " + bit + " turned");
           };
-      assertThat(isFound(column.equals("meta") ? intact : small, damage)).as("%s", done[0]).isTrue();
+      assertThat(isFound(column.equals("meta") ? intact : small, damage))
+          .as("%s", done[0])
+          .isTrue();
     }
   }
 

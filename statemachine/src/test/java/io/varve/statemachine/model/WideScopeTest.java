@@ -41,10 +41,13 @@ class WideScopeTest {
     long steps = stepsOf(OPTIONS, (log, probe) -> log.enter(alternations(0, ALTERNATIONS), probe));
 
     assertThat(steps).isBetween((long) ALTERNATIONS, 3L * ALTERNATIONS); // Near the lists' length.
-    assertThat(stepsOf(SMALL_CACHES, (log, probe) -> log.enter(alternations(0, ALTERNATIONS), probe)))
+    assertThat(
+            stepsOf(SMALL_CACHES, (log, probe) -> log.enter(alternations(0, ALTERNATIONS), probe)))
         .as("with small caches")
         .isEqualTo(steps);
-    assertThat(stepsOf(OPTIONS, (log, probe) -> log.enterTogether(alternations(0, ALTERNATIONS), probe)))
+    assertThat(
+            stepsOf(
+                OPTIONS, (log, probe) -> log.enterTogether(alternations(0, ALTERNATIONS), probe)))
         .as("all in one entry")
         .isEqualTo(steps);
     assertThat(
@@ -115,7 +118,8 @@ class WideScopeTest {
       assertThat(log.replica.reader().append(Notation.uuid("wide"))).isEmpty();
       // A newer position makes the same scope cheap.
       assertThat(
-              log.enter(List.of(), append(scope("after=" + (ALTERNATIONS - 5) + " tag=left tag=right"))))
+              log.enter(
+                  List.of(), append(scope("after=" + (ALTERNATIONS - 5) + " tag=left tag=right"))))
           .isInstanceOf(Appended.class);
     }
   }
@@ -143,7 +147,9 @@ class WideScopeTest {
     try (Log log = new Log(OPTIONS, 1)) {
       log.enter(alternations(0, ALTERNATIONS));
 
-      assertThat(log.enter(List.of(), append(EXPENSIVE, scope("after=" + (ALTERNATIONS + 1) + " tag=left"))))
+      assertThat(
+              log.enter(
+                  List.of(), append(EXPENSIVE, scope("after=" + (ALTERNATIONS + 1) + " tag=left"))))
           .isInstanceOfSatisfying(
               Refused.class,
               refused -> assertThat(refused.refusal()).isEqualTo(Refusal.OUT_OF_RANGE));
@@ -193,7 +199,8 @@ class WideScopeTest {
     return enough;
   }
 
-  private static boolean decides(StoreOptions options, long limit, BiConsumer<Log, Append> scenario) {
+  private static boolean decides(
+      StoreOptions options, long limit, BiConsumer<Log, Append> scenario) {
     try (Log log = new Log(options, limit)) {
       scenario.accept(log, append(EXPENSIVE));
       if (log.last instanceof Refused refused) {

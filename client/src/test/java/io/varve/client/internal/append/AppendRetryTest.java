@@ -32,7 +32,8 @@ class AppendRetryTest {
   private static final int MAX = 3;
 
   private static final Failure BUSY = Failure.local("busy");
-  private static final Failure INVALID = nonRetriable(new InvalidArgumentException("bad", "events"));
+  private static final Failure INVALID =
+      nonRetriable(new InvalidArgumentException("bad", "events"));
   private static final Failure TOO_OLD = nonRetriable(new FateUnknownException("too old"));
   private static final Failure GAP = nonRetriable(new SequenceGapException("gap", 7));
 

@@ -496,7 +496,8 @@ class SecuredClusterTest {
       String stats = "https://" + address + "/v1/stats";
       Eventually.holds(
           () -> get(cluster.showing("client"), stats).body().contains("\"id\":\"n1\""));
-      String gatewayMetrics = get(cluster.showing("client"), "https://" + address + "/metrics").body();
+      String gatewayMetrics =
+          get(cluster.showing("client"), "https://" + address + "/metrics").body();
       assertThat(daysLeft(gatewayMetrics, "varve_gateway_certificate")).isBetween(363L, 365L);
       assertThat(daysLeft(gatewayMetrics, "varve_gateway_authority")).isBetween(3_648L, 3_650L);
       assertThatThrownBy(() -> get(cluster.trusting(), stats)).isInstanceOf(IOException.class);
@@ -517,7 +518,8 @@ class SecuredClusterTest {
       cluster.makeCertificates();
       before.forEach(
           (port, old) ->
-              Eventually.holds("a new certificate at " + port, () -> !certificateAt(port).equals(old)));
+              Eventually.holds(
+                  "a new certificate at " + port, () -> !certificateAt(port).equals(old)));
       awaitStatusForForeignCertificate(403);
       cluster.administer("append --source renewed --type Written");
     } finally {

@@ -123,7 +123,8 @@ class TenantsTest {
     cluster.administer("log create shared");
     Share.Holder ada = Share.with("ada");
     AppendRequest give = AppendRequest.builder().share(ada.read("own/1/")).build();
-    try (VarveClient client = clientWithNewToken("sharer --rights share --prefix own/ --log shared")) {
+    try (VarveClient client =
+        clientWithNewToken("sharer --rights share --prefix own/ --log shared")) {
       VarveClient log = client.log("shared");
       log.append(give).orThrow();
       assertThat(log.listShares(ListSharesOptions.all().under("own/")).stream())
@@ -158,7 +159,8 @@ class TenantsTest {
   @Test
   void timersNeedTheRightsOfTheirSource() throws IOException {
     cluster.administer("log create timed");
-    try (VarveClient client = clientWithNewToken("timed --rights read,append --prefix own/ --log timed")) {
+    try (VarveClient client =
+        clientWithNewToken("timed --rights read,append --prefix own/ --log timed")) {
       VarveClient log = client.log("timed");
       log.append(
               AppendRequest.builder()
@@ -184,7 +186,8 @@ class TenantsTest {
   @Test
   void indexesNeedTheirRightToChangeAndAllSourcesToList() throws IOException {
     try (VarveClient service = clientWithNewToken("searcher --rights read,append --log " + MINE);
-        VarveClient narrow = clientWithNewToken("narrow-searcher --rights read --prefix own --log " + MINE)) {
+        VarveClient narrow =
+            clientWithNewToken("narrow-searcher --rights read --prefix own --log " + MINE)) {
       VarveClient log = service.log(MINE);
       assertThat(log.indexes().list()).hasSize(1);
       assertThatThrownBy(() -> log.indexes().create(Index.eventId("other")))
@@ -321,7 +324,8 @@ class TenantsTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void otherTenantsLogIsIndistinguishableFromMissingLog(MethodDescriptor<?, ?> call) throws IOException {
+  void otherTenantsLogIsIndistinguishableFromMissingLog(MethodDescriptor<?, ?> call)
+      throws IOException {
     for (int node = 0; node < 3; node++) {
       String response = answer(tenant, node, call, THEIRS);
       if (request(call, THEIRS).getSerializedSize() == 0) {
@@ -334,7 +338,8 @@ class TenantsTest {
                   default -> "PERMISSION_DENIED";
                 });
       } else {
-        assertThat(response).isEqualTo(answer(tenant, node, call, NONEXISTENT).replace(NONEXISTENT, THEIRS));
+        assertThat(response)
+            .isEqualTo(answer(tenant, node, call, NONEXISTENT).replace(NONEXISTENT, THEIRS));
         if (request(call, MINE).getDescriptorForType().findFieldByName("log") != null) {
           assertThat(response).contains("there is no log named");
           assertThat(answer(tenant, node, call, "")).contains("is for the logs [" + MINE + "]");

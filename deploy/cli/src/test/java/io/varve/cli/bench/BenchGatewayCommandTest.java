@@ -35,7 +35,8 @@ class BenchGatewayCommandTest {
 
   @ParameterizedTest
   @CsvSource({"keys, 1", "open, 5"})
-  void jsonReportHasExactlyTheExpectedFields(String mode, int events, TestCluster cluster, Cli cli) {
+  void jsonReportHasExactlyTheExpectedFields(
+      String mode, int events, TestCluster cluster, Cli cli) {
     long before = head(cli);
     IdentityOptions identity =
         mode.equals("open") ? IdentityOptions.open() : keys(Grants.everything());
@@ -163,7 +164,8 @@ class BenchGatewayCommandTest {
               "--warmup",
               "0",
               "--json");
-      Eventually.holds(() -> committedPerClient(cli, before).size() == 3 || bench.result().isDone());
+      Eventually.holds(
+          () -> committedPerClient(cli, before).size() == 3 || bench.result().isDone());
       assertThat(bench.result()).as(bench::err).isNotDone();
     }
     InetSocketAddress again = Ports.awaitFree(port);

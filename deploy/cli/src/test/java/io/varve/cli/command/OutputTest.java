@@ -117,7 +117,15 @@ class OutputTest {
             cli.run("latest", name),
             cli.run("append", "--source", name, "--type", "T", "--expected-version", "0"),
             cli.run(
-                "append", "--source", source, "--type", "T", "--tag", CONTROL_TEXT, "--tag", CONTROL_TEXT),
+                "append",
+                "--source",
+                source,
+                "--type",
+                "T",
+                "--tag",
+                CONTROL_TEXT,
+                "--tag",
+                CONTROL_TEXT),
             cli.input(twice).run("import", "--as", source))) {
       assertThat(result.out() + result.err())
           .containsIgnoringCase(ESCAPED)

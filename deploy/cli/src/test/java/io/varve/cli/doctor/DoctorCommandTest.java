@@ -87,8 +87,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void detectsDataDirectoryOfAnotherNode(TestCluster cluster, Cli cli)
-      throws IOException {
+  void detectsDataDirectoryOfAnotherNode(TestCluster cluster, Cli cli) throws IOException {
     cli.wholeCluster();
     Path data = cluster.directory().resolve("node-1");
 
@@ -108,8 +107,7 @@ class DoctorCommandTest {
 
   @Tag("integration")
   @Test
-  void joiningNodeIsCheckedAgainstClusterToJoin(TestCluster cluster, Cli cli)
-      throws IOException {
+  void joiningNodeIsCheckedAgainstClusterToJoin(TestCluster cluster, Cli cli) throws IOException {
     cli.wholeCluster();
     DemoPorts free = ReservedPorts.forDemo();
     Path config =

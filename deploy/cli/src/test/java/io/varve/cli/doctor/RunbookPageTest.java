@@ -23,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RunbookPageTest {
   @TempDir Path directory;
 
-  /** Runs the page's commands in order, except those that {@link RunbookRescuesTest} covers. */
+  /** Runs the page's commands in order, except those that {@link RunbookRecoveryTest} covers. */
   @Test
   void documentedCommandsRepairCluster() throws Exception {
     List<String> blocks = new ArrayList<>(Markdown.blocks(PAGE, "sh"));
-    for (String section : RunbookRescuesTest.SECTIONS) {
+    for (String section : RunbookRecoveryTest.SECTIONS) {
       Markdown.blocks(PAGE, section, "sh").forEach(blocks::remove);
     }
     Iterator<String> steps = blocks.iterator();

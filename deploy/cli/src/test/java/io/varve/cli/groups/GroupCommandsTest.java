@@ -147,8 +147,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void followerProxiesConsumersAndReleasesDeliveriesOnShutdown()
-      throws InterruptedException {
+  void followerProxiesConsumersAndReleasesDeliveriesOnShutdown() throws InterruptedException {
     try (TestCluster cluster =
             TestCluster.whole(directory, 3).withFastClock().start().awaitReady();
         VarveClient direct =

@@ -93,8 +93,7 @@ class TokenGetCommandTest {
   }
 
   @Test
-  void printsRegisterCommandIfSelfRegistrationIsDisabled(TestCluster cluster)
-      throws Exception {
+  void printsRegisterCommandIfSelfRegistrationIsDisabled(TestCluster cluster) throws Exception {
     try (Gateway gateway = gateway(cluster, keys(false))) {
       Cli.Result unknown = get(gateway);
 

@@ -51,7 +51,8 @@ final class BankChecker {
               sentAt = position;
               sent = money.transfer() + " to " + money.to();
               if (!transfers.add(money.transfer())) {
-                violations.add("transfer " + money.transfer() + " landed twice, again at " + position);
+                violations.add(
+                    "transfer " + money.transfer() + " landed twice, again at " + position);
               }
             });
     decoded

@@ -48,14 +48,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("faults")
 @Tag("sample")
 class BankUnderLeaderKillsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int ACCOUNTS = 100;
   private static final int WRITERS = 16;
   private static final int KILLS = 2;
   private static final int RUNNERS = 3;
   private static final int PARTITIONS = 6;
   private static final long OPENING = 1_000;
-  private static final Duration RUN = Duration.ofSeconds(Effort.of(9, 600));
+  private static final Duration RUN = Duration.ofSeconds(TestScale.of(9, 600));
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -66,7 +66,7 @@ class BankUnderLeaderKillsTest {
 
   @Test
   void totalBalanceIsPreservedAndProjectionMatchesLog() throws Exception {
-    long seed = Effort.seed("BankUnderLeaderKillsTest");
+    long seed = TestScale.seed("BankUnderLeaderKillsTest");
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     JdbcConnectionPool database =
         JdbcConnectionPool.create("jdbc:h2:mem:bank;DB_CLOSE_DELAY=-1", "sa", "");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Stops nodes gracefully and restarts them. */
 @Tag("faults")
 class CleanStopTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
   private static final int APPENDS = 500;
 
@@ -64,7 +64,8 @@ class CleanStopTest {
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     try (Caller caller = Caller.of(cluster, history);
         Load load =
-            new Load(caller, 8, 200, new java.util.SplittableRandom(Effort.seed("clean stop")))) {
+            new Load(
+                caller, 8, 200, new java.util.SplittableRandom(TestScale.seed("clean stop")))) {
       for (NodeProcess node : cluster.nodes()) {
         load.awaitMore(200, LIMIT);
         node.stop(STOP_LIMIT);

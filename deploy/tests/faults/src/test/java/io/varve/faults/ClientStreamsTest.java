@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("faults")
 class ClientStreamsTest {
 
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   /** 20 MB in total, far more than the buffers between a node and a stalled reader hold. */
   private static final int EVENTS = 20_000;
@@ -120,7 +120,9 @@ class ClientStreamsTest {
         long reached = requested.addAndGet(REQUEST_SIZE);
         subscription().request(REQUEST_SIZE);
         Eventually.holds(
-            "the items that were asked for", LIMIT, () -> hasReceivedItems(reached) || hasReceivedEvents(events));
+            "the items that were asked for",
+            LIMIT,
+            () -> hasReceivedItems(reached) || hasReceivedEvents(events));
       }
     }
 

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("faults")
 @Tag("sample")
 class CounterUnderLeaderKillsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int WRITERS = 64;
 
   /** Each increment costs about 50 conflicts. */
-  private static final int MIN_PER_WRITER = Effort.of(2, 200);
+  private static final int MIN_PER_WRITER = TestScale.of(2, 200);
 
-  private static final int KILLS = Effort.of(2, 10);
+  private static final int KILLS = TestScale.of(2, 10);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 

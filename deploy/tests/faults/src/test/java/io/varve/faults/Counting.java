@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * every fault happens under load.
  */
 final class Counting implements AutoCloseable {
-  private static final Duration SETTLE_LIMIT = Effort.TIMEOUT;
+  private static final Duration SETTLE_LIMIT = TestScale.TIMEOUT;
 
   private final Caller caller;
   private final String source;

@@ -39,11 +39,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Commands race for coupons through an index that was created after some were used. */
 @Tag("faults")
 class CouponsUnderLeaderKillsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Index INDEX = Index.data("coupon", "/coupon");
   private static final int COUPONS = 1_000;
   private static final int RIVALS = 3;
-  private static final int KILLS = Effort.of(2, 10);
+  private static final int KILLS = TestScale.of(2, 10);
 
   /** Every fifth coupon is used before the index is ready. */
   private static final int EARLY = 5;

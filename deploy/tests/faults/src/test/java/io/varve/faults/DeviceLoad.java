@@ -21,7 +21,7 @@ final class DeviceLoad {
   static final int DEVICES = 256;
   static final int SHARDS = 10;
   private static final int PAYLOAD_BYTES = 128;
-  private static final Duration DEADLINE = Effort.TIMEOUT;
+  private static final Duration DEADLINE = TestScale.TIMEOUT;
 
   private final VarveClient client;
   private final long[] versions = new long[DEVICES]; // [i] is confined to device i's current append

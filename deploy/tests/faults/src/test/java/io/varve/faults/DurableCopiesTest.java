@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class DurableCopiesTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
 
   /** Long enough for the leader to reconnect and resend unacknowledged entries. */

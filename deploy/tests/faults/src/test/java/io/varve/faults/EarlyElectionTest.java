@@ -21,18 +21,18 @@ class EarlyElectionTest {
   @Test
   void killedLeaderTriggersEarlyElectionButPausedLeaderDoesNot() {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
-    Leader paused = cluster.awaitLeader(Effort.TIMEOUT);
+    Leader paused = cluster.awaitLeader(TestScale.TIMEOUT);
     paused.node().pause();
-    cluster.awaitLeaderAfter(paused, Effort.TIMEOUT);
+    cluster.awaitLeaderAfter(paused, TestScale.TIMEOUT);
     paused.node().resume();
     cluster.awaitReady();
     cluster.awaitEqualHeads();
     assertThat(cluster.nodes()).noneMatch(node -> node.logContains(EARLY));
 
-    Leader killed = cluster.awaitLeader(Effort.TIMEOUT);
+    Leader killed = cluster.awaitLeader(TestScale.TIMEOUT);
     killed.node().kill();
 
-    Leader next = cluster.awaitLeaderAfter(killed, Effort.TIMEOUT);
+    Leader next = cluster.awaitLeaderAfter(killed, TestScale.TIMEOUT);
     assertThat(next.node().logContains(EARLY)).isTrue();
   }
 }

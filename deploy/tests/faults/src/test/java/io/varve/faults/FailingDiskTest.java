@@ -29,9 +29,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class FailingDiskTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
-  private static final int ROUNDS = Effort.of(1, 10);
+  private static final int ROUNDS = TestScale.of(1, 10);
   private static final int WRITERS = 8;
   private static final int MAX_PAYLOAD_BYTES = 20_000;
 
@@ -62,7 +62,7 @@ class FailingDiskTest {
 
   @Test
   void nodeIsUnreadyDuringDiskErrorsAndRecoversWithoutRestart() throws Exception {
-    SplittableRandom random = new SplittableRandom(Effort.seed("failing disks"));
+    SplittableRandom random = new SplittableRandom(TestScale.seed("failing disks"));
     ProcessCluster cluster =
         clusters
             .create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onFaultyDisks(Metadata.IN_ORDER))
@@ -107,7 +107,7 @@ class FailingDiskTest {
       cluster.disk(node).cutPowerAtItsWorst();
       node.start();
     }
-    long head = Aftermath.assertNothingLost(cluster, history);
+    long head = FinalChecks.assertNothingLost(cluster, history);
     System.out.printf(
         "errors %s, %d of them on leaders' disks; %d acknowledged appends, head %d%n",
         errors, leaders, history.acknowledged(), head);
@@ -116,7 +116,7 @@ class FailingDiskTest {
   /** A hung disk returns no error, and no append succeeds while its node leads. */
   @Test
   void leaderWithHungDiskIsReplaced() throws Exception {
-    SplittableRandom random = new SplittableRandom(Effort.seed("hanging disk"));
+    SplittableRandom random = new SplittableRandom(TestScale.seed("hanging disk"));
     ProcessCluster cluster =
         clusters.create(Options.plain().onFaultyDisks(Metadata.IN_ORDER)).start();
     History history = new History();
@@ -139,7 +139,7 @@ class FailingDiskTest {
       load.stop();
       fixedRate.stop();
     }
-    Aftermath.assertNothingLost(cluster, history);
+    FinalChecks.assertNothingLost(cluster, history);
   }
 
   private static void awaitOutOfService(NodeProcess victim, Failing failing) {

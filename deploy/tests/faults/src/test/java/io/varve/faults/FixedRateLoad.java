@@ -117,7 +117,7 @@ final class FixedRateLoad implements AutoCloseable {
   void stop() throws InterruptedException {
     assertThat(ticking).as("the load's timer").isNotDone();
     timer.shutdown();
-    assertThat(timer.awaitTermination(Effort.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(timer.awaitTermination(TestScale.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     Eventually.holds(
         "every append to end",
         () -> byDueNanos.values().stream().noneMatch(append -> append.answers().isEmpty()));
@@ -126,10 +126,10 @@ final class FixedRateLoad implements AutoCloseable {
         (append, id) ->
             send(
                 append,
-                JavaClientCalls.request(append.append()).appendId(id).deadline(Effort.TIMEOUT)));
+                JavaClientCalls.request(append.append()).appendId(id).deadline(TestScale.TIMEOUT)));
     Eventually.holds(
         "every retry to be acknowledged",
-        Effort.TIMEOUT,
+        TestScale.TIMEOUT,
         () -> retries.keySet().stream().allMatch(Operation::acknowledged),
         unexpected::toString);
     assertThat(unexpected).as("errors that no fault explains").isEmpty();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class FullDiskTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
   private static final int WRITERS = 8;
   private static final int MAX_PAYLOAD_BYTES = 4_000;
@@ -47,7 +47,7 @@ class FullDiskTest {
 
   @Test
   void appendsNeedDiskSpaceOnQuorumAndResumeWhenSpaceIsFreed() throws Exception {
-    SplittableRandom random = new SplittableRandom(Effort.seed("full disks"));
+    SplittableRandom random = new SplittableRandom(TestScale.seed("full disks"));
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onSmallDisks()).start();
     try (Caller caller = Caller.of(cluster, history);
@@ -63,7 +63,7 @@ class FullDiskTest {
     assertThat(cluster.nodes())
         .as("each in its first process")
         .allMatch(node -> node.starts() == 1);
-    long head = Aftermath.assertNothingLost(cluster, history);
+    long head = FinalChecks.assertNothingLost(cluster, history);
     System.out.printf("%d acknowledged appends, head %d%n", history.acknowledged(), head);
   }
 
@@ -136,7 +136,7 @@ class FullDiskTest {
   }
 
   private static void fill(VarveClient client, int mebibytes) {
-    SplittableRandom random = new SplittableRandom(Effort.seed("filling disks"));
+    SplittableRandom random = new SplittableRandom(TestScale.seed("filling disks"));
     for (int written = 0; written < mebibytes; written++) {
       AppendRequest.Builder append = AppendRequest.builder();
       for (int i = 0; i < 64; i++) {

@@ -38,14 +38,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Consumers in Java and TypeScript share a group, while they and the leader are killed. */
 @Tag("faults")
 class GroupsUnderFaultsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final int ROUNDS = Effort.of(3, 30);
+  private static final Duration LIMIT = TestScale.TIMEOUT;
+  private static final int ROUNDS = TestScale.of(3, 30);
   private static final int SOURCES = 40;
   private static final String GROUP = "workers";
   private static final String REACTIONS = "reactions";
 
   @RegisterExtension private final Clusters clusters = new Clusters();
-  private final SplittableRandom random = new SplittableRandom(Effort.seed("groups"));
+  private final SplittableRandom random = new SplittableRandom(TestScale.seed("groups"));
 
   @TempDir Path directory;
   private ProcessCluster cluster;

@@ -35,10 +35,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class JavaClientTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int WRITERS = 64;
-  private static final int EACH = Effort.of(10, 200);
-  private static final int KILLS = Effort.of(2, 10);
+  private static final int EACH = TestScale.of(10, 200);
+  private static final int KILLS = TestScale.of(2, 10);
   private static final int LOST = 1_000;
   private static final int BATCH_SIZE = 100;
 

@@ -54,7 +54,7 @@ final class JavaLocalClient implements AutoCloseable {
   private final Settings settings;
   private final SplittableRandom random;
   private final List<Written> written = new ArrayList<>();
-  private final ShownOrder order = new ShownOrder();
+  private final ViewOrderChecker order = new ViewOrderChecker();
   private int opened;
   private LocalBuffer buffer;
   private LocalSource<Map<String, LocalEvent>> source;
@@ -147,7 +147,7 @@ final class JavaLocalClient implements AutoCloseable {
     return name + " " + buffer.status() + " at " + source.view().position();
   }
 
-  /** Passes every view of an open source to {@link ShownOrder}. */
+  /** Passes every view of an open source to {@link ViewOrderChecker}. */
   private final class Watch {
     private final Registration registration;
     private boolean over;

@@ -41,7 +41,7 @@ final class JavaVisitor implements AutoCloseable {
 
   private Device open() {
     LocalBuffer buffer = opening.get();
-    Device opened = new Device(buffer, buffer.source(Playhouse.SOURCE));
+    Device opened = new Device(buffer, buffer.source(SeatBookingLoad.SOURCE));
     buffer.onIntents(intents -> checkView(intents, opened));
     checkView(buffer.intents(), opened);
     return opened;
@@ -58,7 +58,7 @@ final class JavaVisitor implements AutoCloseable {
 
   void requestSeatsUntil(AtomicBoolean over) {
     while (!over.get()) {
-      String seat = "s" + random.nextInt(Playhouse.SEATS);
+      String seat = "s" + random.nextInt(SeatBookingLoad.SEATS);
       LocalIntent wanted = request("SeatWanted", seat, Optional.empty());
       if (!over.get()) {
         request("ReturnWanted", seat, Optional.of(wanted));
@@ -75,14 +75,15 @@ final class JavaVisitor implements AutoCloseable {
     LocalBuffer buffer = device.buffer();
     buffer.simulateOffline(random.nextInt(4) == 0);
     NewEvent request =
-        NewEvent.builder(Playhouse.SOURCE, type)
+        NewEvent.builder(SeatBookingLoad.SOURCE, type)
             .key(seat)
             .data("{\"seat\":\"" + seat + "\"}")
             .build();
-    LocalIntent intent = base.isPresent() ? buffer.intend(request, base.get()) : buffer.intend(request);
+    LocalIntent intent =
+        base.isPresent() ? buffer.intend(request, base.get()) : buffer.intend(request);
     written.add(new Wish(intent.id(), base.map(LocalIntent::id).orElse(""), "lost"));
     LockSupport.parkNanos(
-        TimeUnit.MILLISECONDS.toNanos(random.nextInt(2 * Playhouse.PAUSE_MILLIS)));
+        TimeUnit.MILLISECONDS.toNanos(random.nextInt(2 * SeatBookingLoad.PAUSE_MILLIS)));
     checkView(buffer.intents(), device);
     return intent;
   }
@@ -103,7 +104,7 @@ final class JavaVisitor implements AutoCloseable {
     device
         .seats()
         .state()
-        .forEach((seat, event) -> seats.put(seat, Playhouse.clientIn(event.data())));
+        .forEach((seat, event) -> seats.put(seat, SeatBookingLoad.clientIn(event.data())));
     return new Visitor(
         device.buffer().clientId(),
         written.stream()

@@ -62,13 +62,13 @@ class LargeAppendsTest {
   @Test
   void followerDoesNotRunOutOfMemoryWhileLeaderIsPaused() throws Exception {
     ProcessCluster cluster = startSmallNodes();
-    Leader leader = cluster.awaitLeader(Effort.TIMEOUT);
+    Leader leader = cluster.awaitLeader(TestScale.TIMEOUT);
     NodeProcess follower = cluster.others(leader.node()).get(0);
     try (VarveClient client =
         VarveClient.builder()
             .target("127.0.0.1:" + follower.clientPort())
             .learnAddresses(false)
-            .deadline(Effort.TIMEOUT)
+            .deadline(TestScale.TIMEOUT)
             .build()) {
       client.logs().create(logs);
       logs.forEach(log -> client.log(log).append(NewEvent.builder("s", "Small").build()).orThrow());
@@ -76,7 +76,7 @@ class LargeAppendsTest {
       leader.node().pause();
       List<CompletableFuture<AppendResult>> results =
           logs.stream().map(log -> client.log(log).appendAsync(append)).toList();
-      cluster.awaitLeaderAfter(leader, Effort.TIMEOUT);
+      cluster.awaitLeaderAfter(leader, TestScale.TIMEOUT);
       leader.node().resume();
 
       results.forEach(result -> result.join().orThrow());

@@ -30,7 +30,7 @@ class LastSurvivorTest {
   @Test
   void survivorBackupIncludesRaftLogAndReportsUnconfirmedEvents() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
-    NodeProcess survivor = cluster.awaitLeader(Effort.TIMEOUT).node();
+    NodeProcess survivor = cluster.awaitLeader(TestScale.TIMEOUT).node();
     long acknowledged;
     try (VarveClient client = DeviceLoad.client(cluster)) {
       new DeviceLoad(client).fill(5_000, 50);
@@ -38,7 +38,7 @@ class LastSurvivorTest {
     }
     NodeProcess.killTogether(cluster.others(survivor));
     Attempt unacknowledged =
-        cluster.connection(survivor).append(Caller.append("last", "last", 0, 0), Effort.TIMEOUT);
+        cluster.connection(survivor).append(Caller.append("last", "last", 0, 0), TestScale.TIMEOUT);
     assertThat(unacknowledged).isNotInstanceOf(Attempt.Landed.class);
     survivor.kill();
     cluster.others(survivor).forEach(NodeProcess::wipe);

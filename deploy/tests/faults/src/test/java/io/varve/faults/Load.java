@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  * whole log into memory.
  */
 final class Load implements AutoCloseable {
-  private static final Duration SETTLE_LIMIT = Effort.TIMEOUT;
+  private static final Duration SETTLE_LIMIT = TestScale.TIMEOUT;
   private static final int SOURCES_EACH = 5;
 
   /** Writers throttle this many appends after the last {@link #awaitMore}. */

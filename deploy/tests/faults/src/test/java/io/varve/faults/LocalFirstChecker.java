@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *   <li>The log has exactly the sequence numbers that each client assigned, once and in order.
  *   <li>Each event equals the one appended under its sequence number.
  *   <li>Each client's state has the last event of each key by position, unless that is a tombstone.
- *   <li>No replaced event reappeared in a client's view ({@link ShownOrder}).
+ *   <li>No replaced event reappeared in a client's view ({@link ViewOrderChecker}).
  * </ul>
  */
 final class LocalFirstChecker {
@@ -37,7 +37,7 @@ final class LocalFirstChecker {
    * @param name the name used in findings
    * @param written its events for this source only, in order
    * @param state the payloads in its view, by key
-   * @param cameBack the findings of {@link ShownOrder}
+   * @param cameBack the findings of {@link ViewOrderChecker}
    */
   record Client(
       String name,

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /** Local-first clients that append through a dedicated gateway until stopped. */
 final class LocalFirstLoad implements AutoCloseable {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final String SOURCE = "canvas/shared";
   private static final JavaLocalClient.Settings SETTINGS =
       new JavaLocalClient.Settings(

@@ -55,15 +55,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Local-first clients, half in Java and half in JavaScript, append to one source. The network
  * drops, duplicates, reorders and truncates messages, clients go offline, and gateways and leaders
  * are killed. Each client's events must commit once and in order, all clients must converge, and no
- * replaced event may reappear. A {@link Playhouse} sends intents through the same network.
+ * replaced event may reappear. A {@link SeatBookingLoad} sends intents through the same network.
  */
 @Tag("faults")
 @Tag("sample")
 class LocalFirstUnderFaultsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   /** Longer than the token lifetime; see {@link #startGateways}. */
-  private static final Duration FAULTS = Duration.ofSeconds(Effort.of(40, 600));
+  private static final Duration FAULTS = Duration.ofSeconds(TestScale.of(40, 600));
 
   /** Process faults stop this long before the end. Network faults continue. */
   private static final Duration LAST_FAULT = Duration.ofSeconds(10);
@@ -89,7 +89,7 @@ class LocalFirstUnderFaultsTest {
   @TempDir Path directory;
 
   private final SplittableRandom random =
-      new SplittableRandom(Effort.seed("LocalFirstUnderFaultsTest"));
+      new SplittableRandom(TestScale.seed("LocalFirstUnderFaultsTest"));
   private final SplittableRandom routes = random.split(); // guarded by itself
   private final List<NodeProcess> gateways = new ArrayList<>();
   private final List<HostileProxy> proxies = new ArrayList<>();
@@ -123,7 +123,7 @@ class LocalFirstUnderFaultsTest {
       proxies.add(new HostileProxy(this::someGateway, random.split()));
     }
     try (NodeClients nodeClients = new NodeClients(proxies.subList(PROXIES / 2, PROXIES));
-        Playhouse playhouse = playhouse(cluster)) {
+        SeatBookingLoad playhouse = playhouse(cluster)) {
       for (int i = 0; i < JAVA_CLIENTS; i++) {
         javaClients.add(javaClient(i));
       }
@@ -162,13 +162,13 @@ class LocalFirstUnderFaultsTest {
 
   // --- clients ---
 
-  private Playhouse playhouse(ProcessCluster cluster) throws IOException {
+  private SeatBookingLoad playhouse(ProcessCluster cluster) throws IOException {
     List<URI> ways =
         proxies.stream()
             .limit(PROXIES / 2)
             .map(proxy -> URI.create("http://127.0.0.1:" + proxy.port()))
             .toList();
-    return new Playhouse(cluster.target(), ways, directory, random.split());
+    return new SeatBookingLoad(cluster.target(), ways, directory, random.split());
   }
 
   private JavaLocalClient javaClient(int number) {
@@ -298,7 +298,7 @@ class LocalFirstUnderFaultsTest {
 
   /** Injects faults for the configured duration, and returns the count of each kind. */
   private Map<Fault, Integer> injectFaults(
-      ProcessCluster cluster, NodeClients nodeClients, Playhouse playhouse) {
+      ProcessCluster cluster, NodeClients nodeClients, SeatBookingLoad playhouse) {
     long end = System.nanoTime() + FAULTS.toNanos();
     Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
     // Each kind once, then random ones.
@@ -319,7 +319,7 @@ class LocalFirstUnderFaultsTest {
   }
 
   private void inject(
-      Fault fault, ProcessCluster cluster, NodeClients nodeClients, Playhouse playhouse) {
+      Fault fault, ProcessCluster cluster, NodeClients nodeClients, SeatBookingLoad playhouse) {
     switch (fault) {
       case LEADER_KILLED -> {
         cluster.awaitReady();

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * replies, and resets the connection once another connection has observed the commits.
  */
 final class LostReplies {
-  private static final Duration ATTEMPT_TIMEOUT = Effort.TIMEOUT;
+  private static final Duration ATTEMPT_TIMEOUT = TestScale.TIMEOUT;
 
   private final CuttingProxy proxy;
   private final History history;
@@ -76,7 +76,9 @@ final class LostReplies {
           () -> head.getAsLong() == before + count,
           () -> "head " + head.getAsLong() + " after " + before);
       Eventually.holds(
-          "replies to be swallowed", ATTEMPT_TIMEOUT, () -> proxy.swallowedBytes() > swallowedBefore);
+          "replies to be swallowed",
+          ATTEMPT_TIMEOUT,
+          () -> proxy.swallowedBytes() > swallowedBefore);
       proxy.cut();
       for (int i = 0; i < count; i++) {
         Attempt attempt = operations.get(i).answered(sentNanos, sent.get(i).outcome());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Retries appends whose replies were lost, also after a failover and a full restart. */
 @Tag("faults")
 class LostRepliesTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int LOST = 1_000;
   private static final int BATCH_SIZE = 100;
   private static final int SOURCES = 40;
@@ -104,12 +104,11 @@ class LostRepliesTest {
    *
    * @return the number of committed appends
    */
-  private int assertInterruptedAppendsCommitOnce(ProcessCluster cluster)
-      throws Exception {
-    SplittableRandom random = new SplittableRandom(Effort.seed("cut somewhere"));
+  private int assertInterruptedAppendsCommitOnce(ProcessCluster cluster) throws Exception {
+    SplittableRandom random = new SplittableRandom(TestScale.seed("cut somewhere"));
     Leader leader = cluster.awaitLeader(LIMIT);
     CuttingProxy proxy = cluster.proxy(leader.node());
-    int rounds = Effort.of(20, 200);
+    int rounds = TestScale.of(20, 200);
     int perRound = 25;
     int unknown = 0;
     try (Caller caller = Caller.of(cluster, history)) {

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 class MembersReplacedTest {
-  private static final int ROUNDS = Effort.of(1, 10);
+  private static final int ROUNDS = TestScale.of(1, 10);
 
   /** Short runs replace only the last original node; long runs replace all three nodes. */
-  private static final int REPLACED = Effort.of(1, 3);
+  private static final int REPLACED = TestScale.of(1, 3);
 
   /** The number of appends between membership changes. */
-  private static final int APPENDS = Effort.of(50, 500);
+  private static final int APPENDS = TestScale.of(50, 500);
 
   @TempDir Path directory;
 

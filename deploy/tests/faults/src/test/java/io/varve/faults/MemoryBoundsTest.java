@@ -38,10 +38,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class MemoryBoundsTest {
-  private static final Duration LIMIT = Duration.ofMinutes(Effort.of(3, 20));
-  private static final long STORED = Effort.of(100_000, 1_000_000);
+  private static final Duration LIMIT = Duration.ofMinutes(TestScale.of(3, 20));
+  private static final long STORED = TestScale.of(100_000, 1_000_000);
   private static final Duration LOAD =
-      Duration.ofSeconds(Integer.getInteger("varve.faults.loadSeconds", Effort.of(20, 600)));
+      Duration.ofSeconds(Integer.getInteger("varve.faults.loadSeconds", TestScale.of(20, 600)));
   private static final int SUBSCRIBERS = 100;
   private static final int SUBSCRIBERS_PER_CONNECTION = 10;
 

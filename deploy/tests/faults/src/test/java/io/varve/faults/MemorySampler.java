@@ -136,7 +136,8 @@ final class MemorySampler {
           (node, samples) -> {
             StringBuilder line = new StringBuilder(node + " outside the JVM over time, MiB:");
             for (int i = 0; i < PRINTED_SAMPLES; i++) {
-              line.append(' ').append(samples.get(i * (samples.size() - 1) / PRINTED_SAMPLES) / MIB);
+              line.append(' ')
+                  .append(samples.get(i * (samples.size() - 1) / PRINTED_SAMPLES) / MIB);
             }
             System.out.println(line);
           });

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 class OperationsUnderFaultsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final int ROUNDS = Effort.of(2, 12);
+  private static final Duration LIMIT = TestScale.TIMEOUT;
+  private static final int ROUNDS = TestScale.of(2, 12);
   private static final Options OPTIONS =
       Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onFaultyDisks(FaultyDisk.Metadata.ANY_ORDER);
 
@@ -52,7 +52,7 @@ class OperationsUnderFaultsTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
   @TempDir Path directory;
 
-  private final SplittableRandom random = new SplittableRandom(Effort.seed("operations"));
+  private final SplittableRandom random = new SplittableRandom(TestScale.seed("operations"));
   private final History history = new History();
   private FaultyDisk.Undone undone = FaultyDisk.Undone.NOTHING;
   private int cuts;
@@ -77,7 +77,7 @@ class OperationsUnderFaultsTest {
     }
     succeeds(varve(Map.of(), "backup", backups().toString(), "--target", cluster.target()));
     int backups = assertBackupsMatchLog(cluster);
-    Aftermath.assertNothingLost(cluster, history);
+    FinalChecks.assertNothingLost(cluster, history);
 
     ProcessCluster restored = restore();
     try (Caller caller = Caller.of(restored, history)) {
@@ -88,7 +88,7 @@ class OperationsUnderFaultsTest {
       assertThat(caller.settle(Caller.append("after", "after", 0, 10), LIMIT))
           .isInstanceOf(Attempt.Landed.class);
     }
-    long head = Aftermath.assertNothingLost(restored, history);
+    long head = FinalChecks.assertNothingLost(restored, history);
     System.out.printf(
         "%d machines replaced, %d backups (%d run again), %d power cuts: %s; %d appends, head %d%n",
         ROUNDS, backups, repeated, cuts, undone, history.acknowledged(), head);

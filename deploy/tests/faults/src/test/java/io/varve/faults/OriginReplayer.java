@@ -62,7 +62,8 @@ final class OriginReplayer {
 
   /** Pushes until the whole buffer is committed, and waits for all responses. */
   void replay() {
-    while (committed < buffer.size() && attempts < (long) MAX_ATTEMPTS_PER_SEQUENCE * buffer.size()) {
+    while (committed < buffer.size()
+        && attempts < (long) MAX_ATTEMPTS_PER_SEQUENCE * buffer.size()) {
       int choice = random.nextInt(20);
       if (choice < 9) {
         advance();
@@ -170,7 +171,8 @@ final class OriginReplayer {
 
   private Attempt exchange(Kind kind, Append run) {
     countAttempt(kind, run);
-    Attempt attempt = note(kind, run, committed, sent, target().send(run, ATTEMPT_TIMEOUT).outcome());
+    Attempt attempt =
+        note(kind, run, committed, sent, target().send(run, ATTEMPT_TIMEOUT).outcome());
     if (attempt instanceof Attempt.Unknown || isTransient(attempt)) {
       node++; // Fail over to the next node.
       LockSupport.parkNanos(backoff.nextSpaced().toNanos());

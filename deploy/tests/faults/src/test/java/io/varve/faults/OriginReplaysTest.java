@@ -32,10 +32,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class OriginReplaysTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int ORIGINS = 50;
-  private static final int NUMBERS = Effort.of(120, 5_000);
-  private static final int KILLS = Effort.of(2, 10);
+  private static final int NUMBERS = TestScale.of(120, 5_000);
+  private static final int KILLS = TestScale.of(2, 10);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -45,7 +45,7 @@ class OriginReplaysTest {
 
   @Test
   void pushedEventsCommitOnceInOrderAcrossLeaderKills() throws Exception {
-    SplittableRandom random = new SplittableRandom(Effort.seed("OriginReplaysTest"));
+    SplittableRandom random = new SplittableRandom(TestScale.seed("OriginReplaysTest"));
     ProcessCluster cluster = clusters.create(Options.plain()).start();
     List<NodeConnection> connections =
         cluster.clientPorts().stream().map(NodeConnection::new).toList();
@@ -75,7 +75,7 @@ class OriginReplaysTest {
             old.node(), old.term(), due, successor.node(), successor.term());
         old.node().start();
       }
-      replaying.get(LIMIT.multipliedBy(Effort.of(2, 10)).toMillis(), TimeUnit.MILLISECONDS);
+      replaying.get(LIMIT.multipliedBy(TestScale.of(2, 10)).toMillis(), TimeUnit.MILLISECONDS);
 
       cluster.awaitReady();
       long head = cluster.awaitEqualHeads();
@@ -166,7 +166,8 @@ class OriginReplaysTest {
   }
 
   private static boolean replayed(Sending sending) {
-    return sending.attempt() instanceof Attempt.Landed committed && committed.appended().getReplayed();
+    return sending.attempt() instanceof Attempt.Landed committed
+        && committed.appended().getReplayed();
   }
 
   private static boolean committedFully(Sending sending) {

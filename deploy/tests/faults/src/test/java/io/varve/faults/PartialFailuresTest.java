@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 class PartialFailuresTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
 
   /** A new leader that keeps pace this long no longer delays its own handover. */
@@ -123,7 +123,7 @@ class PartialFailuresTest {
     } finally {
       load.close();
     }
-    Aftermath.assertNothingLost(cluster, history);
+    FinalChecks.assertNothingLost(cluster, history);
   }
 
   @Tag("sample")

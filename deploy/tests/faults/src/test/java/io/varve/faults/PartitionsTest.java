@@ -40,8 +40,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("faults")
 @ResourceLock(Machines.LOCK)
 class PartitionsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final int ROUNDS = Effort.of(1, 5);
+  private static final Duration LIMIT = TestScale.TIMEOUT;
+  private static final int ROUNDS = TestScale.of(1, 5);
 
   /**
    * An isolated leader steps down after the maximum election timeout, and a successor can be
@@ -100,7 +100,7 @@ class PartitionsTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final History history = new History();
-  private final SplittableRandom random = new SplittableRandom(Effort.seed("partitions"));
+  private final SplittableRandom random = new SplittableRandom(TestScale.seed("partitions"));
 
   @Tag("sample")
   @Test
@@ -111,7 +111,7 @@ class PartitionsTest {
       cuts.addAll(List.of(Cut.values()));
     }
     Map<Cut, Long> newTerms = partitionUnderLoad(cluster, cuts);
-    long head = Aftermath.assertNothingLost(cluster, history);
+    long head = FinalChecks.assertNothingLost(cluster, history);
     System.out.printf(
         "%d acknowledged appends, %d reads, head %d, new terms %s%n",
         history.acknowledged(), history.reads().size(), head, newTerms);
@@ -132,7 +132,8 @@ class PartitionsTest {
   }
 
   /** Creates and heals each partition in turn, and returns the number of new terms by kind. */
-  private Map<Cut, Long> partitionUnderLoad(ProcessCluster cluster, List<Cut> cuts) throws Exception {
+  private Map<Cut, Long> partitionUnderLoad(ProcessCluster cluster, List<Cut> cuts)
+      throws Exception {
     Map<Cut, Long> newTerms = new EnumMap<>(Cut.class);
     try (Caller caller = Caller.of(cluster, history);
         Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());

@@ -28,14 +28,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class PausedQuorumTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int IN_FLIGHT = 300;
 
   /** Short runs shorten the retry cache's expiry; long runs outlast the default. */
   private static final Options OPTIONS =
-      Effort.isLong() ? Options.plain() : Options.plain().with(NodeYaml.RETRY_CACHE_OF_TWO_SECONDS);
+      TestScale.isLong()
+          ? Options.plain()
+          : Options.plain().with(NodeYaml.RETRY_CACHE_OF_TWO_SECONDS);
 
-  private static final Duration PAUSE = Duration.ofSeconds(Effort.of(6, 90));
+  private static final Duration PAUSE = Duration.ofSeconds(TestScale.of(6, 90));
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 

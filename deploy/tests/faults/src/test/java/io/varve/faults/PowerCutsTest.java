@@ -28,12 +28,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("faults")
 @Tag("sample")
 class PowerCutsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final int CUTS = Effort.of(3, 100);
+  private static final Duration LIMIT = TestScale.TIMEOUT;
+  private static final int CUTS = TestScale.of(3, 100);
   private static final int WRITERS = 16;
   private static final int MAX_PAYLOAD_BYTES = 4_000;
 
-  private static final long SEED = Effort.seed("power cuts");
+  private static final long SEED = TestScale.seed("power cuts");
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -41,12 +41,13 @@ class PowerCutsTest {
   static Stream<Metadata> disks() {
     List<Metadata> all = new ArrayList<>(List.of(Metadata.values()));
     Collections.shuffle(all, new Random(SEED));
-    return all.stream().limit(Effort.of(1, all.size()));
+    return all.stream().limit(TestScale.of(1, all.size()));
   }
 
   @ParameterizedTest
   @MethodSource("disks")
-  void nodesRecoverFromPowerCutsWithoutLosingAcknowledgedAppends(Metadata metadata) throws Exception {
+  void nodesRecoverFromPowerCutsWithoutLosingAcknowledgedAppends(Metadata metadata)
+      throws Exception {
     SplittableRandom random = new SplittableRandom(SEED);
     ProcessCluster cluster =
         clusters
@@ -72,12 +73,12 @@ class PowerCutsTest {
       fixedRate.assertRecoversOnceHealthy(cluster);
       fixedRate.stop();
     }
-    long head = Aftermath.assertNothingLost(cluster, history);
+    long head = FinalChecks.assertNothingLost(cluster, history);
     System.out.printf(
         "power cuts of one node %d, of two %d, of all %d: %s; %d acknowledged appends, head %d%n",
         cutsOf[1], cutsOf[2], cutsOf[3], undone, history.acknowledged(), head);
     assertThat(undone.sectorsUndone()).as("sectors that had not reached the disks").isPositive();
-    if (Effort.isLong()) { // Files are created or renamed too rarely for a short run.
+    if (TestScale.isLong()) { // Files are created or renamed too rarely for a short run.
       assertThat(undone.namesUndone()).as("names that had not reached the disks").isPositive();
     }
   }

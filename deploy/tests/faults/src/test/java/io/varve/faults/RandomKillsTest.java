@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Repeatedly kills random nodes under load, then audits every store. */
 @Tag("faults")
 class RandomKillsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final int KILLS = Effort.of(20, 200);
+  private static final Duration LIMIT = TestScale.TIMEOUT;
+  private static final int KILLS = TestScale.of(20, 200);
   private static final int WRITERS = 16;
   private static final int MAX_PAYLOAD_BYTES = 4_000;
 
@@ -27,7 +27,7 @@ class RandomKillsTest {
 
   @Test
   void randomKillsLoseNoAppendsAndLeaveEqualChainHashes() throws Exception {
-    SplittableRandom random = new SplittableRandom(Effort.seed("random kills"));
+    SplittableRandom random = new SplittableRandom(TestScale.seed("random kills"));
     ProcessCluster cluster =
         clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS)).start();
     History history = new History();
@@ -60,7 +60,7 @@ class RandomKillsTest {
       fixedRate.assertRecoversOnceHealthy(cluster);
       fixedRate.stop();
     }
-    long head = Aftermath.assertNothingLost(cluster, history);
+    long head = FinalChecks.assertNothingLost(cluster, history);
     System.out.printf(
         "%d kills (%d of leaders), %d starts, %d acknowledged appends, head %d, %d snapshots"
             + " seen%n",

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("faults")
 class RemovalUnderFaultsTest {
 
-  private static final Duration LIMIT = Effort.TIMEOUT;
-  private static final int ROUNDS = Effort.of(5, 40);
+  private static final Duration LIMIT = TestScale.TIMEOUT;
+  private static final int ROUNDS = TestScale.of(5, 40);
   private static final String LOGS = "passing-";
   private static final int KEPT = 50;
   private static final Rule RULE = Rule.under("beat/").withMaxCount(KEPT);
@@ -47,7 +47,7 @@ class RemovalUnderFaultsTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
-  private final SplittableRandom random = new SplittableRandom(Effort.seed("letting go"));
+  private final SplittableRandom random = new SplittableRandom(TestScale.seed("letting go"));
   private final List<String> markers = new ArrayList<>();
   private FaultyDisk.Undone undone = FaultyDisk.Undone.NOTHING;
 
@@ -108,7 +108,7 @@ class RemovalUnderFaultsTest {
           cluster::summary);
     }
     assertRemovedOnEveryNode(cluster);
-    Aftermath.assertNothingLost(cluster, history);
+    FinalChecks.assertNothingLost(cluster, history);
     assertThat(undone.sectorsUndone()).as("sectors that had not reached the disks").isPositive();
   }
 

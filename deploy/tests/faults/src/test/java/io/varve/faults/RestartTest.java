@@ -24,10 +24,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A killed node with a large log must restart quickly, and still deduplicate earlier appends. */
 @Tag("faults")
 class RestartTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration READY_WITHIN = Duration.ofSeconds(5);
   private static final Duration PROBE = Duration.ofSeconds(1);
-  private static final long STORED = Effort.of(100_000, 1_000_000);
+  private static final long STORED = TestScale.of(100_000, 1_000_000);
   private static final int MARKED = 20;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
@@ -78,7 +78,7 @@ class RestartTest {
     System.out.printf(
         "%,d events: %s killed and ready again %d ms after the start%n",
         head, who, took.toMillis());
-    if (Effort.isLong() && nodes.size() == 1) {
+    if (TestScale.isLong() && nodes.size() == 1) {
       assertThat(took).as("%s is ready again", who).isLessThan(READY_WITHIN);
     }
   }

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class RestartWithinRetryCacheTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   private static final Duration RETRY_CACHE = Duration.ofMinutes(10);
 
-  private static final int APPENDS = Effort.of(3_000, 30_000);
+  private static final int APPENDS = TestScale.of(3_000, 30_000);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -40,14 +40,16 @@ class RestartWithinRetryCacheTest {
         clusters.create(Options.plain().with(NodeYaml.RETRY_CACHE_OF_TEN_MINUTES)).start();
     Leader leader = cluster.awaitLeader(LIMIT);
     NodeProcess a = leader.node();
-    assertNewlyCommitted(Burst.exchange(history, cluster.connection(a), "before", APPENDS, 60, LIMIT));
+    assertNewlyCommitted(
+        Burst.exchange(history, cluster.connection(a), "before", APPENDS, 60, LIMIT));
 
     long killed = System.nanoTime();
     a.kill();
     Leader between = cluster.awaitLeaderAfter(leader, LIMIT);
     NodeProcess b = between.node();
     NodeProcess c = cluster.others(a, b).get(0);
-    assertNewlyCommitted(Burst.exchange(history, cluster.connection(b), "between", APPENDS / 10, 60, LIMIT));
+    assertNewlyCommitted(
+        Burst.exchange(history, cluster.connection(b), "between", APPENDS / 10, 60, LIMIT));
     a.start();
     cluster.awaitReady();
     cluster.awaitEqualHeads();
@@ -71,7 +73,8 @@ class RestartWithinRetryCacheTest {
     Duration since = Duration.ofNanos(System.nanoTime() - killed);
     assertThat(since).as("within the retry cache's time").isLessThan(RETRY_CACHE);
     b.resume();
-    assertNewlyCommitted(Burst.exchange(history, cluster.connection(a), "after", APPENDS, 60, LIMIT));
+    assertNewlyCommitted(
+        Burst.exchange(history, cluster.connection(a), "after", APPENDS, 60, LIMIT));
     System.out.printf(
         "%s led terms %d and %d, killed in between, %d ms apart, %d appends before and after%n",
         a, leader.term(), again.term(), since.toMillis(), APPENDS);

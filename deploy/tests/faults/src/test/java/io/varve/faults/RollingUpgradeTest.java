@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("faults")
 class RollingUpgradeTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
@@ -76,7 +76,7 @@ class RollingUpgradeTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final History history = new History();
-  private final SplittableRandom random = new SplittableRandom(Effort.seed("rolling upgrade"));
+  private final SplittableRandom random = new SplittableRandom(TestScale.seed("rolling upgrade"));
   private int timersSet;
   private int sharesGiven;
   private int indexesBuilt;
@@ -113,7 +113,7 @@ class RollingUpgradeTest {
           Capability.LOGS.isIn(LEVELS.get(commit)) ? new TenantWorkload(cluster, client) : () -> {};
       workload.run();
       replace(cluster, load, workload, Release.THIS, LEVELS.get(commit));
-      if (Effort.isLong()) {
+      if (TestScale.isLong()) {
         replace(cluster, load, workload, old, LEVELS.get(commit));
         replace(cluster, load, workload, Release.THIS, LEVELS.get(commit));
       }
@@ -130,7 +130,7 @@ class RollingUpgradeTest {
       newer.assertUndisturbed();
       http.finish();
     }
-    Aftermath.assertNothingLost(cluster, history);
+    FinalChecks.assertNothingLost(cluster, history);
   }
 
   private void replace(
@@ -160,7 +160,8 @@ class RollingUpgradeTest {
       if (Capability.SHARES.isIn(level)) {
         throughEachNode(cluster, this::replaceShare);
       } else {
-        assertRejectedBeforeActivation(cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
+        assertRejectedBeforeActivation(
+            cluster, AppendRequest.builder().share(Share.with("alice").read("p/")));
       }
       workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
@@ -191,7 +192,8 @@ class RollingUpgradeTest {
   }
 
   /** Old or new, leading or forwarding: no node may append an event without its timer or share. */
-  private static void assertRejectedBeforeActivation(ProcessCluster cluster, AppendRequest.Builder inactive) {
+  private static void assertRejectedBeforeActivation(
+      ProcessCluster cluster, AppendRequest.Builder inactive) {
     AppendRequest request = inactive.event(NewEvent.builder("timed", "T").build()).build();
     throughEachNode(
         cluster,
@@ -304,7 +306,8 @@ class RollingUpgradeTest {
     }
   }
 
-  private static void assertDowngradeIsRefused(ProcessCluster cluster, NodeProcess node, Release old) {
+  private static void assertDowngradeIsRefused(
+      ProcessCluster cluster, NodeProcess node, Release old) {
     node.stop(STOP_LIMIT);
     old.install(node);
     node.start();
@@ -357,7 +360,7 @@ class RollingUpgradeTest {
     Release hasty = Release.with(NodeBug.TAKES_TIMES_WITHOUT_ACTIVATION);
     hasty.install(cluster.node(1));
     hasty.install(cluster.node(2));
-    release(Effort.isLong() ? "db38e40" : "").install(cluster.node(3));
+    release(TestScale.isLong() ? "db38e40" : "").install(cluster.node(3));
     cluster.start();
     ensureNewerNodeLeads(cluster);
     tryBackdatedAppends(cluster);

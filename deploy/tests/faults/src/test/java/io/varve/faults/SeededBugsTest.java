@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and accept a correct log.
  */
 class SeededBugsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   /** Runs the fault tests' workload against a log with this bug, and returns the violations. */
   private static List<String> findings(Bug bug) throws Exception {

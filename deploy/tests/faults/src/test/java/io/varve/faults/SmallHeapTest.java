@@ -45,7 +45,7 @@ class SmallHeapTest {
             .with("blockCacheBytes: 8MiB\nwriteBufferBytes: 16MiB\nsnapshotLogBytes: 4GiB")
             .with(NodeYaml.SLOW_ELECTIONS);
     ProcessCluster cluster = clusters.create(options).start();
-    Leader leader = cluster.awaitLeader(Effort.TIMEOUT);
+    Leader leader = cluster.awaitLeader(TestScale.TIMEOUT);
     NodeProcess away = cluster.others(leader.node()).get(0);
     away.kill();
     long head = fill(cluster);
@@ -59,7 +59,7 @@ class SmallHeapTest {
     cluster.awaitReady();
     assertThat(cluster.awaitEqualHeads()).isEqualTo(head);
     assertThat(RaftFiles.firstLogIndex(away.dataDirectory())).as("by a snapshot").isGreaterThan(1);
-    assertThat(cluster.awaitLeader(Effort.TIMEOUT)).isEqualTo(leader);
+    assertThat(cluster.awaitLeader(TestScale.TIMEOUT)).isEqualTo(leader);
 
     assertThat(varve.json("verify", "--target", cluster.target()).get("outcome").asText())
         .isEqualTo("equal");

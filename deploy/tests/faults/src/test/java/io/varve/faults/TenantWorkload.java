@@ -91,7 +91,7 @@ final class TenantWorkload implements Runnable {
     int before = reactions.size();
     try (GroupConsumer worker =
         GroupConsumer.builder(jobs, GROUP).otherwise(react).untilIdle().start()) {
-      assertThat(worker.done()).succeedsWithin(Effort.TIMEOUT);
+      assertThat(worker.done()).succeedsWithin(TestScale.TIMEOUT);
     }
     assertThat(reactions.subList(before, reactions.size()))
         .as("the jobs delivered in this round")

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Payments race with their timeouts, while leaders are killed and one's clock is an hour ahead. */
 @Tag("faults")
 class TimersUnderFaultsTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final int WAVES = 4;
   private static final int ORDERS_PER_WAVE = 2_500;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -46,7 +46,7 @@ class TimersUnderFaultsTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
 
   private final SplittableRandom random =
-      new SplittableRandom(Effort.seed("TimersUnderFaultsTest"));
+      new SplittableRandom(TestScale.seed("TimersUnderFaultsTest"));
   private final Map<String, Instant> due = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<AppendResult>> payments = new LinkedHashMap<>();
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("faults")
 @ResourceLock(Machines.LOCK)
 class VanishedMachineTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   @RegisterExtension final Clusters clusters = new Clusters();
   @TempDir Path directory;

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class WipedDiskTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(1_500);
 
   /** Many election timeouts: long enough for a wrong leader to be elected many times over. */
-  private static final Duration LEADERLESS = Duration.ofSeconds(Effort.of(12, 60));
+  private static final Duration LEADERLESS = Duration.ofSeconds(TestScale.of(12, 60));
 
   private static final int ACKNOWLEDGED_BY_ALL = 2_000;
   private static final int ACKNOWLEDGED_WITHOUT_C = 300;

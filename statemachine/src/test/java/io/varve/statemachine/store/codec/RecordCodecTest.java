@@ -129,8 +129,7 @@ class RecordCodecTest {
             .build();
 
     assertThat(
-            StoredEvent.of(
-                    record(event, max, max, max, max, new OriginName("c", "b").headerPart()))
+            StoredEvent.of(record(event, max, max, max, max, new OriginName("c", "b").headerPart()))
                 .toMessage())
         .isEqualTo(
             TestRecords.recorded(event, max, max, max)

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
  * Intercepts a client's calls to run an action during a command: after the head is read, or just
  * before the append is sent.
  */
-final class Intruder {
+final class RaceInjector {
 
   private static final ThreadLocal<Runnable> AFTER_HEAD = new ThreadLocal<>();
   private static final ThreadLocal<Runnable> BEFORE_APPEND = new ThreadLocal<>();
 
-  private Intruder() {}
+  private RaceInjector() {}
 
   /** Returns a proxy of the client that runs the scheduled actions. */
   static VarveClient watch(VarveClient client) {

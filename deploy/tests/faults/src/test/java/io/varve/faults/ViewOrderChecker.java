@@ -10,7 +10,7 @@ import java.util.Map;
  * each writer's events appear in order. This covers the client's own pending events, and events
  * that are pulled again after a reconnect. Thread-safe.
  */
-final class ShownOrder {
+final class ViewOrderChecker {
   private static final int MAX_FINDINGS = 5;
 
   /** Identifies an event by its origin. */

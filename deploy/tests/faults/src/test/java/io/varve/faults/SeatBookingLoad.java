@@ -42,11 +42,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Visitors in Java and JavaScript compete for a few seats by intents, which two services decide.
  */
-final class Playhouse implements AutoCloseable {
+final class SeatBookingLoad implements AutoCloseable {
   static final String SOURCE = "seats";
   static final int SEATS = 4;
   static final int PAUSE_MILLIS = 1_000;
-  private static final Duration LIMIT = Effort.TIMEOUT;
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   @EventType("SeatWanted")
   record SeatWanted(String seat) {}
@@ -98,7 +98,7 @@ final class Playhouse implements AutoCloseable {
   private final BufferedReader nodeOutput;
 
   /** Starts at once, with a visitor of each kind at each gateway's address. */
-  Playhouse(String target, List<URI> gateways, Path directory, SplittableRandom random)
+  SeatBookingLoad(String target, List<URI> gateways, Path directory, SplittableRandom random)
       throws IOException {
     this.target = target;
     startService();
@@ -175,7 +175,7 @@ final class Playhouse implements AutoCloseable {
       List<Verdict> verdicts =
           all(client, ReadOptions.matching(Filter.anyEvent().under(Intents.VERDICT_SOURCES)))
               .stream()
-              .map(Playhouse::verdict)
+              .map(SeatBookingLoad::verdict)
               .toList();
       System.out.printf(
           "%d visitors, %d verdicts, %d accepted%n",
@@ -183,7 +183,7 @@ final class Playhouse implements AutoCloseable {
       assertThat(verdicts).as("visitors did compete").anyMatch(verdict -> !verdict.accepted());
       assertThat(
               VerdictChecker.check(
-                  visitors, verdicts, moves.stream().map(Playhouse::move).toList()))
+                  visitors, verdicts, moves.stream().map(SeatBookingLoad::move).toList()))
           .isEmpty();
     }
   }

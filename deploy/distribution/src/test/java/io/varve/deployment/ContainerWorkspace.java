@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
  * An operator's environment for following the manual: a clone, a shell, the image and a client
  * service.
  */
-final class Workplace implements AutoCloseable {
+final class ContainerWorkspace implements AutoCloseable {
 
   /** Limits JIT compilation, which would use all the CPU that six JVMs share. */
   static final String FRUGAL_JVM = "-XX:TieredStopAtLevel=1";
@@ -28,7 +28,7 @@ final class Workplace implements AutoCloseable {
   final String name = "varve-test-" + UUID.randomUUID().toString().substring(0, 8);
   final String image = name + ":frugal";
 
-  Workplace(Path directory) {
+  ContainerWorkspace(Path directory) {
     this.directory = directory;
     Engine.require();
     Engine.buildImage(name);

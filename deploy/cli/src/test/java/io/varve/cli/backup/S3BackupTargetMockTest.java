@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
-class S3AsOperatedTest {
+class S3BackupTargetMockTest {
   private static final String TARGET = "s3://backups/varve";
 
   @TempDir Path directory;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Elections
 @Tag("integration")
-class VanishedPeerTest {
+class DeadPeerConnectionTest {
 
   @TempDir private Path directory;
 

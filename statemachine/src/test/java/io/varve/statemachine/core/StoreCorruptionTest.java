@@ -42,7 +42,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /** After a bit flip anywhere in a store, every read is correct or reports corruption. */
-class RottenStoreTest {
+class StoreCorruptionTest {
 
   private static final int EVENTS = 3_000;
   private static final int FLIPS_PER_FILE = 4;

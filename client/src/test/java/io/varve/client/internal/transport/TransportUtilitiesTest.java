@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests address parsing, backoff and the cached log state. */
-class PartsTest {
+class TransportUtilitiesTest {
 
   @ParameterizedTest
   @CsvSource({"localhost:9101,localhost,9101", "10.0.0.1:1,10.0.0.1,1", "[::1]:65535,[::1],65535"})

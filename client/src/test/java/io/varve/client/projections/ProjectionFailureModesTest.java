@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * with a cause.
  */
 @Tag("integration")
-class ThreeStatesTest extends ProjectionTestBase {
+class ProjectionFailureModesTest extends ProjectionTestBase {
 
   @EventType
   record Happened() {}

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The invariants to check at the end of any fault test. */
-final class Aftermath {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+final class FinalChecks {
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
-  private Aftermath() {}
+  private FinalChecks() {}
 
   /**
    * Waits until all nodes are ready, and checks each node's log against the client history. Then

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * restart without intervention, and form a single cluster.
  */
 @Tag("faults")
-class StoppedFoundingTest {
-  private static final Duration LIMIT = Effort.TIMEOUT;
+class InterruptedBootstrapTest {
+  private static final Duration LIMIT = TestScale.TIMEOUT;
 
   /**
    * The Kubernetes grace period in {@code k8s/base}. A node finishes starting its Raft server
@@ -38,7 +38,7 @@ class StoppedFoundingTest {
    */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
-  private static final int CLUSTERS = Effort.of(3, 30);
+  private static final int CLUSTERS = TestScale.of(3, 30);
   private static final int STOPS = 5;
 
   private static final int MAX_START_DELAY_MILLIS = 1_000;
@@ -60,7 +60,7 @@ class StoppedFoundingTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
-  private final SplittableRandom random = new SplittableRandom(Effort.seed("stopped founding"));
+  private final SplittableRandom random = new SplittableRandom(TestScale.seed("stopped founding"));
   private final Map<Progress, Integer> stops = new EnumMap<>(Progress.class);
   private int kills;
 
@@ -76,7 +76,7 @@ class StoppedFoundingTest {
         assertThat(caller.settle(Caller.append("first", "source", 0, 40), LIMIT))
             .isInstanceOf(Attempt.Landed.class);
       }
-      assertThat(Aftermath.assertNothingLost(cluster, history)).isEqualTo(1);
+      assertThat(FinalChecks.assertNothingLost(cluster, history)).isEqualTo(1);
     }
     System.out.printf(
         "%d clusters founded; stops before, during and after: %s, %d of them by SIGKILL%n",

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Erased and expired events through a whole gateway, and in the Java buffer. */
 @Timeout(120)
-class GoneEventsGatewayTest extends WholeGatewayTest {
+class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
 
   @TempDir Path directory;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the cause.
  */
 @Tag("integration")
-class OtherProgramsTest {
+class ForeignFormatImportTest {
   private static final Path SAMPLES = Path.of("src/test/resources/imports");
   private static final String TABLE =
       "--source stream --id id --data payload --metadata meta --time created --zone UTC ";
@@ -227,7 +227,8 @@ class OtherProgramsTest {
       {"streamId":"a","eventType":"T","eventNumber":0} | `` | embed=body
       {"streamId":"a","type":"T","revision":0,"isJson":false,"data":{"0":1}} | `` | dataBase64
       """)
-  void dryRunRejectsInvalidInputWithReason(String text, String flags, String why) throws IOException {
+  void dryRunRejectsInvalidInputWithReason(String text, String flags, String why)
+      throws IOException {
     Cli.Result result = dryRun(text, flags);
 
     assertThat(result.exit()).as(result.out()).isEqualTo(1);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests conditional appends and local-first pushes on one source. An append that expects a version
  * from before a push conflicts with the pushed event, while pushes always commit.
  */
-class BothPatternsTest extends WholeGatewayTest {
+class AppendAndPushConflictTest extends WholeGatewayTest {
   private String source = "";
   private String buffer = "";
 

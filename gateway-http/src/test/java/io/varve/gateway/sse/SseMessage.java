@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
  * @param id the id, or empty if there is none
  * @param data the data, the retry delay in milliseconds, or the comment
  */
-public record Said(String event, String id, String data) {
+public record SseMessage(String event, String id, String data) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public boolean isEvent() {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class ShownOrderTest {
-  private final ShownOrder order = new ShownOrder();
+class ViewOrderCheckerTest {
+  private final ViewOrderChecker order = new ViewOrderChecker();
 
   @Test
   void acceptsMonotonicViews() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
 /** A subscription's error is logged if its listener does not override {@code onError}. */
-class UnheardErrorTest {
+class UnhandledSubscriptionErrorTest {
 
   @RegisterExtension static final RealNode NODE = new RealNode();
 

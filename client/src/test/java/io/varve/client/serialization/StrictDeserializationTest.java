@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Other writers' JSON is either deserialized without loss, or rejected with the property's name.
  */
-class ExactReadingTest {
+class StrictDeserializationTest {
 
   enum Colour {
     RED,

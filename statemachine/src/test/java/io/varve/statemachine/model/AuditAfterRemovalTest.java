@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Audits of a log with erased or expired events: chain hashes and tamper detection. */
-class ProofAfterRemovalTest {
+class AuditAfterRemovalTest {
   private static final int EVENTS = 5_000;
 
   @TempDir Path directory;
@@ -36,7 +36,7 @@ class ProofAfterRemovalTest {
     for (int n = 1; n <= EVENTS; n += 50) {
       log.append(
           IntStream.range(n, n + 50)
-              .mapToObj(ProofAfterRemovalTest::append)
+              .mapToObj(AuditAfterRemovalTest::append)
               .toArray(Append[]::new));
     }
     return log;

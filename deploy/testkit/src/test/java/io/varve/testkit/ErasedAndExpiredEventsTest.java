@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** How the Java client's readers handle erased and expired events, against a real node. */
 @VarveTest(freshLogPerTest = true)
 @Timeout(120)
-class GoneEventsTest {
+class ErasedAndExpiredEventsTest {
 
   @EventType("Moved")
   public record Moved(String address) {}
@@ -114,7 +114,8 @@ class GoneEventsTest {
   }
 
   @Test
-  void documentedProjectionDropsErasedEventsLiveAndAfterRestart(VarveClient client) throws Exception {
+  void documentedProjectionDropsErasedEventsLiveAndAfterRestart(VarveClient client)
+      throws Exception {
     // snippet: erased
     var projection =
         Projection.builder("addresses", store)
@@ -140,7 +141,8 @@ class GoneEventsTest {
     }
     SnippetPage.assertShows(
         Checkout.file("docs/personal-data.md"),
-        Checkout.file("deploy/testkit/src/test/java/io/varve/testkit/GoneEventsTest.java"));
+        Checkout.file(
+            "deploy/testkit/src/test/java/io/varve/testkit/ErasedAndExpiredEventsTest.java"));
   }
 
   @Test

@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Many HTTP/1.1 SSE clients with one connection each, read by a single thread. */
-final class Http1Many implements AutoCloseable {
+final class Http1SseClients implements AutoCloseable {
   private final Selector selector;
   private final Thread thread;
   private volatile boolean closed;
 
-  Http1Many() {
+  Http1SseClients() {
     try {
       selector = Selector.open();
     } catch (IOException e) {
@@ -32,7 +32,7 @@ final class Http1Many implements AutoCloseable {
   }
 
   /** Opens a stream. The listener runs on the reader thread. */
-  void add(int port, String query, Consumer<Said> listener) {
+  void add(int port, String query, Consumer<SseMessage> listener) {
     try {
       SocketChannel channel = SocketChannel.open();
       channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

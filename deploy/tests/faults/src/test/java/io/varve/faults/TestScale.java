@@ -4,13 +4,13 @@ import io.varve.testing.Eventually;
 import java.time.Duration;
 
 /** Scales the fault tests: short by default, long with {@code -Dvarve.faults.long=true}. */
-final class Effort {
+final class TestScale {
   private static final boolean LONG = Boolean.getBoolean("varve.faults.long");
 
   /** The timeout for waits. Long runs wait for a hundred times as much work. */
   static final Duration TIMEOUT = Eventually.TIMEOUT.multipliedBy(LONG ? 5 : 1);
 
-  private Effort() {}
+  private TestScale() {}
 
   static boolean isLong() {
     return LONG;

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Observes each step of a simulated cluster, and records invariant violations. */
-final class FormationJudge {
+final class FormationChecker {
 
-  private static final Logger LOG = LoggerFactory.getLogger(FormationJudge.class);
+  private static final Logger LOG = LoggerFactory.getLogger(FormationChecker.class);
 
   private final VirtualTime time;
   private final Function<String, ModelDisk> disks;
@@ -45,7 +45,7 @@ final class FormationJudge {
    *
    * @param disks the disks of all nodes, by id
    */
-  FormationJudge(VirtualTime time, List<String> founders, Function<String, ModelDisk> disks) {
+  FormationChecker(VirtualTime time, List<String> founders, Function<String, ModelDisk> disks) {
     this.time = time;
     this.disks = disks;
     began = time.nanoTime();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * names.
  */
 @Tag("integration")
-class FromOutsideTest {
+class ClientDomainTest {
   @TempDir Path directory;
 
   private static Map<String, String> byName(CliNodes nodes) {
@@ -48,7 +48,7 @@ class FromOutsideTest {
   @Test
   @Timeout(400) // The four processes take 150 s when other tests run in parallel.
   void clientDomainNeedsCertificateAndCliHandlesUnresolvableHosts() throws Exception {
-    try (SecuredNodes cluster = new SecuredNodes(directory, FromOutsideTest::byName);
+    try (SecuredNodes cluster = new SecuredNodes(directory, ClientDomainTest::byName);
         VarveClient client = cluster.client(cluster.administrator).learnAddresses(false).build()) {
       assertThat(client.describe().members())
           .allMatch(member -> member.clientAddress().startsWith("localhost:"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a browser drops erased events, and reloads a source after unseen events expire. */
 @Tag("system")
 @Tag("sample")
-class GoneEventsBrowserTest {
+class ErasureAndRetentionBrowserTest {
 
   private static final String SOURCE = "canvas/t-gone";
   private static final String FOLDED = "canvas/t-folded";

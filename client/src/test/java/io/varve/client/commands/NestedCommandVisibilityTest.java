@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Nested commands see the uncommitted events of earlier nested commands. */
-class EarlierDecisionsTest extends CommandTest {
+class NestedCommandVisibilityTest extends CommandTest {
 
   @EventType("Moved")
   record Moved(long amount) {}

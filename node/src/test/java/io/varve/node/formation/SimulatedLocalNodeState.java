@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Models a node's disk and Raft server. The process may crash at any durable step. */
-final class SimulatedOwnNode implements LocalNodeState {
+final class SimulatedLocalNodeState implements LocalNodeState {
 
   private final SimulatedProcess process;
   private final ModelDisk disk;
   private final Members members;
   private final DiskDamage damage;
 
-  SimulatedOwnNode(SimulatedProcess process, Members members, DiskDamage damage) {
+  SimulatedLocalNodeState(SimulatedProcess process, Members members, DiskDamage damage) {
     this.process = process;
     this.disk = process.disk();
     this.members = members;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The property tests' comparisons detect every seeded bug within a normal run's number of
  * histories, and pass correct models. Seeds are fixed, so that the result does not depend on luck.
  */
-class ConvictionTest {
+class MutantDetectionTest {
 
   /** At most the property tests' number of tries in CI. */
   private static final int MAX_HISTORIES = 50;
@@ -87,13 +87,13 @@ class ConvictionTest {
 
   @Test
   void correctModelPasses() {
-    SEEDS.quick().forEach(ConvictionTest::checkCorrectModel);
+    SEEDS.quick().forEach(MutantDetectionTest::checkCorrectModel);
   }
 
   @Test
   @Tag("integration")
   void correctModelPassesOnRemainingSeeds() {
-    SEEDS.remaining().forEach(ConvictionTest::checkCorrectModel);
+    SEEDS.remaining().forEach(MutantDetectionTest::checkCorrectModel);
   }
 
   private static void checkCorrectModel(long seed) {
@@ -109,7 +109,8 @@ class ConvictionTest {
         List.of(scripts.next(random), scripts.next(random)),
         List.of(correctReplica(), correctReplica(), correctReplica()),
         new Tally());
-    Comparison.regrouped(plan, sizes.next(random), ConvictionTest::correctReplica, new Tally());
+    Comparison.regrouped(
+        plan, sizes.next(random), MutantDetectionTest::correctReplica, new Tally());
   }
 
   private static Replica correctReplica() {

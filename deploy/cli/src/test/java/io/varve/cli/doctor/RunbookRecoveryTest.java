@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the sections of docs/runbook.md that need their own cluster. */
 @Timeout(240)
 @Tag("integration")
-class RunbookRescuesTest {
+class RunbookRecoveryTest {
   private static final String MISSING = "Acknowledged events are missing";
   private static final String MOVED = "All machines get new addresses";
   private static final String TOKEN = "The administrator's token is lost";
