@@ -88,6 +88,12 @@ public final class Deletion {
         }
       } catch (NoSuchFileException e) {
         // Removed by a concurrent deletion.
+      } catch (BrokenBackupException.Inaccessible e) {
+        throw Backup.isGeneratedName(name)
+            ? e
+            : new BrokenBackupException(
+                e.getMessage()
+                    + ". It may be a renamed manifest, so no chunks are pruned until it is readable or moved out of that folder");
       }
     }
     return used;

@@ -124,12 +124,25 @@ class S3BackupTargetMockTest {
     List<String> foreign =
         List.of("varve/encrypted-files/", "varve/backups/db/1.json", "varve/backups/db.json");
     foreign.forEach(key -> aws.objects.put(key, new byte[0]));
-    aws.denied.addAll(foreign);
+    aws.denied.add(foreign.get(0));
 
     cli.run("backup", TARGET, "--keep=1", "--json").done();
     cli.run("backup", "verify", TARGET, "--json").done();
 
     assertThat(aws.objects.keySet()).containsAll(foreign);
+  }
+
+  @Test
+  void unreadableJsonAmongManifestsStopsOnlyPruning() {
+    aws.objects.put("varve/backups/db.json", new byte[0]);
+    aws.denied.add("varve/backups/db.json");
+
+    cli.run("backup", TARGET, "--json").done();
+    cli.run("backup", "verify", TARGET, "--json").done();
+
+    Cli.Result pruned = cli.run("backup", TARGET, "--keep=1");
+    assertThat(pruned.exit()).isOne();
+    assertThat(pruned.err()).contains("backups/db.json is unreadable", "may be a renamed manifest");
   }
 
   @Test
