@@ -148,6 +148,7 @@ class PurgeTest extends WithClusterApi {
     startAndErase(1);
     long index = cluster.node("node-1").reader().appliedIndex() + 100;
     Path group = FileTrees.children(cluster.config("node-1").raftDirectory()).get(0);
+    cluster.node("node-1").raft().orElseThrow().snapshots().beginTransfer("request");
     Path partial =
         Files.createDirectories(group.resolve("tmp/snapshot-request/snapshot-1-" + index));
     Files.writeString(partial.resolve("000001.sst"), MARKER);
