@@ -29,7 +29,6 @@ class RefillProgressTest {
       cluster.appendBytes(20 * MIB, 4_096);
       String leader = cluster.awaitLeader();
       String wiped = cluster.othersThan(leader).get(0);
-      String next = cluster.othersThan(leader).get(1);
       Cli cli = new Cli().with("VARVE_TARGET", cluster.address(leader));
       cluster.stop(wiped);
       cluster.wipe(wiped);
@@ -37,13 +36,23 @@ class RefillProgressTest {
       Eventually.holds(() -> cli.run("cluster", "describe").out().contains("is being refilled"));
 
       Eventually.value(
-          () -> cli.run("cluster", "transfer-leader", next, "--deadline=2").err(),
+          () ->
+              cli.run("cluster", "transfer-leader", follower(cluster, wiped), "--deadline=2").err(),
           error -> error.contains("membership change; a snapshot is being sent to " + wiped));
+      String next = follower(cluster, wiped);
       Cli.Result waited = cli.run("cluster", "transfer-leader", next, "--deadline=120");
 
       assertThat(waited.err()).contains("waiting while " + wiped + " is being refilled");
       assertThat(waited.out()).contains(next + " leads");
     }
+  }
+
+  /** Leadership may have moved, and a transfer to the current leader succeeds at once. */
+  private static String follower(TestCluster cluster, String except) {
+    return cluster.othersThan(cluster.awaitLeader()).stream()
+        .filter(id -> !id.equals(except))
+        .findAny()
+        .orElseThrow();
   }
 
   @Test
