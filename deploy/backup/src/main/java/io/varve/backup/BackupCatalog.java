@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.function.Predicate;
 
 /**
  * A target's backups, grouped by log identity, with the most recently backed-up identity last.
@@ -77,9 +76,9 @@ public final class BackupCatalog {
     return backups.stream().filter(backup -> backup.logIdentity().equals(log)).toList();
   }
 
-  /** Returns the most recently written backup that matches. */
-  public Optional<Backup> lastWritten(Predicate<Backup> test) {
-    return backups.stream().filter(test).max(AS_WRITTEN);
+  /** Returns the most recently written backup. */
+  public Optional<Backup> lastWritten() {
+    return backups.stream().max(AS_WRITTEN);
   }
 
   /** Returns the backups that are listed before this one, but may have more history. */

@@ -57,7 +57,7 @@ public final class BackupWriter {
   public Written write(CopiedStore store, BackupCatalog before, Instant taken, LongConsumer onBytes)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
-    long sequence = 1 + before.lastWritten(any -> true).map(Backup::sequence).orElse(0L);
+    long sequence = 1 + before.lastWritten().map(Backup::sequence).orElse(0L);
     Backup backup = describe(copy, sequence, taken);
     List<BackupFile> files = new ArrayList<>();
     try (TargetLease mark = TargetLease.writing(target);

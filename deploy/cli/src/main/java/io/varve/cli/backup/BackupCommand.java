@@ -192,7 +192,7 @@ public final class BackupCommand extends ClientCommand {
   private ExitCode backUpAnyNode(
       VarveClient client, BackupTarget target, BackupCatalog before, Output output)
       throws IOException, InterruptedException {
-    String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
+    String last = before.lastWritten().map(Backup::node).orElse("");
     Iterator<String> untried =
         (from != null ? List.of(from) : addresses(client.describe(), last)).iterator();
     while (true) {
