@@ -47,7 +47,8 @@ class RemovalUnderFaultsTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
-  private final SplittableRandom random = new SplittableRandom(TestScale.seed("letting go"));
+  private final SplittableRandom random =
+      new SplittableRandom(TestScale.seed("erasure and retention"));
   private final List<String> markers = new ArrayList<>();
   private FaultyDisk.Undone undone = FaultyDisk.Undone.NOTHING;
 

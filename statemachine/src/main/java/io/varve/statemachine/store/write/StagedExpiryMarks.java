@@ -64,8 +64,7 @@ final class StagedExpiryMarks {
   void write() {
     if (marksLabels) {
       // Until a mark exists, reads use the bound that it starts from. So neither activation, a
-      // move,
-      // a restore nor the end of a build has to create it.
+      // move, a restore nor the end of a build has to create it.
       ExpiryBounds before = new ExpiryBounds(staged.columns(), reads);
       createIfAbsent(Owner.APPLICATION.floor(), before::ofApplication);
       createIfAbsent(Owner.SYSTEM.floor(), before::ofSystem);
