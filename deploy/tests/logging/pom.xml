@@ -13,13 +13,17 @@
 
   <artifactId>varve-test-logging</artifactId>
   <name>Varve: logging and seeds for tests</name>
-  <description>Sends the output of every module's tests to files, and chooses the seeds of randomized tests. Never published.</description>
+  <description>Sends the output of every module's tests to files, captures log lines, and chooses the seeds of randomized tests. Never published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
@@ -31,7 +35,6 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>runtime</scope>
     </dependency>
   </dependencies>
 </project>

@@ -2,9 +2,6 @@ package io.varve.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.Group;
@@ -15,6 +12,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.Delivered;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import io.varve.testing.processes.CuttingProxy;
 import io.varve.testkit.AwaitGroup;
 import io.varve.testkit.EmbeddedVarve;
@@ -23,14 +21,12 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -313,17 +309,9 @@ class GroupHandlerTest {
   }
 
   private static String warnings(ApplicationContextRunner application) {
-    Logger logger = (Logger) LoggerFactory.getLogger(GroupProperties.class);
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    logger.addAppender(logged);
-    try {
+    try (LogCapture log = LogCapture.ofCurrentThread()) {
       application.run(context -> assertThat(context).hasNotFailed());
-    } finally {
-      logger.detachAppender(logged);
+      return String.join("\n", log.lines(GroupProperties.class));
     }
-    return logged.list.stream()
-        .map(ILoggingEvent::getFormattedMessage)
-        .collect(Collectors.joining("\n"));
   }
 }

@@ -3,9 +3,6 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.Filter;
@@ -17,6 +14,7 @@ import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.sources.Intents;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 @Tag("integration")
 class RollingDeploymentTest extends ProjectionTestBase {
@@ -230,19 +227,14 @@ class RollingDeploymentTest extends ProjectionTestBase {
 
   @Test
   void skippedTypeIsLoggedOnce() throws Exception {
-    Logger logger = (Logger) LoggerFactory.getLogger(TypedHandlers.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.addAppender(lines);
-    try {
+    String type = name + "-skipped";
+    try (LogCapture log = LogCapture.containing(type)) {
       for (int i = 0; i < 2; i++) {
-        TypedHandlers.builder(codec).build().handle(recorded(typed("a", name)), this);
+        TypedHandlers.builder(codec).build().handle(recorded(typed("a", type)), this);
       }
-    } finally {
-      logger.detachAppender(lines);
-    }
 
-    assertThat(lines.list).filteredOn(line -> line.getFormattedMessage().contains(name)).hasSize(1);
+      assertThat(log.lines(TypedHandlers.class)).hasSize(1);
+    }
   }
 
   @Test

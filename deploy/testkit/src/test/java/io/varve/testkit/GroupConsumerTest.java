@@ -3,9 +3,6 @@ package io.varve.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.client.AppendRequest;
 import io.varve.client.Erasures;
 import io.varve.client.Filter;
@@ -31,6 +28,7 @@ import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +40,6 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** The Java consumer of a group, against a node. */
 @VarveTest(freshLogPerTest = true)
@@ -295,31 +292,32 @@ class GroupConsumerTest {
     count(varve.log("shop-a"), 3, 1);
     Groups shops = varve.groups().ofPrefix("shop-");
     Commands shared = Commands.of(varve);
-    Logger logger = (Logger) LoggerFactory.getLogger(GroupConsumer.class);
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    logger.addAppender(logged);
+    LogCapture log = LogCapture.containing("group tenant-claims");
 
-    try (GroupConsumer consumer =
-        consumer(varve, ONE_ATTEMPT.withFilter(Filter.types("Counted").under("s")))
-            .among(shops)
-            .on(
-                Counted.class,
-                (counted, delivered) -> {
-                  String source = delivered.event().source();
-                  delivered.execute(shared.forLog(delivered.log()), new Claim("claim-" + source));
-                  delivered.execute(shared, new Claim("elsewhere-" + source));
-                })
-            .start()) {
-      AwaitGroup.idle(shops, "g", Eventually.TIMEOUT);
-    } finally {
-      logger.detachAppender(logged);
+    try (log;
+        GroupConsumer consumer =
+            GroupConsumer.builder(varve, "tenant-claims")
+                .createIfMissing(ONE_ATTEMPT.withFilter(Filter.types("Counted").under("s")))
+                .eventTypes(EventTypes.of(Counted.class))
+                .among(shops)
+                .on(
+                    Counted.class,
+                    (counted, delivered) -> {
+                      String source = delivered.event().source();
+                      delivered.execute(
+                          shared.forLog(delivered.log()), new Claim("claim-" + source));
+                      delivered.execute(shared, new Claim("elsewhere-" + source));
+                    })
+                .start()) {
+      AwaitGroup.idle(shops, "tenant-claims", Eventually.TIMEOUT);
     }
 
     assertThat(varve.log("shop-a").version("claim-s0")).isOne();
     assertThat(varve.version("claim-s0")).isZero();
     assertThat(varve.version("elsewhere-s0")).isOne();
-    assertThat(logged.list).filteredOn(line -> line.getMessage().contains("forLog")).hasSize(1);
+    assertThat(log.lines(GroupConsumer.class))
+        .filteredOn(line -> line.contains("forLog"))
+        .hasSize(1);
     assertThatThrownBy(() -> shared.withBoundary(Boundary.of(() -> 7)).forLog("shop-a"))
         .hasMessageContaining("withBoundary after forLog");
   }

@@ -2,9 +2,6 @@ package io.varve.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStatus;
@@ -16,17 +13,18 @@ import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Two releases of a service share a group. */
 @VarveTest(freshLogPerTest = true)
 class GroupDeploymentTest {
+  private static final String GROUP = "two-releases";
   private static final GroupSettings ONE_ATTEMPT = GroupSettings.defaults().withAttempts(1);
 
   @EventType("Due")
@@ -42,7 +40,7 @@ class GroupDeploymentTest {
 
   private GroupConsumer.Builder release(VarveClient varve, Class<?>... types) {
     GroupConsumer.Builder builder =
-        GroupConsumer.builder(varve, "g")
+        GroupConsumer.builder(varve, GROUP)
             .createIfMissing(ONE_ATTEMPT)
             .eventTypes(EventTypes.of(types).ignoring("Viewed"))
             .deferUnknownTypes();
@@ -79,7 +77,7 @@ class GroupDeploymentTest {
   void newerGenerationDoesNotGoToTheFallback(VarveClient varve) {
     varve.append(EventCodec.json(EventTypes.none()).encode("s", new DueV2()).build());
     runUntilIdle(release(varve, Due.class).otherwise(delivered -> {}));
-    assertThat(varve.groups().describe("g").failing())
+    assertThat(varve.groups().describe(GROUP).failing())
         .extracting(GroupStatus.Failing::error)
         .containsExactly("deferred: needs a consumer that knows generation 2 of Due");
   }
@@ -91,7 +89,7 @@ class GroupDeploymentTest {
     append(varve, "Due");
     assertThat(runUntilIdle(release(varve, Due.class)).deferredTypes()).isEmpty();
     assertThat(handled).containsExactly(1L);
-    assertThat(varve.groups().describe("g").parkedSources()).isOne();
+    assertThat(varve.groups().describe(GROUP).parkedSources()).isOne();
   }
 
   @Test
@@ -116,7 +114,7 @@ class GroupDeploymentTest {
 
   @Test
   void consumerWarnsUntilTheFilterIsWidened(VarveClient varve) {
-    varve.groups().create("g", only("Due"));
+    varve.groups().create(GROUP, only("Due"));
     append(varve, "Due");
     GroupConsumer.Builder newer =
         release(varve, Due.class, Paid.class).createIfMissing(only("Due", "Paid"));
@@ -125,7 +123,8 @@ class GroupDeploymentTest {
     append(varve, "Due", "Paid");
     GroupUpdate widen =
         GroupUpdate.none().withFilter(Filter.types("Paid", "Settled", "Due", "Viewed"));
-    assertThat(varve.groups().update("g", widen).filterAppliesAfter().values()).containsExactly(1L);
+    assertThat(varve.groups().update(GROUP, widen).filterAppliesAfter().values())
+        .containsExactly(1L);
     assertThat(logOf(newer)).doesNotContain("omits events");
     assertThat(handled).containsExactly(1L, 2L, 3L);
   }
@@ -137,7 +136,7 @@ class GroupDeploymentTest {
 
     assertThat(logOf(release(varve, Due.class).eventTypes(types)))
         .containsOnlyOnce("without a handler")
-        .contains("[WARN] group g acknowledges 'Paid' without a handler, from position 3");
+        .contains("WARN group two-releases acknowledges 'Paid' without a handler, from position 3");
   }
 
   private static GroupSettings only(String... types) {
@@ -145,15 +144,9 @@ class GroupDeploymentTest {
   }
 
   private static String logOf(GroupConsumer.Builder builder) {
-    Logger logger = (Logger) LoggerFactory.getLogger(GroupConsumer.class);
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    logger.addAppender(logged);
-    try {
+    try (LogCapture log = LogCapture.containing(GROUP)) {
       runUntilIdle(builder);
-    } finally {
-      logger.detachAppender(logged);
+      return String.join("\n", log.lines(GroupConsumer.class));
     }
-    return logged.list.toString();
   }
 }

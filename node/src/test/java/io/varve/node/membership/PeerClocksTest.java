@@ -2,47 +2,30 @@ package io.varve.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.common.util.concurrent.SettableFuture;
 import io.varve.node.metrics.Metrics;
 import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.testing.logging.LogCapture;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
-@Isolated("reads what the process logs")
+@Isolated("captures the log of all threads")
 class PeerClocksTest {
 
   private static final long START = 1_800_000_000_000L;
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger(PeerClocks.class);
 
   private final Metrics metrics = new Metrics();
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  @AutoClose private final LogCapture logged = LogCapture.ofAllThreads();
   private long elapsedMillis;
   private final PeerClocks clocks =
       new PeerClocks(
           metrics,
           () -> Instant.ofEpochMilli(START + elapsedMillis),
           () -> Duration.ofMillis(elapsedMillis).toNanos());
-
-  @BeforeEach
-  void listen() {
-    logged.start();
-    LOG.addAppender(logged);
-  }
-
-  @AfterEach
-  void stopListening() {
-    LOG.detachAppender(logged);
-  }
 
   @Test
   void offsetIsMeasuredFromRoundTripMidpoint() {
@@ -56,28 +39,27 @@ class PeerClocksTest {
   @Test
   void clockSkewAndRecoveryAreEachLoggedOnce() {
     probe(2, 499);
-    assertThat(logged.list).isEmpty();
+    assertThat(messages()).isEmpty();
 
     probe(2, 2_501);
     probe(2, 2_601);
     assertThat(messages()).hasSize(1);
-    assertThat(logged.list.get(0).getLevel()).isEqualTo(Level.WARN);
-    assertThat(messages().get(0)).startsWith("The clock of n2 is 2.5 s ahead of this node's");
+    assertThat(messages().get(0)).startsWith("WARN The clock of n2 is 2.5 s ahead of this node's");
 
     probe(2, 401);
     probe(2, 1);
     assertThat(messages()).hasSize(2);
     assertThat(messages().get(1))
-        .isEqualTo("The clock of n2 agrees with this node's again, to 0.4 s");
+        .isEqualTo("INFO The clock of n2 agrees with this node's again, to 0.4 s");
 
     probe(2, -700);
-    assertThat(messages().get(2)).startsWith("The clock of n2 is 0.7 s behind this node's");
+    assertThat(messages().get(2)).startsWith("WARN The clock of n2 is 0.7 s behind this node's");
   }
 
   @Test
   void inconclusiveSlowProbeDoesNotChangeSkewState() {
     probe(400, 200 + 650);
-    assertThat(logged.list).as("0.65 s, give or take 0.2 s").isEmpty();
+    assertThat(messages()).as("0.65 s, give or take 0.2 s").isEmpty();
 
     probe(2, 651);
     probe(400, 200 + 350);
@@ -130,6 +112,6 @@ class PeerClocksTest {
   }
 
   private List<String> messages() {
-    return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return logged.lines(PeerClocks.class);
   }
 }

@@ -2,33 +2,28 @@ package io.varve.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.FoundingSettings;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.testing.logging.LogCapture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
-@Isolated("reads what the process logs")
+@Isolated("captures the log of all threads")
 class SharedSettingsTest {
 
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger(SharedSettings.class);
   private static final MemberConfig N1 = new MemberConfig("n1", "a:2", "a:1");
   private static final MemberConfig N2 = new MemberConfig("n2", "b:2", "b:1");
   private static final MemberConfig N3 = new MemberConfig("n3", "c:2", "c:1");
   private static final FoundingSettings FOUNDING = FoundingSettings.defaults();
 
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  @AutoClose private final LogCapture logged = LogCapture.ofAllThreads();
   private final SharedSettings own = settings(FOUNDING, N1, N2, N3);
 
   private static SharedSettings settings(FoundingSettings founding, MemberConfig... members) {
@@ -43,20 +38,9 @@ class SharedSettingsTest {
   }
 
   private List<String> drainLog() {
-    List<String> lines = logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
-    logged.list.clear();
+    List<String> lines = logged.lines(SharedSettings.class);
+    logged.clear();
     return lines;
-  }
-
-  @BeforeEach
-  void listen() {
-    logged.start();
-    LOG.addAppender(logged);
-  }
-
-  @AfterEach
-  void stopListening() {
-    LOG.detachAppender(logged);
   }
 
   @Test
@@ -78,13 +62,14 @@ class SharedSettingsTest {
     own.compare(Map.of());
 
     assertThat(own.differences()).containsExactly(difference);
-    assertThat(drainLog()).containsExactly("The nodes are configured differently: " + difference);
+    assertThat(drainLog())
+        .containsExactly("WARN The nodes are configured differently: " + difference);
     assertThat(own.sameMembers(answer.values())).isTrue();
 
     own.compare(answer("n2", settings(FOUNDING, N2, N1, N3)));
 
     assertThat(own.differences()).isEmpty();
-    assertThat(drainLog()).containsExactly("n2 is configured like this node now");
+    assertThat(drainLog()).containsExactly("INFO n2 is configured like this node now");
   }
 
   @Test

@@ -2,26 +2,23 @@ package io.varve.node.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.node.cluster.RaftStatus;
 import io.varve.proto.v1.MemberRole;
+import io.varve.testing.logging.LogCapture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
-@Isolated("reads what the process logs")
+@Isolated("captures the log of all threads")
 class StatusLogTest {
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger(StatusLog.class);
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  @AutoClose private final LogCapture logged = LogCapture.ofAllThreads();
   private Optional<String> notReady = Optional.of("it opens its store");
   private Optional<RaftStatus> standing = Optional.empty();
   private Map<String, String> absent = Map.of();
@@ -29,15 +26,12 @@ class StatusLogTest {
   private final StatusLog log = new StatusLog("n1", () -> notReady, () -> nanos);
 
   @BeforeEach
-  void listen() {
+  void follow() {
     log.follow(() -> standing, () -> absent);
-    logged.start();
-    logger.addAppender(logged);
   }
 
   @AfterEach
   void close() {
-    logger.detachAppender(logged);
     log.close();
   }
 
@@ -45,11 +39,8 @@ class StatusLogTest {
   private List<String> pollLog() {
     log.look();
     log.look();
-    List<String> lines =
-        logged.list.stream()
-            .map(event -> event.getLevel() + " " + event.getFormattedMessage())
-            .toList();
-    logged.list.clear();
+    List<String> lines = logged.lines(StatusLog.class);
+    logged.clear();
     return lines;
   }
 

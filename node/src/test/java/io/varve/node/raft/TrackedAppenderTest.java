@@ -4,15 +4,13 @@ import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getAppen
 import static org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.getInstallSnapshotMethod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.config.HostAndPort;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.WithOwnCluster;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -29,9 +27,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("integration")
+@Isolated("captures the log of all threads")
 class TrackedAppenderTest extends WithOwnCluster {
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
@@ -72,27 +71,19 @@ class TrackedAppenderTest extends WithOwnCluster {
     awaitSilence(leader);
     appendAndPurge(leader);
 
-    Logger log = (Logger) LoggerFactory.getLogger(TrackedAppender.class);
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    log.addAppender(logged);
     List<String> halts = new CopyOnWriteArrayList<>();
     Halt halt = (why, cause) -> halts.add(why + ": " + cause);
     long started = System.nanoTime();
     // Without its peer service, the node replies to Raft but not to probes.
-    try (ClusterNode n2 = ClusterNode.start(cluster.config("n2"), halt)) {
+    try (LogCapture log = LogCapture.ofAllThreads();
+        ClusterNode n2 = ClusterNode.start(cluster.config("n2"), halt)) {
       Eventually.holds("the snapshot", () -> n2.snapshotStatus().installed() > 0);
       assertThat(Duration.ofNanos(System.nanoTime() - started))
           .isGreaterThanOrEqualTo(TrackedAppender.SPACE_REPORT_TIMEOUT);
-    } finally {
-      log.detachAppender(logged);
-    }
-    assertThat(halts).isEmpty();
-    synchronized (logged) {
-      assertThat(logged.list)
-          .extracting(ILoggingEvent::getFormattedMessage)
+      assertThat(log.lines(TrackedAppender.class))
           .anyMatch(line -> line.contains("n2, which has not reported its current disk space"));
     }
+    assertThat(halts).isEmpty();
   }
 
   @Test

@@ -6,9 +6,6 @@ import static io.varve.node.Requests.id;
 import static io.varve.node.Requests.ofType;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
 import io.varve.node.wire.Errors;
@@ -34,6 +31,7 @@ import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,10 +52,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 @Timeout(60)
-@Isolated("reads what the process logs")
+@Isolated("captures the log of all threads")
 @Tag("integration")
 class LogReadsTest {
 
@@ -535,20 +532,14 @@ class LogReadsTest {
 
   @Test
   void cancellingStreamBeforeItStartsLogsNoError() {
-    Logger faults = (Logger) LoggerFactory.getLogger(Errors.class);
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    faults.addAppender(logged);
-    try {
+    try (LogCapture log = LogCapture.ofAllThreads()) {
       PacedSink<ReadResponse> waiting = PacedSink.paced();
       reads.read(all().setConsistency(LOCAL.toBuilder().setAtLeast(9)).build(), waiting, soon());
       waiting.cancel();
       Eventually.holds("its end", () -> reads.openStreams() == 0);
       reads.close(); // Wait for all logging.
-    } finally {
-      faults.detachAppender(logged);
+      assertThat(log.lines(Errors.class)).isEmpty();
     }
-    assertThat(logged.list).isEmpty();
   }
 
   // ---- subscriptions

@@ -2,17 +2,14 @@ package io.varve.client.internal.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.varve.testing.logging.LogCapture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 class NettyThreadTest {
   @ParameterizedTest
@@ -21,18 +18,7 @@ class NettyThreadTest {
     EventLoop loop = newLoop();
     EventLoop stopped = newLoop();
     stop(stopped);
-    Logger logger = (Logger) LoggerFactory.getLogger(NettyThread.class);
-    ListAppender<ILoggingEvent> logged =
-        new ListAppender<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            if (loop.inEventLoop()) {
-              super.append(event);
-            }
-          }
-        };
-    logged.start();
-    logger.addAppender(logged);
+    LogCapture log = CompletableFuture.supplyAsync(LogCapture::ofCurrentThread, loop).join();
     CompletableFuture<Void> ran = new CompletableFuture<>();
     try {
       Runnable task =
@@ -47,10 +33,10 @@ class NettyThreadTest {
       ran.join();
     } finally {
       stop(loop);
-      logger.detachAppender(logged);
+      log.close();
     }
 
-    assertThat(logged.list).hasSize(errors);
+    assertThat(log.lines(NettyThread.class)).hasSize(errors);
   }
 
   private static void stop(EventLoop loop) {

@@ -8,6 +8,7 @@ import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import io.varve.testing.Programs;
+import io.varve.testing.logging.LogCapture;
 import io.varve.testing.processes.QuickJava;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,12 +49,15 @@ class ClientDomainTest {
   @Test
   @Timeout(400) // The four processes take 150 s when other tests run in parallel.
   void clientDomainNeedsCertificateAndCliHandlesUnresolvableHosts() throws Exception {
-    try (SecuredNodes cluster = new SecuredNodes(directory, ClientDomainTest::byName);
+    try (LogCapture log = LogCapture.containing("localhost.shop.svc");
+        SecuredNodes cluster = new SecuredNodes(directory, ClientDomainTest::byName);
         VarveClient client = cluster.client(cluster.administrator).learnAddresses(false).build()) {
       assertThat(client.describe().members())
           .allMatch(member -> member.clientAddress().startsWith("localhost:"));
-      assertThat(cluster.log())
-          .contains("until this node's certificate has the name localhost.shop.svc");
+      assertThat(log.lines())
+          .anyMatch(
+              line ->
+                  line.contains("until this node's certificate has the name localhost.shop.svc"));
 
       cluster.makeCertificates("*.shop.svc");
 

@@ -41,6 +41,7 @@ import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
 import io.varve.testing.SnippetPage;
+import io.varve.testing.logging.LogCapture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -70,10 +71,12 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipInputStream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -81,17 +84,20 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests authentication, authorization and their error messages on three nodes with TLS and tokens.
  */
 @Tag("integration")
+@Isolated("captures the log of all threads")
 class SecuredClusterTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final List<String> NODE = List.of("varve-node", "127.0.0.1");
   private static final String BACKUP = AccessToken.newSecret();
 
   @TempDir static Path directory;
+  @AutoClose private static LogCapture log;
   private static SecuredNodes cluster;
   private static VarveClient administrator;
 
   @BeforeAll
   static void start() throws Exception {
+    log = LogCapture.ofAllThreads();
     cluster =
         new SecuredNodes(
             directory, any -> Map.of("VARVE_SECURITY_BACKUP_HASHES", AccessToken.hashOf(BACKUP)));
@@ -106,7 +112,11 @@ class SecuredClusterTest {
   static void stop() {
     administrator.close();
     cluster.close();
-    assertThat(cluster.log()).as("secrets in the log").doesNotContainPattern("varve_[\\w-]{43}");
+    assertThat(logged()).as("secrets in the log").doesNotContainPattern("varve_[\\w-]{43}");
+  }
+
+  private static String logged() {
+    return String.join("\n", log.lines());
   }
 
   private static NewEvent event(String source) {
@@ -135,7 +145,7 @@ class SecuredClusterTest {
     TlsOptions tls = certificate.equals("none") ? cluster.trusting() : cluster.showing(certificate);
     assertRefused(
         cluster.client(cluster.administrator).tls(tls), UnauthenticatedException.class, words);
-    assertThat(cluster.log()).containsPattern("Refused a call from 127.0.0.1: .*" + words);
+    assertThat(logged()).containsPattern("Refused a call from 127.0.0.1: .*" + words);
     assertThat(get(tls, "https://" + cluster.nodes.adminAddress(0) + "/metrics").body())
         .contains(words)
         .doesNotContain("# TYPE");
@@ -207,7 +217,7 @@ class SecuredClusterTest {
             "PERMISSION_DENIED", "'CN=varve-client' is not a node certificate");
     assertThatThrownBy(() -> probe(administrator, raft)).hasMessageNotContaining("UNIMPLEMENTED");
     Eventually.holds(
-        () -> cluster.log().contains("Refused as a node: the certificate 'CN=varve-client'"));
+        () -> logged().contains("Refused as a node: the certificate 'CN=varve-client'"));
     try (VarveClient node = cluster.client("none").tls(cluster.showing("node")).build();
         VarveClient nobody = cluster.client("none").tls(cluster.trusting()).build()) {
       assertThat(probe(node, api)).isEqualTo("n1");

@@ -2,9 +2,6 @@ package io.varve.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.client.TlsOptions;
@@ -15,11 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.slf4j.LoggerFactory;
 
 /**
  * Three in-process nodes, secured with the output of {@code varve certs}, whose log is captured.
@@ -29,18 +24,12 @@ public final class SecuredNodes implements AutoCloseable {
   public final CliNodes nodes;
   final String administrator;
 
-  private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-
   public SecuredNodes(Path directory) throws IOException {
     this(directory, any -> Map.of());
   }
 
   /** Starts the nodes with additional environment variables. */
   SecuredNodes(Path directory, Function<CliNodes, Map<String, String>> more) throws IOException {
-    logged.list = new CopyOnWriteArrayList<>();
-    logged.start();
-    root.addAppender(logged);
     secrets = directory.resolve("secrets");
     makeCertificates();
     administrator = variables("administrator.sh").get("VARVE_TOKEN");
@@ -115,15 +104,8 @@ public final class SecuredNodes implements AutoCloseable {
         .token(token);
   }
 
-  String log() {
-    return logged.list.stream()
-        .map(ILoggingEvent::getFormattedMessage)
-        .collect(Collectors.joining("\n"));
-  }
-
   @Override
   public void close() {
-    root.detachAppender(logged);
     nodes.close();
   }
 }

@@ -1,4 +1,4 @@
-/** Keeps the output of tests off the console. */
+/** Keeps the output of tests off the console, and captures log lines for assertions. */
 @NullMarked
 package io.varve.testing.logging;
 
