@@ -46,6 +46,7 @@
     <armeria.version>1.40.0</armeria.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <auto-value.version>1.11.1</auto-value.version>
     <awaitility.version>4.4.0</awaitility.version>
     <aws-sdk.version>2.54.2</aws-sdk.version>
     <tink.version>1.24.0</tink.version>
@@ -323,6 +324,12 @@
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
         <version>${metrics.version}</version>
+      </dependency>
+      <!-- @AutoBuilder, for the servers' configuration records. Compile time only. -->
+      <dependency>
+        <groupId>com.google.auto.value</groupId>
+        <artifactId>auto-value-annotations</artifactId>
+        <version>${auto-value.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

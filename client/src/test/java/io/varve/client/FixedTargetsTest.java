@@ -20,8 +20,7 @@ class FixedTargetsTest {
   void hundredsOfLogsFindLeaderConcurrently(@TempDir Path directory) {
     List<String> logs = IntStream.range(0, 600).mapToObj(i -> "tenant-" + i).toList();
     NewEvent event = NewEvent.builder("s", "T").build();
-    try (TestCluster cluster =
-        TestCluster.whole(directory, 3, config -> config).start().awaitReady()) {
+    try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
       String leader = cluster.awaitLeader();
       for (String node : List.of(leader, cluster.othersThan(leader).get(0))) {
         try (VarveClient client =

@@ -16,8 +16,7 @@ class MissingLogTest {
   @Test
   void everyAppendFailsUntilTheLogIsCreated(@TempDir Path directory) {
     NewEvent event = NewEvent.builder("s", "T").build();
-    try (TestCluster cluster =
-            TestCluster.whole(directory, 3, config -> config).start().awaitReady();
+    try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady();
         VarveClient client =
             VarveClient.builder().target(cluster.address(cluster.awaitLeader())).build()) {
       for (int i = 0; i < 6; i++) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -24,17 +24,17 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
 
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  private final UnaryOperator<NodeConfig> change;
+  private final Consumer<NodeConfig.Builder> change;
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
   private String address = "";
 
   /** Creates a node with default settings. */
   public RealNode() {
-    this(config -> config);
+    this(config -> {});
   }
 
   /** Creates a node with customized settings. */
-  public RealNode(UnaryOperator<NodeConfig> change) {
+  public RealNode(Consumer<NodeConfig.Builder> change) {
     this.change = change;
   }
 

@@ -46,9 +46,8 @@ class TaggedEventsTest {
   static final RealNode NODE =
       new RealNode(
           config -> {
-            FoundingSettings founding = config.founding();
-            return config.withFounding(
-                new FoundingSettings(founding.log(), founding.dedupWindow(), STEPS));
+            FoundingSettings founding = FoundingSettings.defaults();
+            config.founding(new FoundingSettings(founding.log(), founding.dedupWindow(), STEPS));
           });
 
   private static VarveClient client;

@@ -1,5 +1,6 @@
 package io.varve.node;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.config.ConfigException;
 import io.varve.config.ConfigKey;
 import io.varve.config.HostAndPort;
@@ -20,7 +21,6 @@ import io.varve.statemachine.validation.AppendLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * A node's configuration.
@@ -61,12 +61,6 @@ public record NodeConfig(
     long scrubBytesPerSecond,
     Security security) {
 
-  /**
-   * Scrubs a terabyte in under three days, with about a thirtieth of a slow disk's bandwidth, so
-   * append latency is barely affected.
-   */
-  static final long DEFAULT_SCRUB_BYTES_PER_SECOND = 4 << 20;
-
   public NodeConfig {
     members = List.copyOf(members);
   }
@@ -91,28 +85,34 @@ public record NodeConfig(
     return of(joining.self(), dataDirectory, List.of(), Optional.of(joining));
   }
 
-  private static NodeConfig of(
+  static NodeConfig of(
       MemberConfig self,
       Path dataDirectory,
       List<MemberConfig> members,
       Optional<JoinConfig> joining) {
-    return new NodeConfig(
-        self.id(),
-        dataDirectory,
-        HostAndPort.parse(self.clientAddress()),
-        Optional.empty(),
-        members,
-        joining,
-        FoundingSettings.defaults(),
-        AppendLimits.defaults(),
-        PipelineOptions.defaults(),
-        RoutingOptions.defaults(),
-        ReadLimits.defaults(),
-        ApiOptions.defaults(),
-        AdminOptions.defaults(),
-        RaftTuning.defaults(),
-        DEFAULT_SCRUB_BYTES_PER_SECOND,
-        Security.none());
+    return new AutoBuilder_NodeConfig_Builder()
+        .nodeId(self.id())
+        .dataDirectory(dataDirectory)
+        .listen(HostAndPort.parse(self.clientAddress()))
+        .members(members)
+        .joining(joining)
+        .founding(FoundingSettings.defaults())
+        .limits(AppendLimits.defaults())
+        .pipeline(PipelineOptions.defaults())
+        .routing(RoutingOptions.defaults())
+        .reads(ReadLimits.defaults())
+        .api(ApiOptions.defaults())
+        .admin(AdminOptions.defaults())
+        .raft(RaftTuning.defaults())
+        // A terabyte in under three days, with about a thirtieth of a slow disk's bandwidth, so
+        // append latency is barely affected.
+        .scrubBytesPerSecond(4 << 20)
+        .security(Security.none())
+        .build();
+  }
+
+  public Builder toBuilder() {
+    return new AutoBuilder_NodeConfig_Builder(this);
   }
 
   /**
@@ -153,150 +153,55 @@ public record NodeConfig(
     return NodeConfigFile.keys();
   }
 
-  public NodeConfig withRaft(UnaryOperator<RaftTuning> change) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        founding,
-        limits,
-        pipeline,
-        routing,
-        reads,
-        api,
-        admin,
-        change.apply(raft),
-        scrubBytesPerSecond,
-        security);
-  }
-
-  /** Returns a copy with the given scrub rate; 0 disables the scrub. */
-  public NodeConfig withScrubBytesPerSecond(long bytes) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        founding,
-        limits,
-        pipeline,
-        routing,
-        reads,
-        api,
-        admin,
-        raft,
-        bytes,
-        security);
-  }
-
-  public NodeConfig withFounding(FoundingSettings settings) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        settings,
-        limits,
-        pipeline,
-        routing,
-        reads,
-        api,
-        admin,
-        raft,
-        scrubBytesPerSecond,
-        security);
-  }
-
-  public NodeConfig withPipeline(UnaryOperator<PipelineOptions> change) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        founding,
-        limits,
-        change.apply(pipeline),
-        routing,
-        reads,
-        api,
-        admin,
-        raft,
-        scrubBytesPerSecond,
-        security);
-  }
-
-  public NodeConfig withReads(UnaryOperator<ReadLimits> change) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        founding,
-        limits,
-        pipeline,
-        routing,
-        change.apply(reads),
-        api,
-        admin,
-        raft,
-        scrubBytesPerSecond,
-        security);
-  }
-
-  public NodeConfig withApi(UnaryOperator<ApiOptions> change) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        founding,
-        limits,
-        pipeline,
-        routing,
-        reads,
-        change.apply(api),
-        admin,
-        raft,
-        scrubBytesPerSecond,
-        security);
-  }
-
-  public NodeConfig withAdmin(UnaryOperator<AdminOptions> change) {
-    return new NodeConfig(
-        nodeId,
-        dataDirectory,
-        listen,
-        peerListen,
-        members,
-        joining,
-        founding,
-        limits,
-        pipeline,
-        routing,
-        reads,
-        api,
-        change.apply(admin),
-        raft,
-        scrubBytesPerSecond,
-        security);
-  }
-
   /** Returns the settings that the cluster layer needs. */
   public ClusterConfig cluster() {
     return new ClusterConfig(
         nodeId, dataDirectory, peerListen, members, joining, founding, raft, security.tls());
+  }
+
+  /** A nested builder, such as {@link #raftBuilder}, changes its part in place. */
+  @AutoBuilder
+  public interface Builder {
+    Builder nodeId(String value);
+
+    Builder dataDirectory(Path value);
+
+    Builder listen(HostAndPort value);
+
+    Builder peerListen(Optional<HostAndPort> value);
+
+    Builder members(List<MemberConfig> value);
+
+    Builder joining(Optional<JoinConfig> value);
+
+    Builder founding(FoundingSettings value);
+
+    Builder limits(AppendLimits value);
+
+    Builder pipeline(PipelineOptions value);
+
+    Builder routing(RoutingOptions value);
+
+    Builder reads(ReadLimits value);
+
+    Builder api(ApiOptions value);
+
+    Builder admin(AdminOptions value);
+
+    Builder raft(RaftTuning value);
+
+    Builder scrubBytesPerSecond(long value);
+
+    Builder security(Security value);
+
+    String nodeId();
+
+    PipelineOptions.Builder pipelineBuilder();
+
+    ApiOptions.Builder apiBuilder();
+
+    RaftTuning.Builder raftBuilder();
+
+    NodeConfig build();
   }
 }

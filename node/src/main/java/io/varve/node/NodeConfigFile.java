@@ -94,42 +94,36 @@ final class NodeConfigFile {
       List<MemberConfig> members =
           members(contacts.isEmpty() ? file.sections("members") : file.sectionsOrNone("members"));
       MemberConfig self = self(file, nodeId, members, !contacts.isEmpty());
-      HostAndPort listen =
-          listen(file, "listen").orElseGet(() -> HostAndPort.parse(self.clientAddress()));
-      Optional<HostAndPort> peerListen = listen(file, "peerListen");
-      AdminOptions admin = admin(file);
+      Optional<JoinConfig> joining =
+          contacts.isEmpty() ? Optional.empty() : Optional.of(new JoinConfig(self, contacts));
+      NodeConfig defaults = NodeConfig.of(self, dataDirectory, members, joining);
+      NodeConfig.Builder config =
+          defaults.toBuilder()
+              .listen(listen(file, "listen").orElse(defaults.listen()))
+              .peerListen(listen(file, "peerListen"))
+              .admin(admin(file));
       String clientDomain = clientDomain(file);
-      FoundingSettings founding;
-      AppendLimits limits;
       try (ConfigSection section = file.section("founding")) {
-        founding = founding(section);
+        config.founding(founding(section));
       }
       try (ConfigSection section = file.section("limits")) {
-        limits = limits(section);
+        config.limits(limits(section));
       }
       try (ConfigSection overload = file.section("overload");
           ConfigSection server = file.section("server");
           ConfigSection tls = file.section("tls");
           ConfigSection security = file.section("security");
           ConfigSection tuning = file.section("tuning")) {
-        return new NodeConfig(
-            nodeId,
-            dataDirectory,
-            listen,
-            peerListen,
-            members,
-            contacts.isEmpty() ? Optional.empty() : Optional.of(new JoinConfig(self, contacts)),
-            founding,
-            limits,
-            pipeline(overload, tuning, memory),
-            routing(overload, memory),
-            reads(overload, tuning, memory),
-            api(overload, server, security, tuning, clientDomain),
-            admin,
-            raft(tuning, memory),
-            tuning.bytes(
-                "scrubBytesPerSecond", NodeConfig.DEFAULT_SCRUB_BYTES_PER_SECOND, 0, 1L << 40),
-            SecuritySettings.read(tls, security));
+        return config
+            .pipeline(pipeline(overload, tuning, memory))
+            .routing(routing(overload, memory))
+            .reads(reads(overload, tuning, memory))
+            .api(api(overload, server, security, tuning, clientDomain))
+            .raft(raft(tuning, memory))
+            .scrubBytesPerSecond(
+                tuning.bytes("scrubBytesPerSecond", defaults.scrubBytesPerSecond(), 0, 1L << 40))
+            .security(SecuritySettings.read(tls, security))
+            .build();
       }
     }
   }
@@ -256,10 +250,10 @@ final class NodeConfigFile {
     String listen =
         file.text("adminListen", defaults.listen().map(HostAndPort::text).orElse("none"));
     if (listen.equals("none")) {
-      return defaults.off();
+      return defaults.toBuilder().listen(Optional.empty()).build();
     }
     try {
-      return defaults.withListen(HostAndPort.parseListen(listen, 0));
+      return defaults.toBuilder().listen(HostAndPort.parseListen(listen, 0)).build();
     } catch (IllegalArgumentException e) {
       throw file.refused("adminListen", e.getMessage());
     }
@@ -290,20 +284,22 @@ final class NodeConfigFile {
   private static PipelineOptions pipeline(
       ConfigSection overload, ConfigSection tuning, MemoryBudget memory) {
     PipelineOptions defaults = PipelineOptions.defaults();
-    return defaults
-        .withQueue(
-            overload.number("queuedAppends", defaults.maxQueuedAppends(), 1, 10_000_000),
+    return defaults.toBuilder()
+        .maxQueuedAppends(
+            overload.number("queuedAppends", defaults.maxQueuedAppends(), 1, 10_000_000))
+        .maxQueuedBytes(
             overload.bytes(
                 "queuedBytes",
                 memory.ofHeap(16, MAX_APPEND_BYTES, defaults.maxQueuedBytes()),
                 BY_MEMORY,
                 1,
                 1L << 40))
-        .withLogQuota(
+        .logQuota(
             new LogQuota(
                 overload.number("logAppendsPerSecond", 0, 0, QuotaOverride.MAX_APPENDS_PER_SECOND),
                 overload.bytes("logBytes", 0, 0, 1L << 40)))
-        .withMaxInFlight(tuning.number("entriesInFlight", defaults.maxInFlight(), 1, 16));
+        .maxInFlight(tuning.number("entriesInFlight", defaults.maxInFlight(), 1, 16))
+        .build();
   }
 
   private static RoutingOptions routing(ConfigSection overload, MemoryBudget memory) {
@@ -322,11 +318,12 @@ final class NodeConfigFile {
   private static ReadLimits reads(
       ConfigSection overload, ConfigSection tuning, MemoryBudget memory) {
     ReadLimits defaults = ReadLimits.defaults();
-    return defaults
-        .withMaxStreams(overload.number("streams", defaults.maxStreams(), 1, 1_000_000))
-        .withWorkers(tuning.number("readWorkers", defaults.workers(), 1, 256))
-        .withHistoryCacheBytes(
-            tuning.bytes("historyCacheBytes", memory.historyCache(), BY_MEMORY, 0, 1L << 40));
+    return defaults.toBuilder()
+        .maxStreams(overload.number("streams", defaults.maxStreams(), 1, 1_000_000))
+        .workers(tuning.number("readWorkers", defaults.workers(), 1, 256))
+        .historyCacheBytes(
+            tuning.bytes("historyCacheBytes", memory.historyCache(), BY_MEMORY, 0, 1L << 40))
+        .build();
   }
 
   private static ApiOptions api(
@@ -336,14 +333,14 @@ final class NodeConfigFile {
       ConfigSection tuning,
       String clientDomain) {
     ApiOptions defaults = ApiOptions.defaults();
-    return new ApiOptions(
-        defaults.maxMessageBytes(),
-        overload.number("callsPerConnection", defaults.maxCallsPerConnection(), 1, 1_000_000),
-        defaults.blockingThreads(),
-        tuning.duration("drain", defaults.drain(), Duration.ZERO, Duration.ofMinutes(10)),
-        connections(overload, server),
-        gateways(security),
-        clientDomain);
+    return defaults.toBuilder()
+        .maxCallsPerConnection(
+            overload.number("callsPerConnection", defaults.maxCallsPerConnection(), 1, 1_000_000))
+        .drain(tuning.duration("drain", defaults.drain(), Duration.ZERO, Duration.ofMinutes(10)))
+        .connections(connections(overload, server))
+        .gateways(gateways(security))
+        .clientDomain(clientDomain)
+        .build();
   }
 
   private static String clientDomain(ConfigSection file) {
@@ -366,28 +363,33 @@ final class NodeConfigFile {
 
   private static ConnectionOptions connections(ConfigSection overload, ConfigSection server) {
     ConnectionOptions defaults = ConnectionOptions.defaults();
-    return new ConnectionOptions(
-        overload.number("connections", defaults.maxConnections(), 1, 1_000_000),
-        server.duration(
-            "keepAliveTime",
-            defaults.keepAliveTime(),
-            Duration.ofSeconds(1),
-            Duration.ofMinutes(60)),
-        server.duration(
-            "keepAliveTimeout",
-            defaults.keepAliveTimeout(),
-            Duration.ofSeconds(1),
-            Duration.ofMinutes(10)),
-        server.duration(
-            "minClientKeepAlive",
-            defaults.minClientKeepAlive(),
-            Duration.ofMillis(100),
-            Duration.ofMinutes(60)),
-        server.duration(
-            "connectionIdle",
-            defaults.connectionIdle(),
-            Duration.ofSeconds(1),
-            Duration.ofMinutes(1_440)));
+    return defaults.toBuilder()
+        .maxConnections(overload.number("connections", defaults.maxConnections(), 1, 1_000_000))
+        .keepAliveTime(
+            server.duration(
+                "keepAliveTime",
+                defaults.keepAliveTime(),
+                Duration.ofSeconds(1),
+                Duration.ofMinutes(60)))
+        .keepAliveTimeout(
+            server.duration(
+                "keepAliveTimeout",
+                defaults.keepAliveTimeout(),
+                Duration.ofSeconds(1),
+                Duration.ofMinutes(10)))
+        .minClientKeepAlive(
+            server.duration(
+                "minClientKeepAlive",
+                defaults.minClientKeepAlive(),
+                Duration.ofMillis(100),
+                Duration.ofMinutes(60)))
+        .connectionIdle(
+            server.duration(
+                "connectionIdle",
+                defaults.connectionIdle(),
+                Duration.ofSeconds(1),
+                Duration.ofMinutes(1_440)))
+        .build();
   }
 
   private static RaftTuning raft(ConfigSection tuning, MemoryBudget memory) {
@@ -417,31 +419,34 @@ final class NodeConfigFile {
             BY_MEMORY,
             MIB,
             Integer.MAX_VALUE);
-    return defaults
-        .withElectionTimeout(min, max)
-        .withLogSegments(segment, Math.min(segment, defaults.logPreallocatedBytes()))
-        .withLogMemory(
-            memory.ofHeap(16, defaults.entryBytes(), defaults.logCacheBytes()),
-            memory.ofHeap(16, defaults.entryBytes(), defaults.pendingBytes()))
-        .withSnapshotLogBytes(
+    return defaults.toBuilder()
+        .electionTimeoutMin(min)
+        .electionTimeoutMax(max)
+        .logSegmentBytes(segment)
+        .logPreallocatedBytes(Math.min(segment, defaults.logPreallocatedBytes()))
+        .logCacheBytes(memory.ofHeap(16, defaults.entryBytes(), defaults.logCacheBytes()))
+        .pendingBytes(memory.ofHeap(16, defaults.entryBytes(), defaults.pendingBytes()))
+        .snapshotLogBytes(
             tuning.bytes("snapshotLogBytes", defaults.snapshotLogBytes(), MIB, 1L << 40))
-        .withDiskReserveBytes(
+        .diskReserveBytes(
             tuning.bytes("diskReserveBytes", defaults.diskReserveBytes(), 0, 1L << 50))
-        .withRefillBytesPerSecond(
+        .refillBytesPerSecond(
             tuning.bytes("refillBytesPerSecond", defaults.refillBytesPerSecond(), 0, 1L << 40))
-        .withRetryCacheExpiry(
+        .retryCacheExpiry(
             tuning.duration(
                 "retryCacheExpiry",
                 defaults.retryCacheExpiry(),
                 Duration.ofMillis(1),
                 Duration.ofMinutes(10)))
-        .withStore(
-            store
-                .withBlockCacheBytes(
+        .store(
+            store.toBuilder()
+                .blockCacheBytes(
                     tuning.bytes("blockCacheBytes", memory.blockCache(), BY_MEMORY, MIB, 1L << 40))
-                .withWriteBufferBytes(
+                .writeBufferBytes(
                     tuning.bytes(
                         "writeBufferBytes", memory.writeBuffers(), BY_MEMORY, MIB, 1L << 40))
-                .withNameCacheBytes(memory.ofHeap(8, MIB, store.nameCacheBytes())));
+                .nameCacheBytes(memory.ofHeap(8, MIB, store.nameCacheBytes()))
+                .build())
+        .build();
   }
 }

@@ -182,7 +182,7 @@ public final class VarveNode implements AutoCloseable {
         AppendPipeline.start(
             cluster,
             new SchemaGuard(schemas, metrics),
-            given.withClocksAndSalts(cluster.clock(), given.nanoTime(), given.saltSeeds()),
+            given.toBuilder().clock(cluster.clock()).build(),
             metrics);
     cluster.watchPipeline(started::isBlocked);
     return started;

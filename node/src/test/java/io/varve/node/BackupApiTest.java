@@ -50,7 +50,7 @@ class BackupApiTest {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    cluster = new NodeCluster(directory, api -> api.withGateways(GatewayTokens.of(List.of(TOKEN))));
+    cluster = new NodeCluster(directory, api -> api.gateways(GatewayTokens.of(List.of(TOKEN))));
   }
 
   @AfterAll

@@ -43,7 +43,7 @@ class GatewayTokensClusterTest {
   @BeforeAll
   void start(@TempDir Path directory) {
     GatewayTokens tokens = GatewayTokens.of(List.of(TOKEN, NEXT));
-    cluster = new NodeCluster(directory, api -> api.withGateways(tokens));
+    cluster = new NodeCluster(directory, api -> api.gateways(tokens));
   }
 
   @AfterAll

@@ -66,7 +66,7 @@ public final class LocalNode implements AutoCloseable {
     public static Bounds defaults() {
       return new Bounds(
           // Fixed, because tests that fill the pipeline must know its capacity.
-          PipelineOptions.defaults().withMaxInFlight(3),
+          PipelineOptions.builder().maxInFlight(3).build(),
           RoutingOptions.defaults(),
           ReadLimits.defaults(),
           ApiOptions.defaults(),

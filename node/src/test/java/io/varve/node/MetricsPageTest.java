@@ -63,9 +63,7 @@ class MetricsPageTest {
   @Timeout(120)
   static void runWorkloadAndScrape() throws Exception {
     cluster =
-        TestCluster.whole(
-                directory, 1, config -> config.withAdmin(given -> AdminOptions.defaults()))
-            .start();
+        TestCluster.whole(directory, 1, config -> config.admin(AdminOptions.defaults())).start();
     Eventually.holds("a ready node", () -> get("/ready").statusCode() == 200);
     channel = LocalNode.connect(cluster.target());
     LogServiceGrpc.LogServiceBlockingStub stub =

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 
 /** A {@link TestCluster} of three whole nodes, with a gRPC connection to each. */
 final class NodeCluster implements AutoCloseable {
@@ -17,12 +17,15 @@ final class NodeCluster implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   NodeCluster(Path directory) {
-    this(directory, api -> api);
+    this(directory, api -> {});
   }
 
   /** Starts three nodes with custom API options. */
-  NodeCluster(Path directory, UnaryOperator<ApiOptions> api) {
-    cluster = TestCluster.whole(directory, 3, config -> config.withApi(api)).start().awaitReady();
+  NodeCluster(Path directory, Consumer<ApiOptions.Builder> api) {
+    cluster =
+        TestCluster.whole(directory, 3, config -> api.accept(config.apiBuilder()))
+            .start()
+            .awaitReady();
   }
 
   TestCluster cluster() {

@@ -72,9 +72,9 @@ class NodeConfigTest {
     assertThat(chosen.raft().store().blockCacheBytes()).isEqualTo(1 << 30);
     assertThat(chosen.routing().maxHeldBytes()).isEqualTo(5 << 20);
     assertThat(
-            NodeConfigFile.parse(MINIMAL, none, MemoryBudget.ofNode(8L << 30))
-                .raft()
-                .withStore(StoreOptions.defaults()))
+            NodeConfigFile.parse(MINIMAL, none, MemoryBudget.ofNode(8L << 30)).raft().toBuilder()
+                .store(StoreOptions.defaults())
+                .build())
         .as("with a full heap")
         .isEqualTo(RaftTuning.defaults());
   }

@@ -1,5 +1,6 @@
 package io.varve.statemachine;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.proto.features.Capability;
 
 /**
@@ -30,34 +31,42 @@ public record StoreOptions(
     requirePositive("formatLevel", formatLevel);
   }
 
-  /** 64 MiB of block cache, 64 MiB of write buffers, 128 MiB of name cache, flushed on close. */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_StoreOptions_Builder()
+        .blockCacheBytes(64 * MIB)
+        .writeBufferBytes(64 * MIB)
+        .nameCacheBytes(128 * MIB)
+        .flushOnClose(true)
+        .formatLevel(Capability.NEWEST_LEVEL);
+  }
+
   public static StoreOptions defaults() {
-    return new StoreOptions(64 * MIB, 64 * MIB, 128 * MIB, true, Capability.NEWEST_LEVEL);
+    return builder().build();
   }
 
-  public StoreOptions withBlockCacheBytes(long bytes) {
-    return new StoreOptions(bytes, writeBufferBytes, nameCacheBytes, flushOnClose, formatLevel);
-  }
-
-  public StoreOptions withWriteBufferBytes(long bytes) {
-    return new StoreOptions(blockCacheBytes, bytes, nameCacheBytes, flushOnClose, formatLevel);
-  }
-
-  public StoreOptions withNameCacheBytes(long bytes) {
-    return new StoreOptions(blockCacheBytes, writeBufferBytes, bytes, flushOnClose, formatLevel);
-  }
-
-  public StoreOptions withFlushOnClose(boolean flush) {
-    return new StoreOptions(blockCacheBytes, writeBufferBytes, nameCacheBytes, flush, formatLevel);
-  }
-
-  public StoreOptions withFormatLevel(int level) {
-    return new StoreOptions(blockCacheBytes, writeBufferBytes, nameCacheBytes, flushOnClose, level);
+  public Builder toBuilder() {
+    return new AutoBuilder_StoreOptions_Builder(this);
   }
 
   private static void requirePositive(String name, long value) {
     if (value <= 0) {
       throw new IllegalArgumentException(name + " must be positive, not " + value);
     }
+  }
+
+  @AutoBuilder
+  public interface Builder {
+    Builder blockCacheBytes(long value);
+
+    Builder writeBufferBytes(long value);
+
+    Builder nameCacheBytes(long value);
+
+    Builder flushOnClose(boolean value);
+
+    Builder formatLevel(int value);
+
+    StoreOptions build();
   }
 }

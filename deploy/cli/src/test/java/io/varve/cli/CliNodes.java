@@ -39,14 +39,16 @@ public final class CliNodes implements AutoCloseable {
         TestCluster.fromConfigFiles(
             directory,
             ids,
-            file ->
-                NodeConfig.load(
-                        file,
-                        NodeConfig.overrides().environment(environment),
-                        ProcessMemory.ofNode(environment))
-                    .withPipeline(
-                        given ->
-                            given.withClocksAndSalts(clock, given.nanoTime(), given.saltSeeds())));
+            file -> {
+              NodeConfig.Builder config =
+                  NodeConfig.load(
+                      file,
+                      NodeConfig.overrides().environment(environment),
+                      ProcessMemory.ofNode(environment))
+                      .toBuilder();
+              config.pipelineBuilder().clock(clock);
+              return config.build();
+            });
   }
 
   /** Adds environment variables, which apply from each node's next start. */

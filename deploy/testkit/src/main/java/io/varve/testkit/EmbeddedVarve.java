@@ -4,6 +4,7 @@ import io.varve.client.VarveClient;
 import io.varve.config.HostAndPort;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
+import io.varve.node.api.ApiOptions;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.monitoring.AdminOptions;
@@ -59,13 +60,14 @@ public final class EmbeddedVarve implements AutoCloseable {
 
   /** A single node has no peers to wait for or lose, so its election timeout can be short. */
   private static final RaftTuning TUNING =
-      RaftTuning.defaults()
-          .withElectionTimeout(Duration.ofMillis(60), Duration.ofMillis(120))
-          .withLogSegments(4L * MIB, 256L << 10)
-          .withStore(
-              StoreOptions.defaults()
-                  .withBlockCacheBytes(8L * MIB)
-                  .withWriteBufferBytes(16L * MIB));
+      RaftTuning.builder()
+          .electionTimeoutMin(Duration.ofMillis(60))
+          .electionTimeoutMax(Duration.ofMillis(120))
+          .logSegmentBytes(4L * MIB)
+          .logPreallocatedBytes(256L << 10)
+          .store(
+              StoreOptions.builder().blockCacheBytes(8L * MIB).writeBufferBytes(16L * MIB).build())
+          .build();
 
   private final Path directory;
   private final NodeConfig config;
@@ -79,8 +81,7 @@ public final class EmbeddedVarve implements AutoCloseable {
     this.directory = directory;
 
     this.config =
-        config.withPipeline(
-            given -> given.withClocksAndSalts(clock(), given.nanoTime(), given.saltSeeds()));
+        config.toBuilder().pipeline(config.pipeline().toBuilder().clock(clock()).build()).build();
     this.node = VarveNode.start(this.config, this::halt);
   }
 
@@ -135,10 +136,11 @@ public final class EmbeddedVarve implements AutoCloseable {
   private static NodeConfig config(Path data) {
     String peers = LOOPBACK + ":" + FreePorts.next();
     String clients = LOOPBACK + ":" + FreePorts.next();
-    return NodeConfig.of(NODE, data, List.of(new MemberConfig(NODE, peers, clients)))
-        .withRaft(defaults -> TUNING)
-        .withApi(api -> api.withDrain(Duration.ofMillis(100)))
-        .withAdmin(AdminOptions::off);
+    return NodeConfig.of(NODE, data, List.of(new MemberConfig(NODE, peers, clients))).toBuilder()
+        .raft(TUNING)
+        .api(ApiOptions.builder().drain(Duration.ofMillis(100)).build())
+        .admin(AdminOptions.builder().listen(Optional.empty()).build())
+        .build();
   }
 
   /** Where clients reach the node: {@code 127.0.0.1:PORT}. Stays the same across restarts. */

@@ -48,7 +48,7 @@ class ClusterTokenTest {
         TestCluster.whole(
                 directory,
                 1,
-                config -> config.withApi(api -> api.withGateways(GatewayTokens.of(List.of(TOKEN)))))
+                config -> config.apiBuilder().gateways(GatewayTokens.of(List.of(TOKEN))))
             .start();
     service = VarveClient.builder().target(node.target()).deadline(Duration.ofSeconds(60)).build();
     service.head(); // Wait for the node, because the gateway's deadline is shorter.

@@ -1,5 +1,6 @@
 package io.varve.node.api;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.node.security.GatewayTokens;
 import java.time.Duration;
 
@@ -12,7 +13,8 @@ import java.time.Duration;
  * @param blockingThreads the size of each thread pool for blocking calls
  * @param drain the grace period for open calls at shutdown
  * @param connections connection limits and keepalive
- * @param gateways the tokens that authorize gateway-only operations
+ * @param gateways the tokens that authorize gateway-only operations; none = every caller may use
+ *     them
  * @param clientDomain the suffix of the host names advertised to clients; empty = none
  */
 public record ApiOptions(
@@ -24,48 +26,42 @@ public record ApiOptions(
     GatewayTokens gateways,
     String clientDomain) {
 
-  /** 16 MiB, 4,096 calls, 8 threads, 2 s; every caller counts as a gateway. */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_ApiOptions_Builder()
+        .maxMessageBytes(16 << 20)
+        .maxCallsPerConnection(4_096)
+        .blockingThreads(8)
+        .drain(Duration.ofSeconds(2))
+        .connections(ConnectionOptions.defaults())
+        .gateways(GatewayTokens.none())
+        .clientDomain("");
+  }
+
   public static ApiOptions defaults() {
-    return new ApiOptions(
-        16 << 20,
-        4_096,
-        8,
-        Duration.ofSeconds(2),
-        ConnectionOptions.defaults(),
-        GatewayTokens.none(),
-        "");
+    return builder().build();
   }
 
-  public ApiOptions withDrain(Duration newDrain) {
-    return new ApiOptions(
-        maxMessageBytes,
-        maxCallsPerConnection,
-        blockingThreads,
-        newDrain,
-        connections,
-        gateways,
-        clientDomain);
+  public Builder toBuilder() {
+    return new AutoBuilder_ApiOptions_Builder(this);
   }
 
-  public ApiOptions withConnections(ConnectionOptions newConnections) {
-    return new ApiOptions(
-        maxMessageBytes,
-        maxCallsPerConnection,
-        blockingThreads,
-        drain,
-        newConnections,
-        gateways,
-        clientDomain);
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder maxMessageBytes(int value);
 
-  public ApiOptions withGateways(GatewayTokens tokens) {
-    return new ApiOptions(
-        maxMessageBytes,
-        maxCallsPerConnection,
-        blockingThreads,
-        drain,
-        connections,
-        tokens,
-        clientDomain);
+    Builder maxCallsPerConnection(int value);
+
+    Builder blockingThreads(int value);
+
+    Builder drain(Duration value);
+
+    Builder connections(ConnectionOptions value);
+
+    Builder gateways(GatewayTokens value);
+
+    Builder clientDomain(String value);
+
+    ApiOptions build();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.node.api;
 
+import com.google.auto.value.AutoBuilder;
 import java.time.Duration;
 
 /**
@@ -31,27 +32,36 @@ public record ConnectionOptions(
     }
   }
 
-  /** 4,096 connections; ping after 30 s, timeout 10 s; client pings 1 s apart; idle 15 min. */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_ConnectionOptions_Builder()
+        .maxConnections(4_096)
+        .keepAliveTime(Duration.ofSeconds(30))
+        .keepAliveTimeout(Duration.ofSeconds(10))
+        .minClientKeepAlive(Duration.ofSeconds(1))
+        .connectionIdle(Duration.ofMinutes(15));
+  }
+
   public static ConnectionOptions defaults() {
-    return new ConnectionOptions(
-        4_096,
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(10),
-        Duration.ofSeconds(1),
-        Duration.ofMinutes(15));
+    return builder().build();
   }
 
-  public ConnectionOptions withMaxConnections(int connections) {
-    return new ConnectionOptions(
-        connections, keepAliveTime, keepAliveTimeout, minClientKeepAlive, connectionIdle);
+  public Builder toBuilder() {
+    return new AutoBuilder_ConnectionOptions_Builder(this);
   }
 
-  public ConnectionOptions withConnectionIdle(Duration idle) {
-    return new ConnectionOptions(
-        maxConnections, keepAliveTime, keepAliveTimeout, minClientKeepAlive, idle);
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder maxConnections(int value);
 
-  public ConnectionOptions withKeepAlive(Duration time, Duration timeout) {
-    return new ConnectionOptions(maxConnections, time, timeout, minClientKeepAlive, connectionIdle);
+    Builder keepAliveTime(Duration value);
+
+    Builder keepAliveTimeout(Duration value);
+
+    Builder minClientKeepAlive(Duration value);
+
+    Builder connectionIdle(Duration value);
+
+    ConnectionOptions build();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.node.config;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.statemachine.StoreOptions;
 import java.time.Duration;
 
@@ -66,85 +67,33 @@ public record RaftTuning(
     requirePositive("readTimeout", readTimeout.toMillis());
   }
 
-  /**
-   * Elections after 1 to 1.6 s without a leader, log files of 64 MiB, entries of up to 8 MiB, a
-   * snapshot every 256 MiB of log of which two are kept.
-   */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_RaftTuning_Builder()
+        .electionTimeoutMin(Duration.ofMillis(1_000))
+        .electionTimeoutMax(Duration.ofMillis(1_600))
+        .logSegmentBytes(64L * MIB)
+        .logPreallocatedBytes(64 << 10)
+        .logCacheBytes(64L * MIB)
+        .entryBytes(8 * MIB)
+        .pendingEntries(64)
+        .pendingBytes(64L * MIB)
+        .snapshotLogBytes(256L * MIB)
+        .snapshotsKept(2)
+        .snapshotChunkBytes(4 * MIB)
+        .retryCacheExpiry(Duration.ofSeconds(5))
+        .readTimeout(Duration.ofSeconds(5))
+        .diskReserveBytes(0)
+        .refillBytesPerSecond(0)
+        .store(StoreOptions.defaults());
+  }
+
   public static RaftTuning defaults() {
-    return new RaftTuning(
-        Duration.ofMillis(1_000),
-        Duration.ofMillis(1_600),
-        64L * MIB,
-        64 << 10,
-        64L * MIB,
-        8 * MIB,
-        64,
-        64L * MIB,
-        256L * MIB,
-        2,
-        4 * MIB,
-        Duration.ofSeconds(5),
-        Duration.ofSeconds(5),
-        0,
-        0,
-        StoreOptions.defaults());
+    return builder().build();
   }
 
-  public RaftTuning withElectionTimeout(Duration min, Duration max) {
-    Copy copy = new Copy();
-    copy.electionTimeoutMin = min;
-    copy.electionTimeoutMax = max;
-    return copy.build();
-  }
-
-  public RaftTuning withRefillBytesPerSecond(long bytes) {
-    Copy copy = new Copy();
-    copy.refillBytesPerSecond = bytes;
-    return copy.build();
-  }
-
-  public RaftTuning withLogSegments(long segmentBytes, long preallocatedBytes) {
-    Copy copy = new Copy();
-    copy.logSegmentBytes = segmentBytes;
-    copy.logPreallocatedBytes = preallocatedBytes;
-    return copy.build();
-  }
-
-  public RaftTuning withLogMemory(long cacheBytes, long newPendingBytes) {
-    Copy copy = new Copy();
-    copy.logCacheBytes = cacheBytes;
-    copy.pendingBytes = newPendingBytes;
-    return copy.build();
-  }
-
-  public RaftTuning withSnapshotLogBytes(long bytes) {
-    Copy copy = new Copy();
-    copy.snapshotLogBytes = bytes;
-    return copy.build();
-  }
-
-  public RaftTuning withReadTimeout(Duration timeout) {
-    Copy copy = new Copy();
-    copy.readTimeout = timeout;
-    return copy.build();
-  }
-
-  public RaftTuning withRetryCacheExpiry(Duration expiry) {
-    Copy copy = new Copy();
-    copy.retryCacheExpiry = expiry;
-    return copy.build();
-  }
-
-  public RaftTuning withDiskReserveBytes(long bytes) {
-    Copy copy = new Copy();
-    copy.diskReserveBytes = bytes;
-    return copy.build();
-  }
-
-  public RaftTuning withStore(StoreOptions options) {
-    Copy copy = new Copy();
-    copy.store = options;
-    return copy.build();
+  public Builder toBuilder() {
+    return new AutoBuilder_RaftTuning_Builder(this);
   }
 
   private static void requirePositive(String name, long value) {
@@ -153,39 +102,42 @@ public record RaftTuning(
     }
   }
 
-  /** A mutable copy of the settings that have a {@code with} method. */
-  private final class Copy {
-    Duration electionTimeoutMin = electionTimeoutMin();
-    Duration electionTimeoutMax = electionTimeoutMax();
-    long logSegmentBytes = logSegmentBytes();
-    long logPreallocatedBytes = logPreallocatedBytes();
-    long logCacheBytes = logCacheBytes();
-    long pendingBytes = pendingBytes();
-    long snapshotLogBytes = snapshotLogBytes();
-    Duration retryCacheExpiry = retryCacheExpiry();
-    Duration readTimeout = readTimeout();
-    long diskReserveBytes = diskReserveBytes();
-    long refillBytesPerSecond = refillBytesPerSecond();
-    StoreOptions store = store();
+  @AutoBuilder
+  public interface Builder {
+    Builder electionTimeoutMin(Duration value);
 
-    RaftTuning build() {
-      return new RaftTuning(
-          electionTimeoutMin,
-          electionTimeoutMax,
-          logSegmentBytes,
-          logPreallocatedBytes,
-          logCacheBytes,
-          entryBytes,
-          pendingEntries,
-          pendingBytes,
-          snapshotLogBytes,
-          snapshotsKept,
-          snapshotChunkBytes,
-          retryCacheExpiry,
-          readTimeout,
-          diskReserveBytes,
-          refillBytesPerSecond,
-          store);
-    }
+    Builder electionTimeoutMax(Duration value);
+
+    Builder logSegmentBytes(long value);
+
+    Builder logPreallocatedBytes(long value);
+
+    Builder logCacheBytes(long value);
+
+    Builder entryBytes(int value);
+
+    Builder pendingEntries(int value);
+
+    Builder pendingBytes(long value);
+
+    Builder snapshotLogBytes(long value);
+
+    Builder snapshotsKept(int value);
+
+    Builder snapshotChunkBytes(int value);
+
+    Builder retryCacheExpiry(Duration value);
+
+    Builder readTimeout(Duration value);
+
+    Builder diskReserveBytes(long value);
+
+    Builder refillBytesPerSecond(long value);
+
+    Builder store(StoreOptions value);
+
+    StoreOptions.Builder storeBuilder();
+
+    RaftTuning build();
   }
 }

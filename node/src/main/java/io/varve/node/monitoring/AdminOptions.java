@@ -1,5 +1,6 @@
 package io.varve.node.monitoring;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.config.HostAndPort;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,25 +24,33 @@ public record AdminOptions(
     }
   }
 
-  /**
-   * Any free loopback port, 64 connections, 10 s. Loopback because the port is unauthenticated; any
-   * free port because several nodes may share a machine.
-   */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_AdminOptions_Builder()
+        // Loopback, because the port is unauthenticated; any port, because nodes may share a host.
+        .listen(new HostAndPort("127.0.0.1", 0))
+        .maxConnections(64)
+        .requestTimeout(Duration.ofSeconds(10));
+  }
+
   public static AdminOptions defaults() {
-    return new AdminOptions(
-        Optional.of(new HostAndPort("127.0.0.1", 0)), 64, Duration.ofSeconds(10));
+    return builder().build();
   }
 
-  public AdminOptions withListen(HostAndPort address) {
-    return new AdminOptions(Optional.of(address), maxConnections, requestTimeout);
+  public Builder toBuilder() {
+    return new AutoBuilder_AdminOptions_Builder(this);
   }
 
-  /** Returns a copy with the admin port disabled. */
-  public AdminOptions off() {
-    return new AdminOptions(Optional.empty(), maxConnections, requestTimeout);
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder listen(Optional<HostAndPort> value);
 
-  public AdminOptions withConnections(int connections, Duration timeout) {
-    return new AdminOptions(listen, connections, timeout);
+    Builder maxConnections(int value);
+
+    Builder requestTimeout(Duration value);
+
+    Builder listen(HostAndPort value);
+
+    AdminOptions build();
   }
 }

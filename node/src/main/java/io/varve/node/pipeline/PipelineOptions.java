@@ -1,5 +1,6 @@
 package io.varve.node.pipeline;
 
+import com.google.auto.value.AutoBuilder;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -41,82 +42,57 @@ public record PipelineOptions(
     require(sweepInterval.toNanos() > 0, "sweepInterval");
   }
 
-  /** Limits chosen by measurement, the system clocks, and secure random salts. */
+  /** Returns a builder with the defaults. The limits were chosen by measurement. */
+  public static Builder builder() {
+    return new AutoBuilder_PipelineOptions_Builder()
+        .maxQueuedAppends(65_536)
+        .maxQueuedBytes(64L << 20)
+        .maxEntryAppends(4_096)
+        .maxEntryBytes(1 << 20)
+        .maxInFlight(2)
+        .sweepInterval(Duration.ofMillis(25))
+        .clock(InstantSource.system())
+        .nanoTime(System::nanoTime)
+        .saltSeeds(new SaltSeeds(new SecureRandom()))
+        .logQuota(LogQuota.NONE);
+  }
+
   public static PipelineOptions defaults() {
-    return new PipelineOptions(
-        65_536,
-        64L << 20,
-        4_096,
-        1 << 20,
-        2,
-        Duration.ofMillis(25),
-        InstantSource.system(),
-        System::nanoTime,
-        new SaltSeeds(new SecureRandom()),
-        LogQuota.NONE);
+    return builder().build();
   }
 
-  public PipelineOptions withQueue(int appends, long bytes) {
-    return new PipelineOptions(
-        appends,
-        bytes,
-        maxEntryAppends,
-        maxEntryBytes,
-        maxInFlight,
-        sweepInterval,
-        clock,
-        nanoTime,
-        saltSeeds,
-        logQuota);
-  }
-
-  public PipelineOptions withLogQuota(LogQuota quota) {
-    return new PipelineOptions(
-        maxQueuedAppends,
-        maxQueuedBytes,
-        maxEntryAppends,
-        maxEntryBytes,
-        maxInFlight,
-        sweepInterval,
-        clock,
-        nanoTime,
-        saltSeeds,
-        quota);
-  }
-
-  public PipelineOptions withMaxInFlight(int entries) {
-    return new PipelineOptions(
-        maxQueuedAppends,
-        maxQueuedBytes,
-        maxEntryAppends,
-        maxEntryBytes,
-        entries,
-        sweepInterval,
-        clock,
-        nanoTime,
-        saltSeeds,
-        logQuota);
-  }
-
-  /** Returns a copy with other clocks and another source of salts. */
-  public PipelineOptions withClocksAndSalts(
-      InstantSource newClock, LongSupplier newNanoTime, Supplier<byte[]> newSaltSeeds) {
-    return new PipelineOptions(
-        maxQueuedAppends,
-        maxQueuedBytes,
-        maxEntryAppends,
-        maxEntryBytes,
-        maxInFlight,
-        sweepInterval,
-        newClock,
-        newNanoTime,
-        newSaltSeeds,
-        logQuota);
+  public Builder toBuilder() {
+    return new AutoBuilder_PipelineOptions_Builder(this);
   }
 
   private static void require(boolean holds, String name) {
     if (!holds) {
       throw new IllegalArgumentException(name + " must be positive");
     }
+  }
+
+  @AutoBuilder
+  public interface Builder {
+    Builder maxQueuedAppends(int value);
+
+    Builder maxQueuedBytes(long value);
+
+    Builder maxEntryAppends(int value);
+
+    Builder maxEntryBytes(int value);
+
+    Builder maxInFlight(int value);
+
+    Builder sweepInterval(Duration value);
+
+    Builder clock(InstantSource value);
+
+    Builder nanoTime(LongSupplier value);
+
+    Builder saltSeeds(Supplier<byte[]> value);
+
+    Builder logQuota(LogQuota value);
+
+    PipelineOptions build();
   }
 }

@@ -32,7 +32,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 public final class Salvage {
   /** Small, because the node's own store may be open at the same time. */
   private static final StoreOptions OPTIONS =
-      StoreOptions.defaults().withBlockCacheBytes(8 << 20).withWriteBufferBytes(16 << 20);
+      StoreOptions.builder().blockCacheBytes(8 << 20).writeBufferBytes(16 << 20).build();
 
   private final DataLayout layout;
   private final NodeIdentity identity;

@@ -1,5 +1,6 @@
 package io.varve.node.read;
 
+import com.google.auto.value.AutoBuilder;
 import java.time.Duration;
 
 /**
@@ -39,9 +40,26 @@ public record ReadLimits(
     }
   }
 
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_ReadLimits_Builder()
+        .workers(2)
+        .maxStreams(4_096)
+        .batchEvents(256)
+        .batchBytes(256 << 10)
+        .windowEvents(4_096)
+        .windowBytes(8 << 20)
+        .historyCacheBytes(128 << 20)
+        .checkpointPositions(1_000)
+        .checkpointInterval(Duration.ofSeconds(1));
+  }
+
   public static ReadLimits defaults() {
-    return new ReadLimits(
-        2, 4_096, 256, 256 << 10, 4_096, 8 << 20, 128 << 20, 1_000, Duration.ofSeconds(1));
+    return builder().build();
+  }
+
+  public Builder toBuilder() {
+    return new AutoBuilder_ReadLimits_Builder(this);
   }
 
   /** Events per subscription message. Each message costs both sides a thread handoff. */
@@ -57,68 +75,26 @@ public record ReadLimits(
     return Math.max(1, batchBytes / 2);
   }
 
-  public ReadLimits withSizes(int newBatchEvents, int newWindowEvents, int newCheckpointPositions) {
-    return new ReadLimits(
-        workers,
-        maxStreams,
-        newBatchEvents,
-        batchBytes,
-        newWindowEvents,
-        windowBytes,
-        historyCacheBytes,
-        newCheckpointPositions,
-        checkpointInterval);
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder workers(int value);
 
-  ReadLimits withCheckpointInterval(Duration newCheckpointInterval) {
-    return new ReadLimits(
-        workers,
-        maxStreams,
-        batchEvents,
-        batchBytes,
-        windowEvents,
-        windowBytes,
-        historyCacheBytes,
-        checkpointPositions,
-        newCheckpointInterval);
-  }
+    Builder maxStreams(int value);
 
-  public ReadLimits withMaxStreams(int newMaxStreams) {
-    return new ReadLimits(
-        workers,
-        newMaxStreams,
-        batchEvents,
-        batchBytes,
-        windowEvents,
-        windowBytes,
-        historyCacheBytes,
-        checkpointPositions,
-        checkpointInterval);
-  }
+    Builder batchEvents(int value);
 
-  public ReadLimits withWorkers(int newWorkers) {
-    return new ReadLimits(
-        newWorkers,
-        maxStreams,
-        batchEvents,
-        batchBytes,
-        windowEvents,
-        windowBytes,
-        historyCacheBytes,
-        checkpointPositions,
-        checkpointInterval);
-  }
+    Builder batchBytes(int value);
 
-  public ReadLimits withHistoryCacheBytes(long bytes) {
-    return new ReadLimits(
-        workers,
-        maxStreams,
-        batchEvents,
-        batchBytes,
-        windowEvents,
-        windowBytes,
-        bytes,
-        checkpointPositions,
-        checkpointInterval);
+    Builder windowEvents(int value);
+
+    Builder windowBytes(int value);
+
+    Builder historyCacheBytes(long value);
+
+    Builder checkpointPositions(int value);
+
+    Builder checkpointInterval(Duration value);
+
+    ReadLimits build();
   }
 }

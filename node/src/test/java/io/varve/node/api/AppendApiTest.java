@@ -369,7 +369,11 @@ class AppendApiTest {
             directory.resolve("bounded"),
             bounds ->
                 new LocalNode.Bounds(
-                    bounds.pipeline().withQueue(3, 1 << 20).withMaxInFlight(1),
+                    bounds.pipeline().toBuilder()
+                        .maxQueuedAppends(3)
+                        .maxQueuedBytes(1 << 20)
+                        .maxInFlight(1)
+                        .build(),
                     bounds.routing(),
                     bounds.reads(),
                     bounds.api(),

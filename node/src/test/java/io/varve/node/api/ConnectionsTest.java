@@ -33,7 +33,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +52,7 @@ class ConnectionsTest {
   @TempDir private Path directory;
   private Optional<LocalNode> node = Optional.empty();
 
-  private LocalNode start(UnaryOperator<ConnectionOptions> change) {
+  private LocalNode start(ConnectionOptions connections) {
     LocalNode started =
         new LocalNode(
             directory.resolve("n1"),
@@ -62,7 +61,7 @@ class ConnectionsTest {
                     bounds.pipeline(),
                     bounds.routing(),
                     bounds.reads(),
-                    bounds.api().withConnections(change.apply(ConnectionOptions.defaults())),
+                    bounds.api().toBuilder().connections(connections).build(),
                     bounds.limits(),
                     bounds.dedupWindow()));
     node = Optional.of(started);
@@ -90,7 +89,7 @@ class ConnectionsTest {
 
   @Test
   void connectionsOverLimitAreRejectedUntilOthersClose() throws Exception {
-    LocalNode node = start(connections -> connections.withMaxConnections(1));
+    LocalNode node = start(ConnectionOptions.builder().maxConnections(1).build());
     ManagedChannel first = LocalNode.connect(node.address());
     ManagedChannel second = LocalNode.connect(node.address());
     ManagedChannel third = LocalNode.connect(node.address());
@@ -125,7 +124,8 @@ class ConnectionsTest {
 
   @Test
   void idleConnectionIsClosedAndActiveOneStaysOpen() throws Exception {
-    LocalNode node = start(connections -> connections.withConnectionIdle(Duration.ofSeconds(4)));
+    LocalNode node =
+        start(ConnectionOptions.builder().connectionIdle(Duration.ofSeconds(4)).build());
     ManagedChannel busy = LocalNode.connect(node.address());
     try {
       var subscription = stub(busy).subscribe(SubscribeRequest.getDefaultInstance());
@@ -144,7 +144,7 @@ class ConnectionsTest {
 
   @Test
   void excessivePingsTriggerGoaway() throws Exception {
-    LocalNode node = start(UnaryOperator.identity());
+    LocalNode node = start(ConnectionOptions.defaults());
     try (Socket socket = connect(node)) {
       OutputStream out = socket.getOutputStream();
       sendPreface(out);
@@ -163,8 +163,10 @@ class ConnectionsTest {
   void unresponsiveClientIsDisconnected() throws Exception {
     LocalNode node =
         start(
-            connections ->
-                connections.withKeepAlive(Duration.ofMillis(200), Duration.ofMillis(200)));
+            ConnectionOptions.builder()
+                .keepAliveTime(Duration.ofMillis(200))
+                .keepAliveTimeout(Duration.ofMillis(200))
+                .build());
     try (Socket socket = connect(node)) {
       sendPreface(socket.getOutputStream());
       // Read everything, and never respond.
@@ -175,7 +177,7 @@ class ConnectionsTest {
 
   @Test
   void callsAreCountedByMethodAndCode() throws Exception {
-    LocalNode node = start(UnaryOperator.identity());
+    LocalNode node = start(ConnectionOptions.defaults());
     node.stub().append(request(append("a", "T")));
     assertThat(errorOf(() -> node.stub().append(AppendRequest.getDefaultInstance())).getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);

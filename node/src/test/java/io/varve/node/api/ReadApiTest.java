@@ -293,7 +293,7 @@ class ReadApiTest {
                 new LocalNode.Bounds(
                     bounds.pipeline(),
                     bounds.routing(),
-                    bounds.reads().withMaxStreams(2),
+                    bounds.reads().toBuilder().maxStreams(2).build(),
                     bounds.api(),
                     bounds.limits(),
                     bounds.dedupWindow()))) {

@@ -23,8 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ActivationTest {
 
   private static final RaftTuning OLDER =
-      TestCluster.STEADY.withStore(
-          TestCluster.STEADY.store().withFormatLevel(Capability.FIRST_LEVEL));
+      TestCluster.STEADY.toBuilder()
+          .store(TestCluster.STEADY.store().toBuilder().formatLevel(Capability.FIRST_LEVEL).build())
+          .build();
 
   @TempDir private Path directory;
 

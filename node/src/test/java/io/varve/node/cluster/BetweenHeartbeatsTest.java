@@ -23,9 +23,11 @@ import org.junit.jupiter.api.Timeout;
 class BetweenHeartbeatsTest extends WithOwnCluster {
   /** Heartbeats every 15 s, so faster progress must have another cause. */
   private static final RaftTuning RARE_HEARTBEATS =
-      TestCluster.STEADY
-          .withElectionTimeout(Duration.ofSeconds(30), Duration.ofSeconds(31))
-          .withReadTimeout(Eventually.TIMEOUT);
+      TestCluster.STEADY.toBuilder()
+          .electionTimeoutMin(Duration.ofSeconds(30))
+          .electionTimeoutMax(Duration.ofSeconds(31))
+          .readTimeout(Eventually.TIMEOUT)
+          .build();
 
   private static final Duration BEFORE_A_HEARTBEAT = Duration.ofSeconds(12);
 
@@ -36,9 +38,11 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
         TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.STEADY
-                    .withElectionTimeout(Duration.ofSeconds(20), Duration.ofSeconds(21))
-                    .withReadTimeout(Duration.ofSeconds(4)))
+                TestCluster.STEADY.toBuilder()
+                    .electionTimeoutMin(Duration.ofSeconds(20))
+                    .electionTimeoutMax(Duration.ofSeconds(21))
+                    .readTimeout(Duration.ofSeconds(4))
+                    .build())
             .start()
             .awaitReady();
     cluster.append("s", 1);

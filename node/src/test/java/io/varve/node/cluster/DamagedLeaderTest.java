@@ -35,9 +35,11 @@ class DamagedLeaderTest extends WithOwnCluster {
         TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.QUICK
-                    .withSnapshotLogBytes(snapshotLogBytes)
-                    .withLogSegments(128 * KIB, 16 * KIB))
+                TestCluster.QUICK.toBuilder()
+                    .snapshotLogBytes(snapshotLogBytes)
+                    .logSegmentBytes(128 * KIB)
+                    .logPreallocatedBytes(16 * KIB)
+                    .build())
             .start()
             .awaitReady();
     leader = cluster.awaitLeader();

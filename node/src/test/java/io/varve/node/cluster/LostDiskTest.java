@@ -48,7 +48,8 @@ class LostDiskTest {
   @Test
   void wipedFollowerCatchesUpAndBecomesVoter() {
     cluster =
-        TestCluster.raftOnly(directory, 3, TestCluster.QUICK.withSnapshotLogBytes(256 * KIB))
+        TestCluster.raftOnly(
+                directory, 3, TestCluster.QUICK.toBuilder().snapshotLogBytes(256 * KIB).build())
             .start()
             .awaitReady();
     cluster.appendBytes(1_000 * KIB, 4 * KIB);
@@ -201,7 +202,8 @@ class LostDiskTest {
   @Test
   void deletedStoreIsRebuiltOnRestart() {
     cluster =
-        TestCluster.raftOnly(directory, 3, TestCluster.QUICK.withSnapshotLogBytes(256 * KIB))
+        TestCluster.raftOnly(
+                directory, 3, TestCluster.QUICK.toBuilder().snapshotLogBytes(256 * KIB).build())
             .start()
             .awaitReady();
     long head = cluster.appendBytes(1_000 * KIB, 4 * KIB);

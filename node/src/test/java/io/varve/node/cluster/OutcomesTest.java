@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 class OutcomesTest extends WithOwnCluster {
   /** For read barriers that must succeed, however slowly. */
   private static final RaftTuning LONG_READ_TIMEOUT =
-      TestCluster.QUICK.withReadTimeout(Eventually.TIMEOUT);
+      TestCluster.QUICK.toBuilder().readTimeout(Eventually.TIMEOUT).build();
 
   private static Append append(String source) {
     return Append.newBuilder().addEvents(TestCluster.event(source, 10)).build();
@@ -41,7 +41,9 @@ class OutcomesTest extends WithOwnCluster {
   void restartWithinRetryCacheExpiryReturnsNoStaleOutcomes() {
     cluster =
         TestCluster.raftOnly(
-                directory, 3, TestCluster.STEADY.withRetryCacheExpiry(Eventually.TIMEOUT))
+                directory,
+                3,
+                TestCluster.STEADY.toBuilder().retryCacheExpiry(Eventually.TIMEOUT).build())
             .start()
             .awaitReady();
     for (int round = 0; round < 3; round++) {
@@ -186,7 +188,9 @@ class OutcomesTest extends WithOwnCluster {
   void readBarrierFailsWithoutQuorum() {
     cluster =
         TestCluster.raftOnly(
-                directory, 3, TestCluster.QUICK.withReadTimeout(Duration.ofMillis(700)))
+                directory,
+                3,
+                TestCluster.QUICK.toBuilder().readTimeout(Duration.ofMillis(700)).build())
             .start()
             .awaitReady();
     String alone = cluster.ids().get(0);

@@ -36,9 +36,11 @@ class ScrubRepairTest extends WithOwnCluster {
         TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.STEADY
-                    .withSnapshotLogBytes(Long.MAX_VALUE)
-                    .withLogSegments(128 * KIB, 16 * KIB))
+                TestCluster.STEADY.toBuilder()
+                    .snapshotLogBytes(Long.MAX_VALUE)
+                    .logSegmentBytes(128 * KIB)
+                    .logPreallocatedBytes(16 * KIB)
+                    .build())
             .start()
             .awaitReady();
     cluster.appendBytes(KIB * KIB, 4 * KIB);

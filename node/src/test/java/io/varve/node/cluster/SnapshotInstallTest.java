@@ -30,9 +30,11 @@ class SnapshotInstallTest extends WithOwnCluster {
         TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.STEADY
-                    .withSnapshotLogBytes(512 * KIB)
-                    .withLogSegments(128 * KIB, 16 * KIB))
+                TestCluster.STEADY.toBuilder()
+                    .snapshotLogBytes(512 * KIB)
+                    .logSegmentBytes(128 * KIB)
+                    .logPreallocatedBytes(16 * KIB)
+                    .build())
             .start()
             .awaitReady();
     cluster.append("first", 10);
@@ -87,9 +89,11 @@ class SnapshotInstallTest extends WithOwnCluster {
         TestCluster.raftOnly(
                 directory,
                 1,
-                TestCluster.STEADY
-                    .withSnapshotLogBytes(256 * KIB)
-                    .withLogSegments(64 * KIB, 16 * KIB))
+                TestCluster.STEADY.toBuilder()
+                    .snapshotLogBytes(256 * KIB)
+                    .logSegmentBytes(64 * KIB)
+                    .logPreallocatedBytes(16 * KIB)
+                    .build())
             .start()
             .awaitReady();
     cluster.appendBytes(100 * KIB, KIB);
@@ -117,7 +121,11 @@ class SnapshotInstallTest extends WithOwnCluster {
         TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.STEADY.withSnapshotLogBytes(16L * MIB).withLogSegments(8 * MIB, MIB))
+                TestCluster.STEADY.toBuilder()
+                    .snapshotLogBytes(16L * MIB)
+                    .logSegmentBytes(8 * MIB)
+                    .logPreallocatedBytes(MIB)
+                    .build())
             .start()
             .awaitReady();
     String wiped = cluster.othersThan(cluster.awaitLeader()).get(0);

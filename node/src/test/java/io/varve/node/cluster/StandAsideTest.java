@@ -133,6 +133,6 @@ class StandAsideTest extends WithOwnCluster {
                 config.dataDirectory(),
                 config.members(),
                 config.founding(),
-                config.tuning().withDiskReserveBytes(bytes)));
+                config.tuning().toBuilder().diskReserveBytes(bytes).build()));
   }
 }

@@ -179,7 +179,8 @@ class AdminServerTest {
 
   @Test
   void connectionIsClosedAfterMaxLifetime() throws Exception {
-    serveInstead(AdminOptions.defaults().withConnections(2, Duration.ofMillis(300)));
+    serveInstead(
+        AdminOptions.builder().maxConnections(2).requestTimeout(Duration.ofMillis(300)).build());
     try (Socket socket = connect()) {
       socket.getOutputStream().write("GET /live HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
@@ -188,7 +189,8 @@ class AdminServerTest {
 
   @Test
   void tooManyConnectionsAreClosedAtOnce() throws Exception {
-    serveInstead(AdminOptions.defaults().withConnections(2, Duration.ofMinutes(5)));
+    serveInstead(
+        AdminOptions.builder().maxConnections(2).requestTimeout(Duration.ofMinutes(5)).build());
     Socket first = connect();
     Socket second = connect();
     try (first;

@@ -40,9 +40,11 @@ class AppendPipelineTest {
   private final GatedReplicator raft = new GatedReplicator();
   private final AtomicLong nanoTime = new AtomicLong(1_000_000);
   private final PipelineOptions options =
-      PipelineOptions.defaults()
-          .withMaxInFlight(1)
-          .withClocksAndSalts(InstantSource.fixed(NOW), System::nanoTime, SALT::clone);
+      PipelineOptions.builder()
+          .maxInFlight(1)
+          .clock(InstantSource.fixed(NOW))
+          .saltSeeds(SALT::clone)
+          .build();
   private AppendPipeline pipeline = AppendPipeline.start(raft, options);
 
   @AfterEach
@@ -57,7 +59,7 @@ class AppendPipelineTest {
 
   /** Returns options with a clock that only the test advances. */
   private PipelineOptions withManualClock() {
-    return options.withClocksAndSalts(InstantSource.fixed(NOW), nanoTime::get, SALT::clone);
+    return options.toBuilder().nanoTime(nanoTime::get).build();
   }
 
   private List<TestAppend> submit(String... names) {
@@ -73,7 +75,7 @@ class AppendPipelineTest {
   @Test
   void isBlockedDistinguishesBlockedThreadFromIdleThread() throws Exception {
     CompletableFuture<byte[]> salt = new CompletableFuture<>();
-    restart(options.withClocksAndSalts(InstantSource.fixed(NOW), nanoTime::get, salt::join));
+    restart(options.toBuilder().nanoTime(nanoTime::get).saltSeeds(salt::join).build());
     try {
       submit("a");
       Eventually.holds(
@@ -105,7 +107,12 @@ class AppendPipelineTest {
   void metricsCountEachAppendOnceByOutcome() throws Exception {
     Metrics metrics = new Metrics();
     pipeline.close();
-    pipeline = AppendPipeline.start(raft, AppendCheck.NONE, options.withQueue(3, 1 << 20), metrics);
+    pipeline =
+        AppendPipeline.start(
+            raft,
+            AppendCheck.NONE,
+            options.toBuilder().maxQueuedAppends(3).maxQueuedBytes(1 << 20).build(),
+            metrics);
 
     List<TestAppend> decided = submit("a");
     GatedReplicator.Entry entry = raft.take();
@@ -191,7 +198,7 @@ class AppendPipelineTest {
 
   @Test
   void entriesInFlightAreLimited() throws Exception {
-    restart(options.withMaxInFlight(2));
+    restart(options.toBuilder().maxInFlight(2).build());
     submit("a");
     GatedReplicator.Entry first = raft.take();
     submit("b");
@@ -258,7 +265,7 @@ class AppendPipelineTest {
 
   @Test
   void queueRejectsAppendsOverCountLimit() throws Exception {
-    restart(options.withQueue(2, 1 << 20));
+    restart(options.toBuilder().maxQueuedAppends(2).maxQueuedBytes(1 << 20).build());
     submit("in flight");
     GatedReplicator.Entry first = raft.take();
     List<TestAppend> appends = submit("a", "b", "c");
@@ -282,7 +289,7 @@ class AppendPipelineTest {
 
   @Test
   void queueEnforcesByteLimitButAdmitsOneOversizedAppend() throws Exception {
-    restart(options.withQueue(100, 1_000));
+    restart(options.toBuilder().maxQueuedAppends(100).maxQueuedBytes(1_000).build());
     submit("in flight");
     GatedReplicator.Entry first = raft.take();
     pipeline.submit(TestAppend.sized("large", 5_000));
@@ -443,7 +450,7 @@ class AppendPipelineTest {
             raft,
             AppendCheck.NONE,
             new DeferredChecks.Workers(Runnable::run, Runnable::run),
-            options.withMaxInFlight(2),
+            options.toBuilder().maxInFlight(2).build(),
             new Metrics(),
             () -> {});
     for (String name : List.of("a", "b", "c", "d")) {

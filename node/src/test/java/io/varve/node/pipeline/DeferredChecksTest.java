@@ -34,7 +34,7 @@ class DeferredChecksTest {
           raft,
           new Check(),
           new DeferredChecks.Workers(tasks::add, longTasks::add),
-          options.withClocksAndSalts(options.clock(), () -> now, options.saltSeeds()),
+          options.toBuilder().nanoTime(() -> now).build(),
           new Metrics(),
           () -> {});
 

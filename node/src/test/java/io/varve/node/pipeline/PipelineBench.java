@@ -37,7 +37,7 @@ public final class PipelineBench {
     try (AutoCloseable closing = core ? local() : new Nothing()) {
       Replicator replicator = (Replicator) closing;
       AppendPipeline pipeline =
-          AppendPipeline.start(replicator, PipelineOptions.defaults().withMaxInFlight(entries));
+          AppendPipeline.start(replicator, PipelineOptions.builder().maxInFlight(entries).build());
       for (int round = 0; round < seconds; round++) {
         run(pipeline, inFlight);
       }

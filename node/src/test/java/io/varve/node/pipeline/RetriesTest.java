@@ -161,13 +161,13 @@ class RetriesTest {
         List.of(activation, CommandFactory.create(List.of(TENANT), Instant.now()))) {
       var unused = raft.replicate(command.setFormat(Capability.NEWEST_LEVEL).build()).join();
     }
-    PipelineOptions options = PipelineOptions.defaults().withMaxInFlight(3);
+    PipelineOptions options = PipelineOptions.builder().maxInFlight(3).build();
     batcher =
         new Batcher(
             new Leader(),
             new Check(),
             new DeferredChecks.Workers(Runnable::run, Runnable::run),
-            options.withClocksAndSalts(options.clock(), nanoTime::get, options.saltSeeds()),
+            options.toBuilder().nanoTime(nanoTime::get).build(),
             new Metrics(),
             () -> {});
   }

@@ -42,15 +42,10 @@ class PurgeTest extends WithClusterApi {
         TestCluster.whole(
             directory,
             nodes,
-            config ->
-                config
-                    .withRaft(raft -> raft.withDiskReserveBytes(reserveBytes))
-                    .withPipeline(
-                        options ->
-                            options.withClocksAndSalts(
-                                () -> erasedAt.plus(elapsed),
-                                options.nanoTime(),
-                                options.saltSeeds())));
+            config -> {
+              config.raftBuilder().diskReserveBytes(reserveBytes);
+              config.pipelineBuilder().clock(() -> erasedAt.plus(elapsed));
+            });
     cluster.withFastClock().start().awaitReady();
     eraseMarkedEvent();
   }

@@ -26,10 +26,7 @@ class QuotaCompactionTest extends WithClusterApi {
 
   private void start(int nodes) {
     cluster =
-        TestCluster.whole(
-            directory,
-            nodes,
-            config -> config.withPipeline(options -> options.withLogQuota(quota)));
+        TestCluster.whole(directory, nodes, config -> config.pipelineBuilder().logQuota(quota));
     cluster.withFastClock().start().awaitReady();
   }
 

@@ -28,7 +28,13 @@ class CommitGuardTest extends WithOwnCluster {
   void heartbeatDoesNotCommitADeposedLeadersFirstEntry() throws IOException {
     Duration hour = Duration.ofHours(1);
     cluster =
-        TestCluster.raftOnly(directory, 3, TestCluster.STEADY.withElectionTimeout(hour, hour))
+        TestCluster.raftOnly(
+                directory,
+                3,
+                TestCluster.STEADY.toBuilder()
+                    .electionTimeoutMin(hour)
+                    .electionTimeoutMax(hour)
+                    .build())
             .start();
     follower = Eventually.value("n3 to start", Eventually.TIMEOUT, cluster.node("n3")::raft);
     RaftLog log = follower.division().getRaftLog();

@@ -80,7 +80,13 @@ class RaftMemberTest extends WithOwnCluster {
   void ratisDrawsLongerElectionTimeoutsAfterTermsWithoutALeader() throws Exception {
     Duration timeout = Duration.ofSeconds(5);
     cluster =
-        TestCluster.raftOnly(directory, 1, TestCluster.STEADY.withElectionTimeout(timeout, timeout))
+        TestCluster.raftOnly(
+                directory,
+                1,
+                TestCluster.STEADY.toBuilder()
+                    .electionTimeoutMin(timeout)
+                    .electionTimeoutMax(timeout)
+                    .build())
             .start()
             .awaitReady();
     RaftServer.Division division = member("n1").division();
@@ -146,7 +152,13 @@ class RaftMemberTest extends WithOwnCluster {
   void onlyVoterLeadsWithoutWaitingForItsElectionTimeout() {
     Duration hour = Duration.ofHours(1);
     cluster =
-        TestCluster.raftOnly(directory, 1, TestCluster.STEADY.withElectionTimeout(hour, hour));
+        TestCluster.raftOnly(
+            directory,
+            1,
+            TestCluster.STEADY.toBuilder()
+                .electionTimeoutMin(hour)
+                .electionTimeoutMax(hour)
+                .build());
 
     assertThat(cluster.start().awaitLeader()).isEqualTo("n1");
     cluster.stop();

@@ -72,7 +72,12 @@ class HistoryCacheTest {
         raft,
         new AppendValidator(AppendLimits.defaults()),
         () -> LocalReplicator.LOG_IDENTITY,
-        ReadLimits.defaults().withSizes(PAGE_EVENTS, 1, 1_000).withHistoryCacheBytes(cacheBytes));
+        ReadLimits.builder()
+            .batchEvents(PAGE_EVENTS)
+            .windowEvents(1)
+            .checkpointPositions(1_000)
+            .historyCacheBytes(cacheBytes)
+            .build());
   }
 
   @Tag("integration")

@@ -76,7 +76,7 @@ class LogReadsTest {
     raft.close();
   }
 
-  private void open(UnaryOperator<ReadLimits> change) {
+  private void open(UnaryOperator<ReadLimits.Builder> change) {
     reads =
         new LogReads(
             raft.reader(),
@@ -84,11 +84,11 @@ class LogReadsTest {
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,
-            change.apply(ReadLimits.defaults()));
+            change.apply(ReadLimits.builder()).build());
     raft.onHeadMoved(reads::headMoved);
   }
 
-  private void reopen(UnaryOperator<ReadLimits> change) {
+  private void reopen(UnaryOperator<ReadLimits.Builder> change) {
     reads.close();
     open(change);
   }
@@ -371,7 +371,7 @@ class LogReadsTest {
   /** The client sees progress, and could resume from there on another node. */
   @Test
   void readReportsProgressWhileSkippingEvents() throws Exception {
-    reopen(options -> options.withSizes(256, 4_096, 5));
+    reopen(options -> options.batchEvents(256).windowEvents(4_096).checkpointPositions(5));
     commit("a", "T", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "U", "T");
     Filter filter = allBut(Filter.getDefaultInstance(), "U");
     PacedSink<ReadResponse> sink = PacedSink.eager();
@@ -397,7 +397,13 @@ class LogReadsTest {
     Filter filter = allBut(Filter.getDefaultInstance(), "U");
     PacedSink<SubscribeResponse> sink = PacedSink.eager();
     // Behind the window of recent events, so that it catches up from the store.
-    reopen(options -> options.withSizes(256, 4, 5).withCheckpointInterval(Duration.ofHours(1)));
+    reopen(
+        options ->
+            options
+                .batchEvents(256)
+                .windowEvents(4)
+                .checkpointPositions(5)
+                .checkpointInterval(Duration.ofHours(1)));
 
     reads.subscribe(SubscribeRequest.newBuilder().setFilter(filter).build(), sink, soon());
 
@@ -455,7 +461,7 @@ class LogReadsTest {
 
   @Test
   void readRespectsFlowControl() throws Exception {
-    reopen(options -> options.withSizes(2, 100, 100));
+    reopen(options -> options.batchEvents(2).windowEvents(100).checkpointPositions(100));
     commit("a", "T", "T", "T", "T", "T");
     PacedSink<ReadResponse> sink = PacedSink.paced();
     reads.read(all().build(), sink, soon());
@@ -476,7 +482,7 @@ class LogReadsTest {
 
   @Test
   void readResumesAfterIdleCursorIsClosed() throws Exception {
-    reopen(options -> options.withSizes(2, 100, 100));
+    reopen(options -> options.batchEvents(2).windowEvents(100).checkpointPositions(100));
     commit("a", "T", "T", "T", "T", "T");
     PacedSink<ReadResponse> forward = PacedSink.paced();
     PacedSink<ReadResponse> backward = PacedSink.paced();
@@ -502,7 +508,7 @@ class LogReadsTest {
 
   @Test
   void subscriptionResumesAfterIdleCursorIsClosed() throws Exception {
-    reopen(options -> options.withSizes(2, 2, 100));
+    reopen(options -> options.batchEvents(2).windowEvents(2).checkpointPositions(100));
     commit("a", "T", "T", "T", "T", "T");
     PacedSink<SubscribeResponse> sink = PacedSink.paced();
     reads.subscribe(SubscribeRequest.newBuilder().setSource("a").build(), sink, soon());
@@ -518,7 +524,7 @@ class LogReadsTest {
 
   @Test
   void streamLimitIsEnforcedAndCancellationFreesSlot() throws Exception {
-    reopen(options -> options.withMaxStreams(1));
+    reopen(options -> options.maxStreams(1));
     PacedSink<ReadResponse> first = PacedSink.paced();
     reads.read(all().build(), first, soon());
     Error refused = readError(all());
@@ -562,7 +568,7 @@ class LogReadsTest {
 
   @Test
   void catchUpBatchHasAtMost1024Events() throws Exception {
-    reopen(options -> options.withSizes(options.batchEvents(), 1, options.checkpointPositions()));
+    reopen(options -> options.windowEvents(1));
     for (int i = 0; i < 11; i++) {
       commit(Append.newBuilder().addAllEvents(Collections.nCopies(100, event("a", "T"))).build());
     }
@@ -651,7 +657,13 @@ class LogReadsTest {
   @Test
   void liveSubscriptionSendsCheckpointAfterManySkippedEvents() throws Exception {
     // Trigger checkpoints by skipped positions only, never by time.
-    reopen(options -> options.withSizes(256, 4_096, 5).withCheckpointInterval(Duration.ofHours(1)));
+    reopen(
+        options ->
+            options
+                .batchEvents(256)
+                .windowEvents(4_096)
+                .checkpointPositions(5)
+                .checkpointInterval(Duration.ofHours(1)));
     commit("a", "T", "U", "U", "U", "U", "U", "U");
     PacedSink<SubscribeResponse> sink =
         subscribe(SubscribeRequest.newBuilder().setFilter(ofType("T")));
@@ -666,7 +678,7 @@ class LogReadsTest {
 
   @Test
   void idleSubscriptionSendsCheckpointForTrailingSkippedEvents() throws Exception {
-    reopen(options -> options.withCheckpointInterval(Duration.ofMillis(300)));
+    reopen(options -> options.checkpointInterval(Duration.ofMillis(300)));
     PacedSink<SubscribeResponse> sink =
         subscribe(SubscribeRequest.newBuilder().setFilter(ofType("T")));
     assertThat(sink.next().getCaughtUp().getPosition()).isZero();
@@ -681,7 +693,7 @@ class LogReadsTest {
 
   @Test
   void laggingSubscriberGetsAllEventsAndAnotherCaughtUp() throws Exception {
-    reopen(options -> options.withSizes(3, 4, 100));
+    reopen(options -> options.batchEvents(3).windowEvents(4).checkpointPositions(100));
     PacedSink<SubscribeResponse> sink = PacedSink.paced();
     reads.subscribe(SubscribeRequest.getDefaultInstance(), sink, soon());
     sink.take(1);
@@ -702,7 +714,7 @@ class LogReadsTest {
 
   @Test
   void subscribersGetEveryMatchingEventOnceAtAnyPace() throws Exception {
-    reopen(options -> options.withSizes(4, 16, 50));
+    reopen(options -> options.batchEvents(4).windowEvents(16).checkpointPositions(50));
     Random random = new Random(7);
     List<PacedSink<SubscribeResponse>> sinks = new ArrayList<>();
     List<SubscribeRequest> requests =
@@ -794,7 +806,7 @@ class LogReadsTest {
   /** With all workers blocked, the closing thread runs the queued tasks. */
   @Test
   void shutdownFailsStreamWaitingForWorker() throws Exception {
-    reopen(options -> options.withWorkers(1));
+    reopen(options -> options.workers(1));
     CountDownLatch workerBlocked = new CountDownLatch(1);
     CompletableFuture<Void> resume = new CompletableFuture<>();
     PacedSink<SubscribeResponse> stuck = PacedSink.paced();

@@ -116,8 +116,11 @@ public final class SimulatedNode {
     Life() {
       Replicator replicator = between.apply(raft.of(id));
       PipelineOptions options =
-          PipelineOptions.defaults()
-              .withClocksAndSalts(() -> Instant.EPOCH, time::nanoTime, () -> new byte[16]);
+          PipelineOptions.builder()
+              .clock(() -> Instant.EPOCH)
+              .nanoTime(time::nanoTime)
+              .saltSeeds(() -> new byte[16])
+              .build();
       SteppedPipeline pipeline = new SteppedPipeline(replicator, options, this::onPipelineThread);
       this.router =
           new AppendRouter(

@@ -187,9 +187,10 @@ public final class LogStore implements AutoCloseable {
     NativeResources natives = new NativeResources();
     try {
       StoreOptions options =
-          StoreOptions.defaults()
-              .withFlushOnClose(false)
-              .withWriteBufferBytes(READERS_WRITE_BUFFER_BYTES);
+          StoreOptions.builder()
+              .flushOnClose(false)
+              .writeBufferBytes(READERS_WRITE_BUFFER_BYTES)
+              .build();
       LogStore store =
           open(
               directory,

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is on disk after closing, after a kill, and in a checkpoint. */
 class DurabilityTest {
 
-  private static final StoreOptions KILLED = StoreOptions.defaults().withFlushOnClose(false);
+  private static final StoreOptions KILLED = StoreOptions.builder().flushOnClose(false).build();
 
   @TempDir private Path directory;
 
@@ -123,7 +123,7 @@ class DurabilityTest {
   @Tag("integration")
   void cachesAndRestartsNeverChangeAnOutcome() {
     List<ByteString> entries = entries(60);
-    StoreOptions hardlyAnyCache = StoreOptions.defaults().withNameCacheBytes(1);
+    StoreOptions hardlyAnyCache = StoreOptions.builder().nameCacheBytes(1).build();
     Path cached = directory.resolve("cached");
     Path uncached = directory.resolve("uncached");
     Path restarted = directory.resolve("restarted");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FormatLevelTest {
 
   private static final StoreOptions OLDER =
-      StoreOptions.defaults().withFormatLevel(Capability.FIRST_LEVEL);
+      StoreOptions.builder().formatLevel(Capability.FIRST_LEVEL).build();
   private static final Command ACTIVATION =
       Command.newBuilder().setFormat(2).setActivation(Activation.getDefaultInstance()).build();
 

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Posting lists in blocks, with tails in memory, are equivalent to one row per position. */
 class ListBlocksTest {
   /** Tails are written every few entries. */
-  private static final StoreOptions SMALL = StoreOptions.defaults().withWriteBufferBytes(256 << 10);
+  private static final StoreOptions SMALL =
+      StoreOptions.builder().writeBufferBytes(256 << 10).build();
 
   @TempDir private Path directory;
 

@@ -262,7 +262,7 @@ class PageReadsTest {
 
   @Test
   void statisticsReportMemtablesCacheAndColumnFamilies() {
-    StoreOptions options = StoreOptions.defaults().withBlockCacheBytes(4 << 20);
+    StoreOptions options = StoreOptions.builder().blockCacheBytes(4 << 20).build();
     try (TestLog log = TestLog.open(directory, options)) {
       log.found(1_000, 1_000);
       for (int i = 0; i < 200; i++) {

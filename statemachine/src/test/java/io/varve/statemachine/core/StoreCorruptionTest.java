@@ -47,7 +47,7 @@ class StoreCorruptionTest {
   private static final int EVENTS = 3_000;
   private static final int FLIPS_PER_FILE = 4;
 
-  private static final StoreOptions OPTIONS = StoreOptions.defaults().withFlushOnClose(false);
+  private static final StoreOptions OPTIONS = StoreOptions.builder().flushOnClose(false).build();
 
   /** Queries that cover each kind of read, and much of each column family. */
   private static final Map<String, Function<LogReader, Object>> QUERIES = queries();
@@ -246,7 +246,7 @@ class StoreCorruptionTest {
     BitFlip.at(copy.resolve(labels), 800);
     Append more = append(TestLog.event("s1", "T1", "t0", "t1", "t2", "all"));
     // With this buffer size, every other entry writes the posting lists.
-    TestLog log = TestLog.open(copy, OPTIONS.withWriteBufferBytes(1 << 20));
+    TestLog log = TestLog.open(copy, OPTIONS.toBuilder().writeBufferBytes(1 << 20).build());
     assertThatThrownBy(
             () -> {
               // If a flush hits the corruption before an append does, closing fails as well.

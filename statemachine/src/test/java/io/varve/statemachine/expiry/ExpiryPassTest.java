@@ -29,7 +29,7 @@ class ExpiryPassTest {
   @ValueSource(ints = 2)
   void returnsAllDuePositionsInLogOrderRegardlessOfBitmapSize(int pages, @TempDir Path directory) {
     try (StoreCore core =
-        StoreCore.open(directory, StoreOptions.defaults().withFlushOnClose(false))) {
+        StoreCore.open(directory, StoreOptions.builder().flushOnClose(false).build())) {
       Command.Builder command = Command.newBuilder().setFormat(Capability.NEWEST_LEVEL);
       command.getFoundingBuilder().setLogIdentity(ByteString.copyFrom(new byte[16]));
       core.apply(1, 0, command.build().toByteString());

@@ -29,7 +29,7 @@ final class CoreReplica implements Replica {
 
   /** Tests open hundreds of tiny stores, so large buffers would dominate the cost. */
   static final StoreOptions SMALL =
-      StoreOptions.defaults().withBlockCacheBytes(4 << 20).withWriteBufferBytes(1 << 20);
+      StoreOptions.builder().blockCacheBytes(4 << 20).writeBufferBytes(1 << 20).build();
 
   private final Scratch scratch;
   private final StoreOptions options;

@@ -36,7 +36,8 @@ class LongHistoryTest {
     StoreOptions options = StoreOptions.defaults();
     try (Scratch scratch = new Scratch();
         CoreReplica steady = new CoreReplica(scratch, options);
-        CoreReplica restarting = new CoreReplica(scratch, options.withNameCacheBytes(256))) {
+        CoreReplica restarting =
+            new CoreReplica(scratch, options.toBuilder().nameCacheBytes(256).build())) {
       Command founding =
           Notation.founding(Notation.words("founding window=" + WINDOW)).toBuilder()
               .setFormat(Capability.NEWEST_LEVEL)

@@ -65,7 +65,8 @@ class ManyLogsTest {
     Cluster(boolean flushes) {
       disturbed =
           new CoreReplica(
-              scratch, CoreReplica.SMALL.withNameCacheBytes(1).withFlushOnClose(flushes));
+              scratch,
+              CoreReplica.SMALL.toBuilder().nameCacheBytes(1).flushOnClose(flushes).build());
     }
 
     List<AppendOutcome> apply(Command.Builder command) {

@@ -40,7 +40,7 @@ class ModelAgreementTest {
 
   private static void checkWithSmallLimits(Seeds seeds) {
     Generator<Plan> plans = Plans.plans(30, List.of(1L, 3L, 10L, 30L));
-    run(seeds, plans, CoreReplica.SMALL.withNameCacheBytes(256))
+    run(seeds, plans, CoreReplica.SMALL.toBuilder().nameCacheBytes(256).build())
         .assertShares(seeds, List.of("refused SCOPE_TOO_WIDE"));
   }
 
@@ -50,7 +50,8 @@ class ModelAgreementTest {
         seed -> {
           // Nothing is reopened here, so nothing need be flushed: that is most of a history's time.
           try (Scratch scratch = new Scratch();
-              CoreReplica core = new CoreReplica(scratch, options.withFlushOnClose(false))) {
+              CoreReplica core =
+                  new CoreReplica(scratch, options.toBuilder().flushOnClose(false).build())) {
             Comparison.withModel(plans.next(Generator.random(seed)), core, tally);
           }
         });

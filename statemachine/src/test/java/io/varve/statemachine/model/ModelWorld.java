@@ -47,10 +47,11 @@ final class ModelWorld implements AutoCloseable {
     disturbed =
         new CoreReplica(
             scratch,
-            CoreReplica.SMALL
-                .withNameCacheBytes(1)
-                .withWriteBufferBytes(random.nextBoolean() ? 64 << 10 : 1 << 20)
-                .withFlushOnClose(random.nextBoolean()));
+            CoreReplica.SMALL.toBuilder()
+                .nameCacheBytes(1)
+                .writeBufferBytes(random.nextBoolean() ? 64 << 10 : 1 << 20)
+                .flushOnClose(random.nextBoolean())
+                .build());
   }
 
   LogReader reader(CoreReplica replica) {

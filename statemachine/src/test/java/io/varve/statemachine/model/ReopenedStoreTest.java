@@ -18,7 +18,8 @@ abstract class ReopenedStoreTest {
   private long index;
 
   List<AppendOutcome> apply(Command.Builder command) {
-    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL.withFlushOnClose(true))) {
+    try (StoreCore core =
+        StoreCore.open(store, CoreReplica.SMALL.toBuilder().flushOnClose(true).build())) {
       return core.apply(1, index++, command.build().toByteString()).outcomes();
     }
   }

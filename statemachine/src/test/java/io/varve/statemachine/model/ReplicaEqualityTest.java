@@ -40,11 +40,13 @@ class ReplicaEqualityTest {
     Plan plan = HISTORIES.next(random);
     List<List<Disturbance>> scripts = disturbanceScripts().list(2, 2).next(random);
     StoreOptions options = CoreReplica.SMALL;
-    StoreOptions forgetful = options.withNameCacheBytes(1).withWriteBufferBytes(64 << 10);
+    StoreOptions forgetful =
+        options.toBuilder().nameCacheBytes(1).writeBufferBytes(64 << 10).build();
     try (Scratch scratch = new Scratch();
         CoreReplica undisturbed = new CoreReplica(scratch, options);
         CoreReplica flushing = new CoreReplica(scratch, forgetful);
-        CoreReplica losing = new CoreReplica(scratch, options.withFlushOnClose(false))) {
+        CoreReplica losing =
+            new CoreReplica(scratch, options.toBuilder().flushOnClose(false).build())) {
       Comparison.replicas(plan, scripts, List.of(undisturbed, flushing, losing), tally);
     }
   }

@@ -157,7 +157,7 @@ class StoreAuditTest {
   @Test
   void neverFlushedStoreIsReportedAsEmpty() {
     Path store = SCRATCH.fresh("unflushed");
-    StoreCore.open(store, CoreReplica.SMALL.withFlushOnClose(false)).close();
+    StoreCore.open(store, CoreReplica.SMALL.toBuilder().flushOnClose(false).build()).close();
 
     assertThatThrownBy(() -> StoreAudit.run(store))
         .isInstanceOf(EmptyStoreException.class)

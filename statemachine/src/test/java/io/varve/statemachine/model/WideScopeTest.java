@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class WideScopeTest {
 
   private static final StoreOptions OPTIONS = StoreOptions.defaults();
-  private static final StoreOptions SMALL_CACHES = OPTIONS.withNameCacheBytes(1);
+  private static final StoreOptions SMALL_CACHES = OPTIONS.toBuilder().nameCacheBytes(1).build();
 
   private static final int ALTERNATIONS = 300;
 

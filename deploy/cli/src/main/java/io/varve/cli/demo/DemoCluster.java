@@ -10,7 +10,9 @@ import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.web.Access;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
+import io.varve.node.api.ApiOptions;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.monitoring.AdminOptions;
 import io.varve.sources.LogNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -272,9 +274,10 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   private NodeConfig config(int node) {
-    return NodeConfig.of(DemoDirectory.nodeId(node), directory.node(node), members())
-        .withApi(api -> api.withDrain(drain))
-        .withAdmin(admin -> admin.withListen(HostAndPort.parse(ports.adminAddress(node))));
+    return NodeConfig.of(DemoDirectory.nodeId(node), directory.node(node), members()).toBuilder()
+        .api(ApiOptions.builder().drain(drain).build())
+        .admin(AdminOptions.builder().listen(HostAndPort.parse(ports.adminAddress(node))).build())
+        .build();
   }
 
   private static List<String> addresses(IntFunction<String> address) {

@@ -23,8 +23,7 @@ class RefillProgressTest {
   @Test
   void transferLeaderReportsWaitingForSnapshotTransfer() {
     try (TestCluster cluster =
-        TestCluster.whole(
-            directory, 3, config -> config.withRaft(raft -> raft.withRefillBytesPerSecond(MIB)))) {
+        TestCluster.whole(directory, 3, config -> config.raftBuilder().refillBytesPerSecond(MIB))) {
       cluster.start().awaitReady();
       cluster.appendBytes(20 * MIB, 4_096);
       String leader = cluster.awaitLeader();
@@ -61,9 +60,7 @@ class RefillProgressTest {
         TestCluster.whole(
             directory,
             3,
-            config ->
-                config.withRaft(
-                    raft -> raft.withSnapshotLogBytes(MIB).withRefillBytesPerSecond(2 * MIB)))) {
+            config -> config.raftBuilder().snapshotLogBytes(MIB).refillBytesPerSecond(2 * MIB))) {
       cluster.start().awaitReady();
       String leader = cluster.awaitLeader();
       String wiped = cluster.othersThan(leader).get(0);

@@ -33,11 +33,11 @@ class WrongClockTest {
     return TestCluster.whole(
         directory,
         nodes,
-        config ->
-            wrong.contains(config.nodeId())
-                ? config.withPipeline(
-                    given -> given.withClocksAndSalts(AHEAD, given.nanoTime(), given.saltSeeds()))
-                : config);
+        config -> {
+          if (wrong.contains(config.nodeId())) {
+            config.pipelineBuilder().clock(AHEAD);
+          }
+        });
   }
 
   private static Instant recordedTimeOfAnAppend(Cli cli) {

@@ -203,7 +203,7 @@ class IndexCommandsTest {
     return TestCluster.whole(
             directory.resolve("level-" + level),
             1,
-            config -> config.withRaft(raft -> raft.withStore(raft.store().withFormatLevel(level))))
+            config -> config.raftBuilder().storeBuilder().formatLevel(level))
         .start()
         .awaitReady();
   }

@@ -74,13 +74,7 @@ class RulesPageTest {
     PageCommands page = new PageCommands("docs/rules.md", directory);
     try (TestCluster cluster =
             TestCluster.whole(
-                    directory.resolve("data"),
-                    3,
-                    config ->
-                        config.withPipeline(
-                            given ->
-                                given.withClocksAndSalts(
-                                    clock, given.nanoTime(), given.saltSeeds())))
+                    directory.resolve("data"), 3, config -> config.pipelineBuilder().clock(clock))
                 .withFastClock()
                 .start()
                 .awaitReady();

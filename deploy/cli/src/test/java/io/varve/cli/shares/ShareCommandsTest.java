@@ -18,8 +18,7 @@ class ShareCommandsTest {
 
   @Test
   void addsListsAndRemoves(@TempDir Path directory) {
-    try (TestCluster node =
-        TestCluster.whole(directory, 1, config -> config).start().awaitReady()) {
+    try (TestCluster node = TestCluster.whole(directory, 1).start().awaitReady()) {
       cli = cli.with("VARVE_TARGET", node.target());
       run("share add p/7/ --user ada --read-only --json").done();
       run("share add q/ --client " + "c".repeat(43) + " --json").done();

@@ -39,12 +39,7 @@ class TimerCommandsTest {
     InstantSource clock = () -> Instant.now().minus(clockBehind);
     TestCluster node =
         TestCluster.whole(
-                directory.resolve("data"),
-                1,
-                config ->
-                    config.withPipeline(
-                        given ->
-                            given.withClocksAndSalts(clock, given.nanoTime(), given.saltSeeds())))
+                directory.resolve("data"), 1, config -> config.pipelineBuilder().clock(clock))
             .start()
             .awaitReady();
     cli = cli.with("VARVE_TARGET", node.target());
@@ -114,8 +109,7 @@ class TimerCommandsTest {
             TestCluster.whole(
                     directory.resolve("older"),
                     1,
-                    config ->
-                        config.withRaft(raft -> raft.withStore(raft.store().withFormatLevel(5))))
+                    config -> config.raftBuilder().storeBuilder().formatLevel(5))
                 .start()
                 .awaitReady();
         TestCluster node = start()) {

@@ -41,8 +41,8 @@ class MembersReplacedTest {
   }
 
   /** Uses the production timeouts, which determine call latency during a change. */
-  private static NodeConfig untuned(NodeConfig config) {
-    return config.withRaft(steady -> RaftTuning.defaults()).withApi(api -> ApiOptions.defaults());
+  private static void untuned(NodeConfig.Builder config) {
+    config.raft(RaftTuning.defaults()).api(ApiOptions.defaults());
   }
 
   @AfterEach

@@ -30,17 +30,12 @@ final class InProcessNodes implements Deployment, AutoCloseable {
         TestCluster.whole(
                 directory,
                 nodes,
-                config ->
-                    config
-                        .withRaft(any -> TestCluster.QUICK)
-                        .withReads(InProcessNodes::tinyCacheAndPages))
+                config -> config.raft(TestCluster.QUICK).reads(tinyCacheAndPages()))
             .withClock(clock);
   }
 
-  private static ReadLimits tinyCacheAndPages(ReadLimits reads) {
-    return reads
-        .withHistoryCacheBytes(HISTORY_CACHE_BYTES)
-        .withSizes(8, reads.windowEvents(), reads.checkpointPositions());
+  private static ReadLimits tinyCacheAndPages() {
+    return ReadLimits.builder().historyCacheBytes(HISTORY_CACHE_BYTES).batchEvents(8).build();
   }
 
   @Override

@@ -399,10 +399,11 @@ class RemovalAndRestoreTest {
                     directory.resolve("older"),
                     1,
                     config ->
-                        config.withRaft(
-                            raft ->
-                                TestCluster.QUICK.withStore(
-                                    raft.store().withFormatLevel(level.get()))))
+                        config
+                            .raft(TestCluster.QUICK)
+                            .raftBuilder()
+                            .storeBuilder()
+                            .formatLevel(level.get()))
                 .start()
                 .awaitReady();
         VarveClient client = World.connect(cluster.target()).build()) {

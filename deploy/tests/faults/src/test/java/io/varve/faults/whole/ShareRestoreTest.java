@@ -346,7 +346,7 @@ class ShareRestoreTest {
         TestCluster.whole(
                 directory.resolve("older"),
                 1,
-                config -> config.withRaft(raft -> raft.withStore(raft.store().withFormatLevel(6))))
+                config -> config.raftBuilder().storeBuilder().formatLevel(6))
             .start()
             .awaitReady()) {
       assertThat(world.run("log", "move", LOG, "--yes", "--force", "--to=" + older.target()).err())

@@ -8,12 +8,14 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.varve.config.HostAndPort;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
+import io.varve.node.api.ApiOptions;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.FoundingSettings;
 import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
+import io.varve.node.monitoring.AdminOptions;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
@@ -46,6 +48,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -59,13 +62,19 @@ public final class TestCluster implements AutoCloseable {
 
   /** Small log segments, and election timeouts long enough for a busy machine. */
   public static final RaftTuning STEADY =
-      RaftTuning.defaults()
-          .withElectionTimeout(Duration.ofSeconds(3), Duration.ofSeconds(4))
-          .withLogSegments(1 << 20, 64 << 10);
+      RaftTuning.builder()
+          .electionTimeoutMin(Duration.ofSeconds(3))
+          .electionTimeoutMax(Duration.ofSeconds(4))
+          .logSegmentBytes(1 << 20)
+          .logPreallocatedBytes(64 << 10)
+          .build();
 
   /** Like {@link #STEADY}, with elections within a second. For tests marked {@link Elections}. */
   public static final RaftTuning QUICK =
-      STEADY.withElectionTimeout(Duration.ofMillis(600), Duration.ofMillis(1_000));
+      STEADY.toBuilder()
+          .electionTimeoutMin(Duration.ofMillis(600))
+          .electionTimeoutMax(Duration.ofMillis(1_000))
+          .build();
 
   private static final Duration DRAIN = Duration.ofSeconds(1);
 
@@ -113,17 +122,17 @@ public final class TestCluster implements AutoCloseable {
 
   /** Creates stopped, complete nodes ({@code node-1} and so on) with {@link #STEADY} tuning. */
   public static TestCluster whole(Path directory, int nodes) {
-    return whole(directory, nodes, UnaryOperator.identity());
+    return whole(directory, nodes, config -> {});
   }
 
   /** Creates stopped, complete nodes, and applies {@code change} at each node's start. */
-  public static TestCluster whole(Path directory, int nodes, UnaryOperator<NodeConfig> change) {
+  public static TestCluster whole(Path directory, int nodes, Consumer<NodeConfig.Builder> change) {
     return new TestCluster(
         directory,
         numbered("node-", nodes),
         STEADY,
         FoundingSettings.defaults(),
-        (cluster, id, halt) -> cluster.startWhole(change.apply(cluster.nodeConfig(id)), halt));
+        (cluster, id, halt) -> cluster.startWhole(cluster.nodeConfig(id, change), halt));
   }
 
   /**
@@ -298,15 +307,19 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  private NodeConfig nodeConfig(String id) {
+  private NodeConfig nodeConfig(String id, Consumer<NodeConfig.Builder> change) {
     ClusterConfig config = config(id);
-    return config
-        .joining()
-        .map(joining -> NodeConfig.of(joining, config.dataDirectory()))
-        .orElseGet(() -> NodeConfig.of(id, config.dataDirectory(), config.members()))
-        .withRaft(defaults -> config.tuning())
-        .withApi(api -> api.withDrain(DRAIN))
-        .withAdmin(admin -> admin.withListen(HostAndPort.parse(adminAddress(id))));
+    NodeConfig.Builder node =
+        config
+            .joining()
+            .map(joining -> NodeConfig.of(joining, config.dataDirectory()))
+            .orElseGet(() -> NodeConfig.of(id, config.dataDirectory(), config.members()))
+            .toBuilder()
+            .raft(config.tuning())
+            .api(ApiOptions.builder().drain(DRAIN).build())
+            .admin(AdminOptions.builder().listen(HostAndPort.parse(adminAddress(id))).build());
+    change.accept(node);
+    return node.build();
   }
 
   private Running startWhole(NodeConfig config, Halt halt) {
