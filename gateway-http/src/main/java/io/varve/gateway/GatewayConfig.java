@@ -1,5 +1,6 @@
 package io.varve.gateway;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.http.Limits;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * A gateway's configuration. Immutable.
@@ -88,72 +88,6 @@ public record GatewayConfig(
     otherClusters = List.copyOf(otherClusters);
   }
 
-  /** Creates a configuration for one cluster. */
-  public GatewayConfig(
-      InetSocketAddress listen,
-      List<String> targets,
-      List<String> admin,
-      String log,
-      Optional<TlsFiles> tls,
-      Set<String> allowedOrigins,
-      Optional<TlsOptions> clusterTls,
-      Optional<String> clusterToken,
-      Duration deadline,
-      IdentityOptions identity,
-      StreamOptions streams,
-      Limits limits,
-      Duration drain,
-      List<String> otherLogs) {
-    this(
-        listen,
-        targets,
-        admin,
-        log,
-        tls,
-        allowedOrigins,
-        clusterTls,
-        clusterToken,
-        deadline,
-        identity,
-        streams,
-        limits,
-        drain,
-        otherLogs,
-        List.of());
-  }
-
-  /** Creates a configuration that serves a single log. */
-  public GatewayConfig(
-      InetSocketAddress listen,
-      List<String> targets,
-      List<String> admin,
-      String log,
-      Optional<TlsFiles> tls,
-      Set<String> allowedOrigins,
-      Optional<TlsOptions> clusterTls,
-      Optional<String> clusterToken,
-      Duration deadline,
-      IdentityOptions identity,
-      StreamOptions streams,
-      Limits limits,
-      Duration drain) {
-    this(
-        listen,
-        targets,
-        admin,
-        log,
-        tls,
-        allowedOrigins,
-        clusterTls,
-        clusterToken,
-        deadline,
-        identity,
-        streams,
-        limits,
-        drain,
-        List.of());
-  }
-
   /** Returns {@link #otherLogs} in the form that {@link LogNames#include} expects. */
   List<String> servedLogs() {
     return otherLogs.contains(Grants.EVERYTHING) ? List.of("") : otherLogs;
@@ -161,90 +95,24 @@ public record GatewayConfig(
 
   /** Returns the default configuration for the given nodes. */
   public static GatewayConfig of(List<String> targets, IdentityOptions identity) {
-    return new GatewayConfig(
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-        targets,
-        List.of(),
-        "",
-        Optional.empty(),
-        Set.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Duration.ofSeconds(10),
-        identity,
-        StreamOptions.defaults(),
-        Limits.defaults(),
-        Duration.ofSeconds(10));
+    return new AutoBuilder_GatewayConfig_Builder()
+        .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .targets(targets)
+        .admin(List.of())
+        .log("")
+        .allowedOrigins(Set.of())
+        .deadline(Duration.ofSeconds(10))
+        .identity(identity)
+        .streams(StreamOptions.defaults())
+        .limits(Limits.defaults())
+        .drain(Duration.ofSeconds(10))
+        .otherLogs(List.of())
+        .otherClusters(List.of())
+        .build();
   }
 
-  /** Returns a copy with the given bind address. */
-  public GatewayConfig withListen(InetSocketAddress address) {
-    return with(copy -> copy.listen = address);
-  }
-
-  /** Returns a copy that scrapes node metrics from these admin addresses. */
-  public GatewayConfig withAdmin(List<String> addresses) {
-    return with(copy -> copy.admin = addresses);
-  }
-
-  /** Returns a copy that uses this log for requests that name none. */
-  public GatewayConfig withLog(String name) {
-    return with(copy -> copy.log = name);
-  }
-
-  /** Returns a copy that also serves these logs. */
-  public GatewayConfig withOtherLogs(List<String> named) {
-    return with(copy -> copy.otherLogs = named);
-  }
-
-  /** Returns a copy that also looks for logs in these clusters, and follows their moves. */
-  public GatewayConfig withOtherClusters(List<ClusterOptions> clusters) {
-    return with(copy -> copy.otherClusters = clusters);
-  }
-
-  /** Returns a copy that serves HTTPS. */
-  public GatewayConfig withTls(TlsFiles files) {
-    return with(copy -> copy.tls = Optional.of(files));
-  }
-
-  /** Returns a copy with the given CORS origins. */
-  public GatewayConfig withAllowedOrigins(Set<String> origins) {
-    return with(copy -> copy.allowedOrigins = origins);
-  }
-
-  /** Returns a copy that connects to the cluster over TLS. */
-  public GatewayConfig withClusterTls(TlsOptions options) {
-    return with(copy -> copy.clusterTls = Optional.of(options));
-  }
-
-  /** Returns a copy that sends this token to the cluster. */
-  public GatewayConfig withClusterToken(String token) {
-    return with(copy -> copy.clusterToken = Optional.of(token));
-  }
-
-  /** Returns a copy with the given deadline for cluster calls. */
-  public GatewayConfig withDeadline(Duration time) {
-    return with(copy -> copy.deadline = time);
-  }
-
-  /** Returns a copy with the given authentication settings. */
-  public GatewayConfig withIdentity(IdentityOptions options) {
-    return with(copy -> copy.identity = options);
-  }
-
-  /** Returns a copy with the given stream limits. */
-  public GatewayConfig withStreams(StreamOptions options) {
-    return with(copy -> copy.streams = options);
-  }
-
-  /** Returns a copy with the given limits. */
-  public GatewayConfig withLimits(Limits others) {
-    return with(copy -> copy.limits = others);
-  }
-
-  /** Returns a copy with the given drain timeout. */
-  public GatewayConfig withDrain(Duration time) {
-    return with(copy -> copy.drain = time);
+  public Builder toBuilder() {
+    return new AutoBuilder_GatewayConfig_Builder(this);
   }
 
   private static void requireAddress(String address) {
@@ -287,65 +155,38 @@ public record GatewayConfig(
     }
   }
 
-  private GatewayConfig with(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
-    change.accept(copy);
-    return copy.build();
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder listen(InetSocketAddress value);
 
-  /** A mutable copy for the {@code with} methods. */
-  private static final class Copy {
-    private InetSocketAddress listen;
-    private List<String> targets;
-    private List<String> admin;
-    private String log;
-    private Optional<TlsFiles> tls;
-    private Set<String> allowedOrigins;
-    private Optional<TlsOptions> clusterTls;
-    private Optional<String> clusterToken;
-    private Duration deadline;
-    private IdentityOptions identity;
-    private StreamOptions streams;
-    private Limits limits;
-    private Duration drain;
-    private List<String> otherLogs;
-    private List<ClusterOptions> otherClusters;
+    Builder targets(List<String> value);
 
-    private Copy(GatewayConfig of) {
-      listen = of.listen;
-      targets = of.targets;
-      admin = of.admin;
-      log = of.log;
-      tls = of.tls;
-      allowedOrigins = of.allowedOrigins;
-      clusterTls = of.clusterTls;
-      clusterToken = of.clusterToken;
-      deadline = of.deadline;
-      identity = of.identity;
-      streams = of.streams;
-      limits = of.limits;
-      drain = of.drain;
-      otherLogs = of.otherLogs;
-      otherClusters = of.otherClusters;
-    }
+    Builder admin(List<String> value);
 
-    private GatewayConfig build() {
-      return new GatewayConfig(
-          listen,
-          targets,
-          admin,
-          log,
-          tls,
-          allowedOrigins,
-          clusterTls,
-          clusterToken,
-          deadline,
-          identity,
-          streams,
-          limits,
-          drain,
-          otherLogs,
-          otherClusters);
-    }
+    Builder log(String value);
+
+    Builder tls(TlsFiles value);
+
+    Builder allowedOrigins(Set<String> value);
+
+    Builder clusterTls(TlsOptions value);
+
+    Builder clusterToken(String value);
+
+    Builder deadline(Duration value);
+
+    Builder identity(IdentityOptions value);
+
+    Builder streams(StreamOptions value);
+
+    Builder limits(Limits value);
+
+    Builder drain(Duration value);
+
+    Builder otherLogs(List<String> value);
+
+    Builder otherClusters(List<ClusterOptions> value);
+
+    GatewayConfig build();
   }
 }

@@ -78,54 +78,39 @@ public final class GatewayConfigFile {
       try (ConfigSection section = file.section("identity")) {
         identity = identity(section);
       }
-      GatewayConfig config;
-      try {
-        config =
-            GatewayConfig.of(targets, identity)
-                .withListen(new InetSocketAddress(listen.host(), listen.port()));
-      } catch (IllegalArgumentException e) {
-        throw file.refused("targets", e.getMessage());
-      }
-      config = config.withLog(file.text("log", "")).withOtherLogs(logs(file, "otherLogs"));
-      try {
-        config = config.withAdmin(file.texts("admin", List.of()));
-      } catch (IllegalArgumentException e) {
-        throw file.refused("admin", e.getMessage());
-      }
-      try {
-        config =
-            config.withAllowedOrigins(new LinkedHashSet<>(file.texts("allowedOrigins", List.of())));
-      } catch (IllegalArgumentException e) {
-        throw file.refused("allowedOrigins", e.getMessage());
-      }
-      config =
-          config
-              .withDeadline(
-                  file.duration(
-                      "deadline",
-                      config.deadline(),
-                      Duration.ofMillis(100),
-                      Duration.ofSeconds(20)))
-              .withDrain(
-                  file.duration(
-                      "drain", config.drain(), Duration.ofMillis(1), Duration.ofMinutes(1)));
+      GatewayConfig defaults = file.taken("targets", () -> GatewayConfig.of(targets, identity));
+      GatewayConfig.Builder config =
+          defaults.toBuilder()
+              .listen(new InetSocketAddress(listen.host(), listen.port()))
+              .log(file.text("log", defaults.log()))
+              .otherLogs(logs(file, "otherLogs"));
+      // Building after each key attributes the record's error to that key.
+      file.taken("admin", config.admin(file.texts("admin", List.of()))::build);
+      file.taken(
+          "allowedOrigins",
+          config.allowedOrigins(new LinkedHashSet<>(file.texts("allowedOrigins", List.of())))
+              ::build);
+      config.deadline(
+          file.duration(
+              "deadline", defaults.deadline(), Duration.ofMillis(100), Duration.ofSeconds(20)));
+      config.drain(
+          file.duration("drain", defaults.drain(), Duration.ofMillis(1), Duration.ofMinutes(1)));
       try (ConfigSection section = file.section("tls")) {
-        config = tls(section).map(config::withTls).orElse(config);
+        tls(section).ifPresent(config::tls);
       }
       try (ConfigSection section = file.section("cluster")) {
-        config = clusterTls(section).map(config::withClusterTls).orElse(config);
-        config = token(section).map(config::withClusterToken).orElse(config);
+        clusterTls(section).ifPresent(config::clusterTls);
+        token(section).ifPresent(config::clusterToken);
       }
-      config =
-          config.withOtherClusters(
-              file.sectionsOrNone("otherClusters").stream()
-                  .map(GatewayConfigFile::otherCluster)
-                  .toList());
+      config.otherClusters(
+          file.sectionsOrNone("otherClusters").stream()
+              .map(GatewayConfigFile::otherCluster)
+              .toList());
       try (ConfigSection section = file.section("streams")) {
-        config = config.withStreams(streams(section, memory));
+        config.streams(streams(section, memory));
       }
       try (ConfigSection section = file.section("limits")) {
-        return config.withLimits(limits(section, memory));
+        return config.limits(limits(section, memory)).build();
       }
     }
   }
@@ -282,72 +267,73 @@ public final class GatewayConfigFile {
     Grants reading = section.taken("read", () -> new Grants(read, List.of()));
     Grants appending = section.taken("append", () -> new Grants(List.of(), append));
     List<String> shareable = section.texts("shareable", List.of());
-    IdentityOptions sharing = section.taken("shareable", () -> defaults.withShareable(shareable));
-    IdentityOptions trusting = section.taken("issuers", () -> sharing.withIssuers(issuers));
-    IdentityOptions named = section.taken("audience", () -> trusting.withAudience(audience));
-    IdentityOptions living = section.taken("tokenLifetime", () -> named.withTokenLifetime(token));
-    return section
-        .taken("challengeLifetime", () -> living.withChallengeLifetime(challenge))
-        .withSelfRegistration(register)
-        .withTagDevices(flag(section, "tagDevices", false))
-        .withCreateSigningKeys(create)
-        .withDefaultGrants(new Grants(reading.read(), appending.append(), types, logs))
-        .withSecureCookie(secure)
-        .withAdministrators(Set.copyOf(administrators));
+    IdentityOptions.Builder options = defaults.toBuilder();
+    section.taken("shareable", options.shareable(shareable)::build);
+    section.taken("issuers", options.issuers(issuers)::build);
+    section.taken("audience", options.audience(audience)::build);
+    section.taken("tokenLifetime", options.tokenLifetime(token)::build);
+    section.taken("challengeLifetime", options.challengeLifetime(challenge)::build);
+    return options
+        .selfRegistration(register)
+        .tagDevices(flag(section, "tagDevices", defaults.tagDevices()))
+        .createSigningKeys(create)
+        .defaultGrants(new Grants(reading.read(), appending.append(), types, logs))
+        .secureCookie(secure)
+        .administrators(Set.copyOf(administrators))
+        .build();
   }
 
   private static StreamOptions streams(ConfigSection section, MemoryBudget memory) {
     StreamOptions defaults = StreamOptions.defaults();
-    return defaults
-        .withMaxStreams(
-            section.number("streams", defaults.maxStreams(), 1, 1_000_000),
-            section.number("perClient", defaults.maxStreamsPerClient(), 1, 10_000))
-        .withBufferBytes(
+    return defaults.toBuilder()
+        .maxStreams(section.number("streams", defaults.maxStreams(), 1, 1_000_000))
+        .maxStreamsPerClient(section.number("perClient", defaults.maxStreamsPerClient(), 1, 10_000))
+        .bufferBytes(
             section.bytes(
                 "bufferBytes",
                 memory.ofHeap(8, MIB, defaults.bufferBytes()),
                 BY_MEMORY,
                 MIB,
-                16L << 30),
-            defaults.streamBufferBytes())
-        .withRingBytes(
+                16L << 30))
+        .ringBytes(
             section.bytes(
                 "ringBytes",
                 memory.ofHeap(16, MIB, defaults.ringBytes()),
                 BY_MEMORY,
                 MIB,
                 16L << 30))
-        .withHeartbeat(
+        .heartbeat(
             section.duration("heartbeat", defaults.heartbeat(), SECOND, Duration.ofMinutes(5)))
-        .withStallLimit(
-            section.duration("stallLimit", defaults.stallLimit(), SECOND, Duration.ofHours(1)));
+        .stallLimit(
+            section.duration("stallLimit", defaults.stallLimit(), SECOND, Duration.ofHours(1)))
+        .build();
   }
 
   private static Limits limits(ConfigSection section, MemoryBudget memory) {
     Limits defaults = Limits.defaults();
-    return defaults
-        .withConnections(section.number("connections", defaults.connections(), 1, 1_000_000))
-        .withWaiters(section.number("waiters", defaults.waiters(), 1, 65_536))
-        .withHeldBodyBytes(
+    return defaults.toBuilder()
+        .connections(section.number("connections", defaults.connections(), 1, 1_000_000))
+        .waiters(section.number("waiters", defaults.waiters(), 1, 65_536))
+        .heldBodyBytes(
             section.bytes(
                 "heldBodyBytes",
                 memory.ofHeap(8, defaults.bodyBytes(), defaults.heldBodyBytes()),
                 BY_MEMORY,
                 defaults.bodyBytes(),
                 16L << 30))
-        .withHeldPageBytes(
+        .heldPageBytes(
             section.bytes(
                 "heldPageBytes",
                 memory.ofHeap(8, 16 * MIB, defaults.heldPageBytes()),
                 BY_MEMORY,
                 16 * MIB,
                 16L << 30))
-        .withRequestTimeout(
+        .requestTimeout(
             section.duration(
                 "requestTimeout", defaults.requestTimeout(), SECOND, Duration.ofMinutes(10)))
-        .withIdleTimeout(
-            section.duration(
-                "idleTimeout", defaults.idleTimeout(), SECOND, Duration.ofMinutes(10)));
+        .idleTimeout(
+            section.duration("idleTimeout", defaults.idleTimeout(), SECOND, Duration.ofMinutes(10)))
+        .build();
   }
 
   /** A boolean, in any of the spellings of YAML 1.2. */

@@ -161,10 +161,15 @@ class GatewayConfigFileTest {
 
     InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 4580);
     assertThat(open)
-        .isEqualTo(GatewayConfig.of(List.of("n1:4520"), IdentityOptions.open()).withListen(listen));
+        .isEqualTo(
+            GatewayConfig.of(List.of("n1:4520"), IdentityOptions.open()).toBuilder()
+                .listen(listen)
+                .build());
     assertThat(known)
         .isEqualTo(
-            GatewayConfig.of(List.of("n1:4520"), IdentityOptions.keys(keys)).withListen(listen));
+            GatewayConfig.of(List.of("n1:4520"), IdentityOptions.keys(keys)).toBuilder()
+                .listen(listen)
+                .build());
   }
 
   @Test

@@ -36,14 +36,18 @@ class GatewayConfigTest {
         "null"
       })
   void wildcardHostOrMalformedOriginIsRejected(String origin) {
-    assertThatThrownBy(() -> CONFIG.withAllowedOrigins(Set.of(origin)))
+    assertThatThrownBy(() -> CONFIG.toBuilder().allowedOrigins(Set.of(origin)).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("allowedOrigins");
   }
 
   @Test
   void originWithWildcardPortIsAccepted() {
-    assertThat(CONFIG.withAllowedOrigins(Set.of("http://localhost:*")).allowedOrigins())
+    assertThat(
+            CONFIG.toBuilder()
+                .allowedOrigins(Set.of("http://localhost:*"))
+                .build()
+                .allowedOrigins())
         .containsExactly("http://localhost:*");
   }
 
@@ -51,20 +55,25 @@ class GatewayConfigTest {
   void invalidValueErrorNamesSetting() {
     assertThatThrownBy(() -> GatewayConfig.of(List.of(), IdentityOptions.open()))
         .hasMessageContaining("targets");
-    assertThatThrownBy(() -> CONFIG.withAdmin(List.of("host"))).hasMessageContaining("admin");
-    assertThatThrownBy(() -> CONFIG.withDrain(Duration.ofMinutes(2))).hasMessageContaining("drain");
-    assertThatThrownBy(() -> CONFIG.withDeadline(Duration.ZERO)).hasMessageContaining("deadline");
-    assertThatThrownBy(() -> CONFIG.limits().withWaiters(0)).hasMessageContaining("waiters");
+    assertThatThrownBy(() -> CONFIG.toBuilder().admin(List.of("host")).build())
+        .hasMessageContaining("admin");
+    assertThatThrownBy(() -> CONFIG.toBuilder().drain(Duration.ofMinutes(2)).build())
+        .hasMessageContaining("drain");
+    assertThatThrownBy(() -> CONFIG.toBuilder().deadline(Duration.ZERO).build())
+        .hasMessageContaining("deadline");
+    assertThatThrownBy(() -> CONFIG.limits().toBuilder().waiters(0).build())
+        .hasMessageContaining("waiters");
   }
 
   @Test
   void eachSettingChangesOnlyItself() {
     GatewayConfig other =
-        CONFIG
-            .withAllowedOrigins(Set.of("https://a.org"))
-            .withLog("l")
-            .withClusterToken("t")
-            .withDrain(Duration.ofSeconds(1));
+        CONFIG.toBuilder()
+            .allowedOrigins(Set.of("https://a.org"))
+            .log("l")
+            .clusterToken("t")
+            .drain(Duration.ofSeconds(1))
+            .build();
 
     assertThat(other.allowedOrigins()).containsExactly("https://a.org");
     assertThat(other.log()).isEqualTo("l");

@@ -60,9 +60,9 @@ public final class TestGateway implements AutoCloseable {
   }
 
   public static TestGateway start(
-      String target, Authenticator callers, UnaryOperator<GatewayConfig> change) {
+      String target, Authenticator callers, UnaryOperator<GatewayConfig.Builder> change) {
     return new TestGateway(
-        maker -> Gateway.start(change.apply(config(target)), maker),
+        maker -> Gateway.start(change.apply(config(target)).build(), maker),
         (logs, metrics) -> new Parts(callers, Optional.empty(), metrics));
   }
 
@@ -85,9 +85,9 @@ public final class TestGateway implements AutoCloseable {
       Supplier<VarveClient> clients,
       Authenticator callers,
       StreamOptions options,
-      UnaryOperator<GatewayConfig> change) {
+      UnaryOperator<GatewayConfig.Builder> change) {
     return new TestGateway(
-        maker -> Gateway.start(change.apply(config("unused.invalid:1")), clients, maker),
+        maker -> Gateway.start(change.apply(config("unused.invalid:1")).build(), clients, maker),
         (logs, metrics) ->
             new Parts(
                 callers, Optional.of(new StreamService(logs, callers, options, metrics)), metrics));
@@ -105,12 +105,12 @@ public final class TestGateway implements AutoCloseable {
   private static TestGateway withClients(
       Supplier<VarveClient> clients, BiFunction<ServedLogs, MetricRegistry, Parts> factory) {
     return new TestGateway(
-        maker -> Gateway.start(config("unused.invalid:1"), clients, maker), factory);
+        maker -> Gateway.start(config("unused.invalid:1").build(), clients, maker), factory);
   }
 
-  private static GatewayConfig config(String target) {
-    return GatewayConfig.of(List.of(target), IdentityOptions.open())
-        .withDeadline(Duration.ofSeconds(20));
+  private static GatewayConfig.Builder config(String target) {
+    return GatewayConfig.of(List.of(target), IdentityOptions.open()).toBuilder()
+        .deadline(Duration.ofSeconds(20));
   }
 
   /** Creates a connection pool for one test's HTTP clients. */

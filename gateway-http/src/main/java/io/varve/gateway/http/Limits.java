@@ -1,7 +1,7 @@
 package io.varve.gateway.http;
 
+import com.google.auto.value.AutoBuilder;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /**
  * The gateway's request and connection limits.
@@ -50,48 +50,26 @@ public record Limits(
     require(idleTimeout, "idleTimeout");
   }
 
-  /** Returns the default limits. */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_Limits_Builder()
+        .bodyBytes(6 * MIB)
+        .heldBodyBytes(64 * MIB)
+        .heldPageBytes(64 * MIB)
+        .waiters(512)
+        .readers(16)
+        .queuedReads(1_024)
+        .connections(24_000)
+        .requestTimeout(Duration.ofSeconds(90))
+        .idleTimeout(Duration.ofSeconds(75));
+  }
+
   public static Limits defaults() {
-    return new Limits(
-        6 * MIB,
-        64 * MIB,
-        64 * MIB,
-        512,
-        16,
-        1_024,
-        24_000,
-        Duration.ofSeconds(90),
-        Duration.ofSeconds(75));
+    return builder().build();
   }
 
-  /** Returns a copy with the given {@link #heldBodyBytes}. */
-  public Limits withHeldBodyBytes(long bytes) {
-    return with(copy -> copy.heldBodyBytes = bytes);
-  }
-
-  /** Returns a copy with the given {@link #heldPageBytes}. */
-  public Limits withHeldPageBytes(long bytes) {
-    return with(copy -> copy.heldPageBytes = bytes);
-  }
-
-  /** Returns a copy with the given long-poll limit. */
-  public Limits withWaiters(int count) {
-    return with(copy -> copy.waiters = count);
-  }
-
-  /** Returns a copy with the given connection limit. */
-  public Limits withConnections(int count) {
-    return with(copy -> copy.connections = count);
-  }
-
-  /** Returns a copy with the given request timeout. */
-  public Limits withRequestTimeout(Duration time) {
-    return with(copy -> copy.requestTimeout = time);
-  }
-
-  /** Returns a copy with the given idle timeout. */
-  public Limits withIdleTimeout(Duration time) {
-    return with(copy -> copy.idleTimeout = time);
+  public Builder toBuilder() {
+    return new AutoBuilder_Limits_Builder(this);
   }
 
   private static void require(long value, long min, long max, String name) {
@@ -113,47 +91,26 @@ public record Limits(
     }
   }
 
-  private Limits with(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
-    change.accept(copy);
-    return copy.build();
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder bodyBytes(long value);
 
-  /** A mutable copy for the {@code with} methods. */
-  private static final class Copy {
-    private long bodyBytes;
-    private long heldBodyBytes;
-    private long heldPageBytes;
-    private int waiters;
-    private int readers;
-    private int queuedReads;
-    private int connections;
-    private Duration requestTimeout;
-    private Duration idleTimeout;
+    Builder heldBodyBytes(long value);
 
-    private Copy(Limits of) {
-      bodyBytes = of.bodyBytes;
-      heldBodyBytes = of.heldBodyBytes;
-      heldPageBytes = of.heldPageBytes;
-      waiters = of.waiters;
-      readers = of.readers;
-      queuedReads = of.queuedReads;
-      connections = of.connections;
-      requestTimeout = of.requestTimeout;
-      idleTimeout = of.idleTimeout;
-    }
+    Builder heldPageBytes(long value);
 
-    private Limits build() {
-      return new Limits(
-          bodyBytes,
-          heldBodyBytes,
-          heldPageBytes,
-          waiters,
-          readers,
-          queuedReads,
-          connections,
-          requestTimeout,
-          idleTimeout);
-    }
+    Builder waiters(int value);
+
+    Builder readers(int value);
+
+    Builder queuedReads(int value);
+
+    Builder connections(int value);
+
+    Builder requestTimeout(Duration value);
+
+    Builder idleTimeout(Duration value);
+
+    Limits build();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.gateway.identity;
 
+import com.google.auto.value.AutoBuilder;
 import io.varve.sources.LogNames;
 import io.varve.sources.ShareRecords;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Authentication settings. Gateways of a cluster accept each other's tokens if they share the
@@ -84,33 +84,6 @@ public record IdentityOptions(
     require(challengeLifetime, "challengeLifetime", MIN_CHALLENGE_LIFETIME, MAX_CHALLENGE_LIFETIME);
   }
 
-  /** Creates options without issuers, administrators or shares. */
-  public IdentityOptions(
-      IdentityMode mode,
-      String audience,
-      Optional<Path> signingKeys,
-      boolean createSigningKeys,
-      Duration tokenLifetime,
-      Duration challengeLifetime,
-      boolean selfRegistration,
-      Grants defaultGrants,
-      SecureCookie secureCookie) {
-    this(
-        mode,
-        audience,
-        signingKeys,
-        createSigningKeys,
-        tokenLifetime,
-        challengeLifetime,
-        selfRegistration,
-        defaultGrants,
-        secureCookie,
-        List.of(),
-        Set.of(),
-        List.of(),
-        false);
-  }
-
   /**
    * Returns the defaults for key authentication: audience {@code varve}, 15 min tokens, 60 s
    * challenges, no self-registration, and read and append access to {@code clients/{client}/}.
@@ -127,57 +100,28 @@ public record IdentityOptions(
   }
 
   private static IdentityOptions defaults(IdentityMode mode, Optional<Path> signingKeys) {
-    return new IdentityOptions(
-        mode,
-        "varve",
-        signingKeys,
-        false,
-        Duration.ofMinutes(15),
-        Duration.ofSeconds(60),
-        false,
-        new Grants(
-            List.of("clients/" + Grants.CLIENT + "/"), List.of("clients/" + Grants.CLIENT + "/")),
-        SecureCookie.OVER_TLS);
+    return new AutoBuilder_IdentityOptions_Builder()
+        .mode(mode)
+        .audience("varve")
+        .signingKeys(signingKeys)
+        .createSigningKeys(false)
+        .tokenLifetime(Duration.ofMinutes(15))
+        .challengeLifetime(Duration.ofSeconds(60))
+        .selfRegistration(false)
+        .defaultGrants(
+            new Grants(
+                List.of("clients/" + Grants.CLIENT + "/"),
+                List.of("clients/" + Grants.CLIENT + "/")))
+        .secureCookie(SecureCookie.OVER_TLS)
+        .issuers(List.of())
+        .administrators(Set.of())
+        .shareable(List.of())
+        .tagDevices(false)
+        .build();
   }
 
-  /** Returns a copy with the given audience. */
-  public IdentityOptions withAudience(String audience) {
-    return with(copy -> copy.audience = audience);
-  }
-
-  /** Returns a copy with the given {@link #createSigningKeys}. */
-  public IdentityOptions withCreateSigningKeys(boolean create) {
-    return with(copy -> copy.createSigningKeys = create);
-  }
-
-  /** Returns a copy with the given token lifetime. */
-  public IdentityOptions withTokenLifetime(Duration lifetime) {
-    return with(copy -> copy.tokenLifetime = lifetime);
-  }
-
-  /** Returns a copy with the given challenge lifetime. */
-  public IdentityOptions withChallengeLifetime(Duration lifetime) {
-    return with(copy -> copy.challengeLifetime = lifetime);
-  }
-
-  /** Returns a copy that allows or forbids self-registration. */
-  public IdentityOptions withSelfRegistration(boolean allowed) {
-    return with(copy -> copy.selfRegistration = allowed);
-  }
-
-  /** Returns a copy with the given default grants. */
-  public IdentityOptions withDefaultGrants(Grants grants) {
-    return with(copy -> copy.defaultGrants = grants);
-  }
-
-  /** Returns a copy with the given {@code Secure} cookie policy. */
-  public IdentityOptions withSecureCookie(SecureCookie when) {
-    return with(copy -> copy.secureCookie = when);
-  }
-
-  /** Returns a copy that trusts these issuers. */
-  public IdentityOptions withIssuers(List<Issuer> trusted) {
-    return with(copy -> copy.issuers = trusted);
+  public Builder toBuilder() {
+    return new AutoBuilder_IdentityOptions_Builder(this);
   }
 
   /** Returns a copy in which grants that name no log apply to the gateway's main log. */
@@ -186,30 +130,17 @@ public record IdentityOptions(
       return this;
     }
     List<String> own = List.of(ownLog);
-    return withDefaultGrants(defaultGrants.logs().isEmpty() ? defaultGrants.in(own) : defaultGrants)
-        .withIssuers(
+    return toBuilder()
+        .defaultGrants(defaultGrants.logs().isEmpty() ? defaultGrants.in(own) : defaultGrants)
+        .issuers(
             issuers.stream()
                 .map(
                     issuer ->
                         issuer.logs().templates().isEmpty()
                             ? issuer.in(new ClaimLogs(own))
                             : issuer)
-                .toList());
-  }
-
-  /** Returns a copy with the given administrators. */
-  public IdentityOptions withAdministrators(Set<String> clientIds) {
-    return with(copy -> copy.administrators = clientIds);
-  }
-
-  /** Returns a copy in which shares count under these prefixes. */
-  public IdentityOptions withShareable(List<String> prefixes) {
-    return with(copy -> copy.shareable = prefixes);
-  }
-
-  /** Returns a copy that tags live appends without a user, or does not. */
-  public IdentityOptions withTagDevices(boolean tag) {
-    return with(copy -> copy.tagDevices = tag);
+                .toList())
+        .build();
   }
 
   private static void requireShareable(String prefix) {
@@ -252,59 +183,34 @@ public record IdentityOptions(
     }
   }
 
-  private IdentityOptions with(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
-    change.accept(copy);
-    return copy.build();
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder mode(IdentityMode value);
 
-  /** A mutable copy for the {@code with} methods. */
-  private static final class Copy {
-    private IdentityMode mode;
-    private String audience;
-    private Optional<Path> signingKeys;
-    private boolean createSigningKeys;
-    private Duration tokenLifetime;
-    private Duration challengeLifetime;
-    private boolean selfRegistration;
-    private Grants defaultGrants;
-    private SecureCookie secureCookie;
-    private List<Issuer> issuers;
-    private Set<String> administrators;
-    private List<String> shareable;
-    private boolean tagDevices;
+    Builder audience(String value);
 
-    private Copy(IdentityOptions of) {
-      mode = of.mode;
-      audience = of.audience;
-      signingKeys = of.signingKeys;
-      createSigningKeys = of.createSigningKeys;
-      tokenLifetime = of.tokenLifetime;
-      challengeLifetime = of.challengeLifetime;
-      selfRegistration = of.selfRegistration;
-      defaultGrants = of.defaultGrants;
-      secureCookie = of.secureCookie;
-      issuers = of.issuers;
-      administrators = of.administrators;
-      shareable = of.shareable;
-      tagDevices = of.tagDevices;
-    }
+    Builder signingKeys(Optional<Path> value);
 
-    private IdentityOptions build() {
-      return new IdentityOptions(
-          mode,
-          audience,
-          signingKeys,
-          createSigningKeys,
-          tokenLifetime,
-          challengeLifetime,
-          selfRegistration,
-          defaultGrants,
-          secureCookie,
-          issuers,
-          administrators,
-          shareable,
-          tagDevices);
-    }
+    Builder createSigningKeys(boolean value);
+
+    Builder tokenLifetime(Duration value);
+
+    Builder challengeLifetime(Duration value);
+
+    Builder selfRegistration(boolean value);
+
+    Builder defaultGrants(Grants value);
+
+    Builder secureCookie(SecureCookie value);
+
+    Builder issuers(List<Issuer> value);
+
+    Builder administrators(Set<String> value);
+
+    Builder shareable(List<String> value);
+
+    Builder tagDevices(boolean value);
+
+    IdentityOptions build();
   }
 }

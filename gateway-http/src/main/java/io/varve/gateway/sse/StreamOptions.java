@@ -1,8 +1,8 @@
 package io.varve.gateway.sse;
 
+import com.google.auto.value.AutoBuilder;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /**
  * Limits and timeouts of {@link StreamService}. Immutable.
@@ -72,95 +72,32 @@ public record StreamOptions(
     requirePositive(drain, "drain");
   }
 
-  /** Returns the default options. */
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new AutoBuilder_StreamOptions_Builder()
+        .maxStreams(10_000)
+        .maxStreamsPerClient(32)
+        .maxSelections(64)
+        .bufferBytes(64L * MIB)
+        .streamBufferBytes(256 << 10)
+        .ringBytes(32L * MIB)
+        .readers(4)
+        .heartbeat(Duration.ofSeconds(15))
+        .recheck(Duration.ofSeconds(5))
+        .expiryNotice(Duration.ofSeconds(60))
+        .checkpointPositions(10_000)
+        .checkpointInterval(Duration.ofSeconds(30))
+        .linger(Duration.ofSeconds(10))
+        .stallLimit(Duration.ofMinutes(2))
+        .drain(Duration.ofSeconds(5));
+  }
+
   public static StreamOptions defaults() {
-    return new StreamOptions(
-        10_000,
-        32,
-        64,
-        64L * MIB,
-        256 << 10,
-        32L * MIB,
-        4,
-        Duration.ofSeconds(15),
-        Duration.ofSeconds(5),
-        Duration.ofSeconds(60),
-        10_000,
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(10),
-        Duration.ofMinutes(2),
-        Duration.ofSeconds(5));
+    return builder().build();
   }
 
-  /** Returns a copy with the given stream limits. */
-  public StreamOptions withMaxStreams(int newMaxStreams, int newMaxStreamsPerClient) {
-    return with(
-        copy -> {
-          copy.maxStreams = newMaxStreams;
-          copy.maxStreamsPerClient = newMaxStreamsPerClient;
-        });
-  }
-
-  /** Returns a copy with the given {@link #maxSelections}. */
-  public StreamOptions withMaxSelections(int newMaxSelections) {
-    return with(copy -> copy.maxSelections = newMaxSelections);
-  }
-
-  /** Returns a copy with the given send buffer sizes. */
-  public StreamOptions withBufferBytes(long newBufferBytes, int newStreamBufferBytes) {
-    return with(
-        copy -> {
-          copy.bufferBytes = newBufferBytes;
-          copy.streamBufferBytes = newStreamBufferBytes;
-        });
-  }
-
-  /** Returns a copy with the given {@link #ringBytes}. */
-  public StreamOptions withRingBytes(long newRingBytes) {
-    return with(copy -> copy.ringBytes = newRingBytes);
-  }
-
-  /** Returns a copy with the given number of catch-up threads. */
-  public StreamOptions withReaders(int newReaders) {
-    return with(copy -> copy.readers = newReaders);
-  }
-
-  /** Returns a copy with the given heartbeat interval. */
-  public StreamOptions withHeartbeat(Duration newHeartbeat) {
-    return with(copy -> copy.heartbeat = newHeartbeat);
-  }
-
-  /** Returns a copy with the given {@link #recheck} and {@link #expiryNotice}. */
-  public StreamOptions withRecheck(Duration newRecheck, Duration newExpiryNotice) {
-    return with(
-        copy -> {
-          copy.recheck = newRecheck;
-          copy.expiryNotice = newExpiryNotice;
-        });
-  }
-
-  /** Returns a copy with the given checkpoint thresholds. */
-  public StreamOptions withCheckpoints(int newCheckpointPositions, Duration newCheckpointInterval) {
-    return with(
-        copy -> {
-          copy.checkpointPositions = newCheckpointPositions;
-          copy.checkpointInterval = newCheckpointInterval;
-        });
-  }
-
-  /** Returns a copy with the given linger time. */
-  public StreamOptions withLinger(Duration newLinger) {
-    return with(copy -> copy.linger = newLinger);
-  }
-
-  /** Returns a copy with the given stall timeout. */
-  public StreamOptions withStallLimit(Duration newStallLimit) {
-    return with(copy -> copy.stallLimit = newStallLimit);
-  }
-
-  /** Returns a copy with the given drain timeout. */
-  public StreamOptions withDrain(Duration newDrain) {
-    return with(copy -> copy.drain = newDrain);
+  public Builder toBuilder() {
+    return new AutoBuilder_StreamOptions_Builder(this);
   }
 
   private static void requireAtLeast(long value, long min, String name) {
@@ -176,65 +113,38 @@ public record StreamOptions(
     }
   }
 
-  private StreamOptions with(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
-    change.accept(copy);
-    return copy.build();
-  }
+  @AutoBuilder
+  public interface Builder {
+    Builder maxStreams(int value);
 
-  /** A mutable copy for the {@code with} methods. */
-  private static final class Copy {
-    private int maxStreams;
-    private int maxStreamsPerClient;
-    private int maxSelections;
-    private long bufferBytes;
-    private int streamBufferBytes;
-    private long ringBytes;
-    private int readers;
-    private Duration heartbeat;
-    private Duration recheck;
-    private Duration expiryNotice;
-    private int checkpointPositions;
-    private Duration checkpointInterval;
-    private Duration linger;
-    private Duration stallLimit;
-    private Duration drain;
+    Builder maxStreamsPerClient(int value);
 
-    private Copy(StreamOptions of) {
-      maxStreams = of.maxStreams;
-      maxStreamsPerClient = of.maxStreamsPerClient;
-      maxSelections = of.maxSelections;
-      bufferBytes = of.bufferBytes;
-      streamBufferBytes = of.streamBufferBytes;
-      ringBytes = of.ringBytes;
-      readers = of.readers;
-      heartbeat = of.heartbeat;
-      recheck = of.recheck;
-      expiryNotice = of.expiryNotice;
-      checkpointPositions = of.checkpointPositions;
-      checkpointInterval = of.checkpointInterval;
-      linger = of.linger;
-      stallLimit = of.stallLimit;
-      drain = of.drain;
-    }
+    Builder maxSelections(int value);
 
-    private StreamOptions build() {
-      return new StreamOptions(
-          maxStreams,
-          maxStreamsPerClient,
-          maxSelections,
-          bufferBytes,
-          streamBufferBytes,
-          ringBytes,
-          readers,
-          heartbeat,
-          recheck,
-          expiryNotice,
-          checkpointPositions,
-          checkpointInterval,
-          linger,
-          stallLimit,
-          drain);
-    }
+    Builder bufferBytes(long value);
+
+    Builder streamBufferBytes(int value);
+
+    Builder ringBytes(long value);
+
+    Builder readers(int value);
+
+    Builder heartbeat(Duration value);
+
+    Builder recheck(Duration value);
+
+    Builder expiryNotice(Duration value);
+
+    Builder checkpointPositions(int value);
+
+    Builder checkpointInterval(Duration value);
+
+    Builder linger(Duration value);
+
+    Builder stallLimit(Duration value);
+
+    Builder drain(Duration value);
+
+    StreamOptions build();
   }
 }

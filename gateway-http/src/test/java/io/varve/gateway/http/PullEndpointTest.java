@@ -243,7 +243,7 @@ class PullEndpointTest extends RouteTest {
         TestGateway.start(
             varve.target(),
             callers(),
-            config -> config.withLimits(Limits.defaults().withWaiters(1)))) {
+            config -> config.limits(Limits.builder().waiters(1).build()))) {
       Http client = new Http(small.uri());
       String source = fresh("shared/");
       CompletableFuture<Http.Answer> waiting = client.getAsync(of(source) + "&wait=60");

@@ -192,7 +192,7 @@ class ServerTest extends RouteTest {
         TestGateway.start(
             varve.target(),
             callers(),
-            config -> config.withAllowedOrigins(Set.of("https://app.example.com")))) {
+            config -> config.allowedOrigins(Set.of("https://app.example.com")))) {
       Http client = new Http(open.uri());
       Http.Answer allowed =
           client
@@ -256,7 +256,7 @@ class ServerTest extends RouteTest {
         TestGateway.start(
             varve.target(),
             callers(),
-            config -> config.withLimits(Limits.defaults().withHeldBodyBytes(6 << 20)))) {
+            config -> config.limits(Limits.builder().heldBodyBytes(6 << 20).build()))) {
       Http client = new Http(small.uri());
       byte[] rest = "{\"bufferId\":\"b\"}".getBytes(StandardCharsets.UTF_8);
 
@@ -291,7 +291,7 @@ class ServerTest extends RouteTest {
     EmbeddedVarve own = EmbeddedVarve.start();
     try (TestGateway before =
         TestGateway.start(
-            own.target(), callers(), config -> config.withDeadline(Duration.ofSeconds(5)))) {
+            own.target(), callers(), config -> config.deadline(Duration.ofSeconds(5)))) {
       Http client = new Http(before.uri()).as("");
       Eventually.value(() -> client.get("/ready").text(), "ready\n"::equals);
       assertThat(client.get("/live").text()).isEqualTo("live\n");

@@ -66,9 +66,10 @@ class SharesGatewayTest {
     log.logs().create("mine");
     log.logs().create("theirs");
     IdentityOptions identity =
-        IdentityOptions.open()
-            .withShareable(List.of("projects/"))
-            .withAdministrators(Set.of(OPERATOR));
+        IdentityOptions.open().toBuilder()
+            .shareable(List.of("projects/"))
+            .administrators(Set.of(OPERATOR))
+            .build();
     gateway =
         TestGateway.withStreams(
             () ->
@@ -78,12 +79,15 @@ class SharesGatewayTest {
                         .deadline(Eventually.TIMEOUT)
                         .build()),
             this::authenticate,
-            StreamOptions.defaults()
-                .withRecheck(Duration.ofMillis(100), Duration.ofSeconds(1))
-                .withBufferBytes(64 << 10, 4 << 10),
+            StreamOptions.builder()
+                .recheck(Duration.ofMillis(100))
+                .expiryNotice(Duration.ofSeconds(1))
+                .bufferBytes(64 << 10)
+                .streamBufferBytes(4 << 10)
+                .build(),
             config ->
-                GatewayConfig.of(List.of(node.target()), identity)
-                    .withOtherLogs(List.of("mine", "theirs")));
+                GatewayConfig.of(List.of(node.target()), identity).toBuilder()
+                    .otherLogs(List.of("mine", "theirs")));
   }
 
   @AfterAll

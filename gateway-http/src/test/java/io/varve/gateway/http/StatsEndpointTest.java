@@ -96,8 +96,7 @@ class StatsEndpointTest extends RouteTest {
     String up = "127.0.0.1:" + node.getAddress().getPort();
     String down = "127.0.0.1:1";
     try (TestGateway gateway =
-        TestGateway.start(
-            varve.target(), callers(), config -> config.withAdmin(List.of(up, down)))) {
+        TestGateway.start(varve.target(), callers(), config -> config.admin(List.of(up, down)))) {
       Http client = new Http(gateway.uri());
 
       JsonNode first =

@@ -46,7 +46,7 @@ class TlsTest {
     context.init(null, trust.getTrustManagers(), null);
 
     try (TestGateway gateway =
-        TestGateway.start(varve.target(), new TestCallers(), config -> config.withTls(files))) {
+        TestGateway.start(varve.target(), new TestCallers(), config -> config.tls(files))) {
       assertThat(gateway.uri().getScheme()).isEqualTo("https");
       for (HttpClient.Version version : HttpClient.Version.values()) {
         HttpClient client = HttpClient.newBuilder().sslContext(context).version(version).build();

@@ -27,11 +27,12 @@ class WholeGatewayOpenApiTest {
   void identityAndStreamResponsesMatchSpec() throws Exception {
     Device device = new Device();
     IdentityOptions identity =
-        IdentityOptions.keys(directory.resolve("keys.json"))
-            .withCreateSigningKeys(true)
-            .withSelfRegistration(true)
-            .withAdministrators(Set.of(device.clientId()))
-            .withDefaultGrants(new Grants(List.of("mine/"), List.of("mine/")));
+        IdentityOptions.keys(directory.resolve("keys.json")).toBuilder()
+            .createSigningKeys(true)
+            .selfRegistration(true)
+            .administrators(Set.of(device.clientId()))
+            .defaultGrants(new Grants(List.of("mine/"), List.of("mine/")))
+            .build();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         Gateway gateway = Gateway.start(GatewayConfig.of(List.of(varve.target()), identity))) {
       Http anonymous =

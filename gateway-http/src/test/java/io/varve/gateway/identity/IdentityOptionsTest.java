@@ -22,28 +22,17 @@ class IdentityOptionsTest {
 
   @Test
   void invalidOptionErrorStatesConstraint() {
-    assertThatThrownBy(() -> options.withTokenLifetime(Duration.ofHours(25)))
+    assertThatThrownBy(() -> options.toBuilder().tokenLifetime(Duration.ofHours(25)).build())
         .hasMessageContaining("tokenLifetime must be 10 to 86400 whole seconds");
-    assertThatThrownBy(() -> options.withTokenLifetime(Duration.ofMillis(10_500)))
+    assertThatThrownBy(() -> options.toBuilder().tokenLifetime(Duration.ofMillis(10_500)).build())
         .hasMessageContaining("whole seconds");
-    assertThatThrownBy(() -> options.withChallengeLifetime(Duration.ofSeconds(4)))
+    assertThatThrownBy(() -> options.toBuilder().challengeLifetime(Duration.ofSeconds(4)).build())
         .hasMessageContaining("challengeLifetime must be 5 to 600 whole seconds");
     for (String audience : List.of("", "a b", "\u00e4", "x".repeat(201))) {
-      assertThatThrownBy(() -> options.withAudience(audience))
+      assertThatThrownBy(() -> options.toBuilder().audience(audience).build())
           .hasMessageContaining("audience must be 1 to 200 printable ASCII characters");
     }
-    assertThatThrownBy(
-            () ->
-                new IdentityOptions(
-                    IdentityMode.KEYS,
-                    "varve",
-                    Optional.empty(),
-                    false,
-                    Duration.ofMinutes(15),
-                    Duration.ofMinutes(1),
-                    false,
-                    Grants.everything(),
-                    SecureCookie.OVER_TLS))
+    assertThatThrownBy(() -> options.toBuilder().signingKeys(Optional.empty()).build())
         .hasMessageContaining("signingKeys must name a file")
         .hasMessageContaining("varve token keygen");
   }

@@ -72,7 +72,7 @@ class IdentityServiceTest {
     varve = EmbeddedVarve.start();
     keys = directory.resolve("signing-keys.json");
     SigningKeys.create(keys);
-    IdentityOptions options = IdentityOptions.keys(keys).withSelfRegistration(true);
+    IdentityOptions options = IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build();
     one = new IdentityFixture(() -> varve.clientBuilder().build(), options, CLOCK);
     other = new IdentityFixture(() -> varve.clientBuilder().build(), options, CLOCK);
   }
@@ -216,9 +216,10 @@ class IdentityServiceTest {
     Path foreignKeys = directory.resolve(UUID.randomUUID() + ".json");
     IdentityFixture foreign =
         gateway(
-            IdentityOptions.keys(foreignKeys)
-                .withCreateSigningKeys(true)
-                .withSelfRegistration(true));
+            IdentityOptions.keys(foreignKeys).toBuilder()
+                .createSigningKeys(true)
+                .selfRegistration(true)
+                .build());
     String strange = foreign.challenge(device);
     nothingIsAppendedBy(() -> one.exchange(device, strange), "401 CHALLENGE_REFUSED", "challenge");
     nothingIsAppendedBy(() -> one.exchange(device, "x"), "401 CHALLENGE_REFUSED", "challenge");
@@ -232,7 +233,7 @@ class IdentityServiceTest {
       IdentityFixture elsewhere =
           gateway(
               () -> restored.clientBuilder().build(),
-              IdentityOptions.keys(keys).withSelfRegistration(true));
+              IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
       String challenge = one.challenge(device);
 
       IdentityFixture.Answer answer = elsewhere.exchange(device, challenge);
@@ -467,7 +468,11 @@ class IdentityServiceTest {
   @Test
   void tokenForAnotherAudienceIsRejected() {
     IdentityFixture staging =
-        gateway(IdentityOptions.keys(keys).withAudience("staging").withSelfRegistration(true));
+        gateway(
+            IdentityOptions.keys(keys).toBuilder()
+                .audience("staging")
+                .selfRegistration(true)
+                .build());
     String challenge = staging.challenge(device);
     String token =
         staging
@@ -579,14 +584,16 @@ class IdentityServiceTest {
   void cookieSecureFlagFollowsSettingAndForwardedProto() {
     IdentityFixture forwarded =
         gateway(
-            IdentityOptions.keys(keys)
-                .withSelfRegistration(true)
-                .withSecureCookie(SecureCookie.OVER_TLS_OR_FORWARDED));
+            IdentityOptions.keys(keys).toBuilder()
+                .selfRegistration(true)
+                .secureCookie(SecureCookie.OVER_TLS_OR_FORWARDED)
+                .build());
     IdentityFixture always =
         gateway(
-            IdentityOptions.keys(keys)
-                .withSelfRegistration(true)
-                .withSecureCookie(SecureCookie.ALWAYS));
+            IdentityOptions.keys(keys).toBuilder()
+                .selfRegistration(true)
+                .secureCookie(SecureCookie.ALWAYS)
+                .build());
 
     assertThat(cookie(one, "https")).doesNotContain("Secure");
     assertThat(cookie(forwarded, "http")).doesNotContain("Secure");
@@ -625,7 +632,7 @@ class IdentityServiceTest {
       IdentityFixture gateway =
           gateway(
               () -> fresh.clientBuilder().build(),
-              IdentityOptions.keys(keys).withSelfRegistration(true));
+              IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
       Instant longAgo = CLOCK.instant().minus(Duration.ofHours(2));
       UUID old = UUID.fromString("ffffffff-ffff-4fff-bfff-ffffffffffff"); // Sorts last.
       UUID recent = UUID.fromString("ffffffff-ffff-4fff-bfff-fffffffffffe");
@@ -716,7 +723,7 @@ class IdentityServiceTest {
     IdentityFixture lagging =
         gateway(
             () -> withSilentSubscriptions(varve.clientBuilder().build()),
-            IdentityOptions.keys(keys).withSelfRegistration(true));
+            IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
     String token = lagging.token(device);
     change(
         IdentityRecords.GRANTS_CHANGED,
@@ -765,7 +772,8 @@ class IdentityServiceTest {
   void uncachedClientGets503WhileClusterIsDown() {
     EmbeddedVarve lost = EmbeddedVarve.start();
     try {
-      IdentityOptions options = IdentityOptions.keys(keys).withSelfRegistration(true);
+      IdentityOptions options =
+          IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build();
       IdentityFixture warmCache = gateway(() -> lost.clientBuilder().build(), options);
       IdentityFixture coldCache =
           gateway(() -> lost.clientBuilder().deadline(Duration.ofSeconds(2)).build(), options);
@@ -790,7 +798,7 @@ class IdentityServiceTest {
       IdentityFixture gateway =
           gateway(
               () -> restarted.clientBuilder().build(),
-              IdentityOptions.keys(keys).withSelfRegistration(true));
+              IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
       String token = gateway.token(device);
       assertThat(gateway.who(token).status()).isEqualTo(200);
 

@@ -28,13 +28,15 @@ final class ConsoleGateways {
   static Gateway open(TestCluster first, TestCluster second) {
     return Gateway.start(
         config(first, IdentityOptions.open())
-            .withOtherClusters(List.of(ClusterOptions.of(second.target())))
-            .withListen(Ports.awaitFree(0)));
+            .otherClusters(List.of(ClusterOptions.of(second.target())))
+            .listen(Ports.awaitFree(0))
+            .build());
   }
 
   /** An open gateway at a port; 0 = any. */
   static Gateway openAt(TestCluster nodes, int port) {
-    return Gateway.start(config(nodes, IdentityOptions.open()).withListen(Ports.awaitFree(port)));
+    return Gateway.start(
+        config(nodes, IdentityOptions.open()).listen(Ports.awaitFree(port)).build());
   }
 
   /** Starts a gateway where clients self-register and can access only their own sources. */
@@ -42,12 +44,14 @@ final class ConsoleGateways {
     return Gateway.start(
         config(
                 nodes,
-                IdentityOptions.keys(signingKeys)
-                    .withCreateSigningKeys(true)
-                    .withSelfRegistration(true)
-                    .withShareable(List.of("projects/"))
-                    .withAdministrators(Set.of(administrators)))
-            .withListen(Ports.awaitFree(port)));
+                IdentityOptions.keys(signingKeys).toBuilder()
+                    .createSigningKeys(true)
+                    .selfRegistration(true)
+                    .shareable(List.of("projects/"))
+                    .administrators(Set.of(administrators))
+                    .build())
+            .listen(Ports.awaitFree(port))
+            .build());
   }
 
   /** Does the same as {@code varve token grant --client ID --read '*' --append '*'}. */
@@ -66,10 +70,10 @@ final class ConsoleGateways {
         .orThrow();
   }
 
-  private static GatewayConfig config(TestCluster nodes, IdentityOptions identity) {
-    return GatewayConfig.of(nodes.targets(), identity)
-        .withAdmin(nodes.adminAddresses())
-        .withOtherLogs(List.of("tenant-"))
-        .withDeadline(Duration.ofSeconds(20));
+  private static GatewayConfig.Builder config(TestCluster nodes, IdentityOptions identity) {
+    return GatewayConfig.of(nodes.targets(), identity).toBuilder()
+        .admin(nodes.adminAddresses())
+        .otherLogs(List.of("tenant-"))
+        .deadline(Duration.ofSeconds(20));
   }
 }

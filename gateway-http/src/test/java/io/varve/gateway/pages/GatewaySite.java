@@ -90,19 +90,21 @@ final class GatewaySite implements AutoCloseable {
 
   private Gateway open(Duration tokenLifetime) {
     IdentityOptions identity =
-        IdentityOptions.keys(signingKeys)
-            .withCreateSigningKeys(true)
-            .withSelfRegistration(true)
-            .withTokenLifetime(tokenLifetime)
-            .withDefaultGrants(
+        IdentityOptions.keys(signingKeys).toBuilder()
+            .createSigningKeys(true)
+            .selfRegistration(true)
+            .tokenLifetime(tokenLifetime)
+            .defaultGrants(
                 new Grants(
                     List.of("canvas/", "presence/"),
-                    List.of("canvas/t-", "presence/", Intents.SOURCES)));
+                    List.of("canvas/t-", "presence/", Intents.SOURCES)))
+            .build();
     return Gateway.start(
-        GatewayConfig.of(List.of(varve.target()), identity)
-            .withListen(Ports.awaitFree(port))
-            .withDeadline(Duration.ofSeconds(20))
-            .withDrain(Duration.ofSeconds(1)));
+        GatewayConfig.of(List.of(varve.target()), identity).toBuilder()
+            .listen(Ports.awaitFree(port))
+            .deadline(Duration.ofSeconds(20))
+            .drain(Duration.ofSeconds(1))
+            .build());
   }
 
   /** Returns a client of the node. */

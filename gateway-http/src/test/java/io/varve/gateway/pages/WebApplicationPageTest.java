@@ -108,12 +108,15 @@ class WebApplicationPageTest {
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     URI application = URI.create("http://lists.localhost:" + server.getAddress().getPort());
     IdentityOptions identity =
-        IdentityOptions.keys(directory.resolve("signing-keys.json")).withCreateSigningKeys(true);
+        IdentityOptions.keys(directory.resolve("signing-keys.json")).toBuilder()
+            .createSigningKeys(true)
+            .build();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         Gateway gateway =
             Gateway.start(
-                GatewayConfig.of(List.of(varve.target()), identity)
-                    .withAllowedOrigins(Set.of(application.toString())));
+                GatewayConfig.of(List.of(varve.target()), identity).toBuilder()
+                    .allowedOrigins(Set.of(application.toString()))
+                    .build());
         Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {
       serve(server, varve, URI.create("http://varve.localhost:" + gateway.port()));
       browser.driver().get(application + "/index.html");

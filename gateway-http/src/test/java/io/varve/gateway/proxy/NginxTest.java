@@ -48,8 +48,9 @@ class NginxTest {
     varve = EmbeddedVarve.start();
     gateway =
         Gateway.start(
-            GatewayConfig.of(List.of(varve.target()), IdentityOptions.open())
-                .withDeadline(Duration.ofSeconds(20)));
+            GatewayConfig.of(List.of(varve.target()), IdentityOptions.open()).toBuilder()
+                .deadline(Duration.ofSeconds(20))
+                .build());
     nginx =
         Proxy.nginx(
             directory,

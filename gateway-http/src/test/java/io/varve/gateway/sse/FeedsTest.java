@@ -24,7 +24,7 @@ class FeedsTest {
 
   private final StreamContext streams =
       new StreamContext(
-          StreamOptions.defaults().withMaxSelections(2),
+          StreamOptions.builder().maxSelections(2).build(),
           Clock.systemUTC(),
           new StreamThread(),
           new StreamMemory(1 << 20, 1 << 20),

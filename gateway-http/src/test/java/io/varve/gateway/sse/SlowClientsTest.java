@@ -48,11 +48,13 @@ class SlowClientsTest {
   void stalledClientsUseBoundedMemoryBlockNobodyAndMissNoEvents() {
     long budget = 1 << 20;
     StreamOptions options =
-        StreamOptions.defaults()
-            .withBufferBytes(budget, 64 << 10)
-            .withRingBytes(512 << 10)
+        StreamOptions.builder()
+            .bufferBytes(budget)
+            .streamBufferBytes(64 << 10)
+            .ringBytes(512 << 10)
             // The clients are drained one by one, so the last stalls for a long time.
-            .withStallLimit(Duration.ofMinutes(30));
+            .stallLimit(Duration.ofMinutes(30))
+            .build();
     try (ClientFactory factory = TestGateway.clientFactory();
         TestGateway gateway =
             TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {
@@ -97,7 +99,8 @@ class SlowClientsTest {
 
   @Test
   void laggingClientGetsCaughtUpEventAfterDraining() {
-    StreamOptions options = StreamOptions.defaults().withBufferBytes(1 << 20, 64 << 10);
+    StreamOptions options =
+        StreamOptions.builder().bufferBytes(1 << 20).streamBufferBytes(64 << 10).build();
     try (TestGateway gateway =
             TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options);
         Http1Sse client = Http1Sse.slow(gateway.port(), "?source=b&after=head");
@@ -123,7 +126,7 @@ class SlowClientsTest {
 
   @Test
   void stalledClientIsDisconnectedAfterTimeoutAndCanResume() {
-    StreamOptions options = StreamOptions.defaults().withStallLimit(Duration.ofSeconds(5));
+    StreamOptions options = StreamOptions.builder().stallLimit(Duration.ofSeconds(5)).build();
     try (TestGateway gateway =
         TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {
       long from;

@@ -86,10 +86,13 @@ class StreamAuthorizationTest {
   @BeforeEach
   void startGateway() {
     StreamOptions options =
-        StreamOptions.defaults()
-            .withRecheck(Duration.ofMillis(100), Duration.ofSeconds(60))
-            .withMaxStreams(10, 3)
-            .withHeartbeat(Duration.ofMillis(200));
+        StreamOptions.builder()
+            .recheck(Duration.ofMillis(100))
+            .expiryNotice(Duration.ofSeconds(60))
+            .maxStreams(10)
+            .maxStreamsPerClient(3)
+            .heartbeat(Duration.ofMillis(200))
+            .build();
     gateway =
         TestGateway.withStreams(
             () -> varve.clientBuilder().build(),

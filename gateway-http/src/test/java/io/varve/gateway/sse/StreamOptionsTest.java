@@ -11,35 +11,41 @@ class StreamOptionsTest {
 
   @Test
   void eachOptionCanBeSetIndividually() {
-    assertThat(defaults.withMaxStreams(7, 3).maxStreams()).isEqualTo(7);
-    assertThat(defaults.withMaxStreams(7, 3).maxStreamsPerClient()).isEqualTo(3);
-    assertThat(defaults.withMaxSelections(0).maxSelections()).isZero();
-    assertThat(defaults.withBufferBytes(8192, 4096).bufferBytes()).isEqualTo(8192);
-    assertThat(defaults.withBufferBytes(8192, 4096).streamBufferBytes()).isEqualTo(4096);
-    assertThat(defaults.withRingBytes(9).ringBytes()).isEqualTo(9);
-    assertThat(defaults.withReaders(2).readers()).isEqualTo(2);
+    assertThat(defaults.toBuilder().maxStreams(7).build().maxStreams()).isEqualTo(7);
+    assertThat(defaults.toBuilder().maxStreamsPerClient(3).build().maxStreamsPerClient())
+        .isEqualTo(3);
+    assertThat(defaults.toBuilder().maxSelections(0).build().maxSelections()).isZero();
+    assertThat(defaults.toBuilder().bufferBytes(8192).build().bufferBytes()).isEqualTo(8192);
+    assertThat(defaults.toBuilder().streamBufferBytes(4096).build().streamBufferBytes())
+        .isEqualTo(4096);
+    assertThat(defaults.toBuilder().ringBytes(9).build().ringBytes()).isEqualTo(9);
+    assertThat(defaults.toBuilder().readers(2).build().readers()).isEqualTo(2);
     Duration second = Duration.ofSeconds(1);
-    assertThat(defaults.withHeartbeat(second).heartbeat()).isEqualTo(second);
-    assertThat(defaults.withRecheck(second, second).recheck()).isEqualTo(second);
-    assertThat(defaults.withRecheck(second, second).expiryNotice()).isEqualTo(second);
-    assertThat(defaults.withCheckpoints(5, second).checkpointPositions()).isEqualTo(5);
-    assertThat(defaults.withCheckpoints(5, second).checkpointInterval()).isEqualTo(second);
-    assertThat(defaults.withLinger(second).linger()).isEqualTo(second);
-    assertThat(defaults.withStallLimit(second).stallLimit()).isEqualTo(second);
-    assertThat(defaults.withDrain(second).drain()).isEqualTo(second);
-    assertThat(defaults.withDrain(second).withDrain(defaults.drain())).isEqualTo(defaults);
+    assertThat(defaults.toBuilder().heartbeat(second).build().heartbeat()).isEqualTo(second);
+    assertThat(defaults.toBuilder().recheck(second).build().recheck()).isEqualTo(second);
+    assertThat(defaults.toBuilder().expiryNotice(second).build().expiryNotice()).isEqualTo(second);
+    assertThat(defaults.toBuilder().checkpointPositions(5).build().checkpointPositions())
+        .isEqualTo(5);
+    assertThat(defaults.toBuilder().checkpointInterval(second).build().checkpointInterval())
+        .isEqualTo(second);
+    assertThat(defaults.toBuilder().linger(second).build().linger()).isEqualTo(second);
+    assertThat(defaults.toBuilder().stallLimit(second).build().stallLimit()).isEqualTo(second);
+    assertThat(defaults.toBuilder().drain(second).build().drain()).isEqualTo(second);
+    assertThat(
+            defaults.toBuilder().drain(second).build().toBuilder().drain(defaults.drain()).build())
+        .isEqualTo(defaults);
   }
 
   @Test
   void invalidLimitErrorNamesOption() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> defaults.withMaxStreams(0, 1))
+        .isThrownBy(() -> defaults.toBuilder().maxStreams(0).maxStreamsPerClient(1).build())
         .withMessage("maxStreams must be at least 1: 0");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> defaults.withBufferBytes(100, 4096))
+        .isThrownBy(() -> defaults.toBuilder().bufferBytes(100).streamBufferBytes(4096).build())
         .withMessageContaining("bufferBytes must be at least 4096: 100");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> defaults.withHeartbeat(Duration.ZERO))
+        .isThrownBy(() -> defaults.toBuilder().heartbeat(Duration.ZERO).build())
         .withMessage("heartbeat must be positive: PT0S");
   }
 }

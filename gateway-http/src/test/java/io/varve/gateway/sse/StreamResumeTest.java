@@ -48,17 +48,22 @@ class StreamResumeTest {
     Random random = new Random(seed);
     // A follower of a few sources learns of the end from a checkpoint.
     StreamOptions plenty =
-        StreamOptions.defaults()
-            .withHeartbeat(Duration.ofMillis(100))
-            .withCheckpoints(1_000, Duration.ofSeconds(1));
+        StreamOptions.builder()
+            .heartbeat(Duration.ofMillis(100))
+            .checkpointPositions(1_000)
+            .checkpointInterval(Duration.ofSeconds(1))
+            .build();
     StreamOptions scarce =
-        plenty
-            .withBufferBytes(64 << 10, 4 << 10)
-            .withRingBytes(16 << 10)
-            .withMaxSelections(2)
-            .withLinger(Duration.ofMillis(20))
-            .withCheckpoints(50, Duration.ofMillis(200));
-    StreamOptions wholeLog = plenty.withRingBytes(64 << 10).withMaxSelections(0);
+        plenty.toBuilder()
+            .bufferBytes(64 << 10)
+            .streamBufferBytes(4 << 10)
+            .ringBytes(16 << 10)
+            .maxSelections(2)
+            .linger(Duration.ofMillis(20))
+            .checkpointPositions(50)
+            .checkpointInterval(Duration.ofMillis(200))
+            .build();
+    StreamOptions wholeLog = plenty.toBuilder().ringBytes(64 << 10).maxSelections(0).build();
     ExecutorService threads = Executors.newCachedThreadPool();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         ClientFactory factory = TestGateway.clientFactory();

@@ -179,7 +179,8 @@ class StreamServiceTest {
       positions.add(append(NewEvent.builder(fresh(), "A").tags(tag, "more").build()));
       append(NewEvent.builder(fresh(), "C").tags(tag).build());
       append(NewEvent.builder(fresh(), "A").tags("less").build());
-      try (TestGateway gateway = gateway(StreamOptions.defaults().withMaxSelections(selections));
+      try (TestGateway gateway =
+              gateway(StreamOptions.builder().maxSelections(selections).build());
           Http1Sse client =
               new Http1Sse(gateway.port(), "?filter=" + encoded(filter) + "&after=" + after)) {
         assertThat(client.positions(1)).isEqualTo(positions);
@@ -210,7 +211,11 @@ class StreamServiceTest {
   @Test
   void checkpointIsSentAfterEnoughUnmatchedEvents() {
     StreamOptions options =
-        StreamOptions.defaults().withCheckpoints(8, Duration.ofHours(1)).withMaxSelections(0);
+        StreamOptions.builder()
+            .checkpointPositions(8)
+            .checkpointInterval(Duration.ofHours(1))
+            .maxSelections(0)
+            .build();
     try (TestGateway gateway = gateway(options);
         Http1Sse client = new Http1Sse(gateway.port(), "?source=nothing&after=head")) {
       long from = client.next("caught-up").position();
@@ -231,9 +236,11 @@ class StreamServiceTest {
   @Test
   void checkpointIsSentAfterInterval() {
     StreamOptions options =
-        StreamOptions.defaults()
-            .withCheckpoints(10_000, Duration.ofMillis(100))
-            .withMaxSelections(0);
+        StreamOptions.builder()
+            .checkpointPositions(10_000)
+            .checkpointInterval(Duration.ofMillis(100))
+            .maxSelections(0)
+            .build();
     try (TestGateway gateway = gateway(options);
         Http1Sse client = new Http1Sse(gateway.port(), "?source=nothing&after=head")) {
       long from = client.next("caught-up").position();
@@ -246,7 +253,7 @@ class StreamServiceTest {
   @Test
   void idleStreamSendsHeartbeats() {
     try (TestGateway gateway =
-            gateway(StreamOptions.defaults().withHeartbeat(Duration.ofMillis(100)));
+            gateway(StreamOptions.builder().heartbeat(Duration.ofMillis(100)).build());
         Http1Sse client = new Http1Sse(gateway.port(), "?source=nothing&after=head")) {
       assertThat(client.next("comment").data()).isEqualTo("heartbeat");
       assertThat(client.next("comment").data()).isEqualTo("heartbeat");
@@ -415,9 +422,10 @@ class StreamServiceTest {
     for (int selections : new int[] {64, 2, 1, 0}) {
       try (TestGateway gateway =
               gateway(
-                  StreamOptions.defaults()
-                      .withMaxSelections(selections)
-                      .withLinger(Duration.ofMillis(50)));
+                  StreamOptions.builder()
+                      .maxSelections(selections)
+                      .linger(Duration.ofMillis(50))
+                      .build());
           ClientFactory factory = TestGateway.clientFactory()) {
         List<SseClient> clients = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -488,9 +496,10 @@ class StreamServiceTest {
     String source = fresh();
     // Keep heartbeats and the drain timeout from interfering.
     StreamOptions options =
-        StreamOptions.defaults()
-            .withHeartbeat(Duration.ofMinutes(5))
-            .withDrain(Duration.ofMinutes(1));
+        StreamOptions.builder()
+            .heartbeat(Duration.ofMinutes(5))
+            .drain(Duration.ofMinutes(1))
+            .build();
     try (TestGateway gateway = gateway(options)) {
       List<Http1Sse> clients = new ArrayList<>();
       for (int i = 0; i < 30; i++) {
@@ -519,7 +528,8 @@ class StreamServiceTest {
   @Test
   void shutdownCompletesDespiteStalledClient() {
     String source = fresh();
-    try (TestGateway gateway = gateway(StreamOptions.defaults().withDrain(Duration.ofMillis(200)));
+    try (TestGateway gateway =
+            gateway(StreamOptions.builder().drain(Duration.ofMillis(200)).build());
         Http1Sse client = Http1Sse.slow(gateway.port(), "?source=" + source)) {
       client.next("caught-up");
       Bytes large = Bytes.utf8("\"" + "x".repeat(500_000) + "\"");
@@ -533,7 +543,8 @@ class StreamServiceTest {
 
   @Test
   void streamOverGatewayLimitIsRejectedUntilSlotIsFree() {
-    try (TestGateway gateway = gateway(StreamOptions.defaults().withMaxStreams(2, 2))) {
+    try (TestGateway gateway =
+        gateway(StreamOptions.builder().maxStreams(2).maxStreamsPerClient(2).build())) {
       Http1Sse first = new Http1Sse(gateway.port(), "");
       try (Http1Sse second = new Http1Sse(gateway.port(), "");
           Http1Sse third = new Http1Sse(gateway.port(), "", BEARER);

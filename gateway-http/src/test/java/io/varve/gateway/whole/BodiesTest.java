@@ -43,10 +43,11 @@ class BodiesTest {
   @BeforeAll
   void startGateway(EmbeddedVarve varve, @TempDir Path directory) {
     IdentityOptions identity =
-        IdentityOptions.keys(directory.resolve("keys.json"))
-            .withCreateSigningKeys(true)
-            .withSelfRegistration(true)
-            .withDefaultGrants(Grants.everything());
+        IdentityOptions.keys(directory.resolve("keys.json")).toBuilder()
+            .createSigningKeys(true)
+            .selfRegistration(true)
+            .defaultGrants(Grants.everything())
+            .build();
     gateway = Gateway.start(GatewayConfig.of(List.of(varve.target()), identity));
     Http stranger = new Http(gateway.uri()).as("");
     http = stranger.as(WholeGatewayTest.token(stranger, new Device(), "varve"));

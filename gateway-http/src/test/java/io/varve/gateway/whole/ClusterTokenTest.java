@@ -64,18 +64,21 @@ class ClusterTokenTest {
     List<String> own = List.of("clients/{client}/");
     return GatewayConfig.of(
             node.targets(),
-            IdentityOptions.keys(directory.resolve("keys.json"))
-                .withCreateSigningKeys(true)
-                .withSelfRegistration(true)
-                .withDefaultGrants(new Grants(own, own)))
-        .withDeadline(Duration.ofSeconds(20));
+            IdentityOptions.keys(directory.resolve("keys.json")).toBuilder()
+                .createSigningKeys(true)
+                .selfRegistration(true)
+                .defaultGrants(new Grants(own, own))
+                .build())
+        .toBuilder()
+        .deadline(Duration.ofSeconds(20))
+        .build();
   }
 
   @Test
   void appendWithOriginRequiresGatewayToken() {
     String source = "clients/" + device.clientId() + "/notes";
     String run = WholeGatewayTest.run("buffer", 1, source, "");
-    try (Gateway gateway = Gateway.start(config().withClusterToken(TOKEN))) {
+    try (Gateway gateway = Gateway.start(config().toBuilder().clusterToken(TOKEN).build())) {
       Http http = new Http(gateway.uri()).as("");
       Http asDevice = http.as(WholeGatewayTest.token(http, device));
       Http.Answer pushed = asDevice.post("/v1/push", run);

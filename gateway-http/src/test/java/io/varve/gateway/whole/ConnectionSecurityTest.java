@@ -38,8 +38,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
     shortTimeoutGateway =
         start(
             config ->
-                config.withLimits(
-                    Limits.defaults().withIdleTimeout(SHORT).withRequestTimeout(SHORT)));
+                config.limits(Limits.builder().idleTimeout(SHORT).requestTimeout(SHORT).build()));
     shortTimeoutHttp = new Http(shortTimeoutGateway.uri()).as(aliceToken);
   }
 
@@ -276,7 +275,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
 
   @Test
   void connectionOverLimitIsClosed() {
-    Gateway small = start(config -> config.withLimits(Limits.defaults().withConnections(3)));
+    Gateway small = start(config -> config.limits(Limits.builder().connections(3).build()));
     String ask = "GET /v1/identity HTTP/1.1\r\nHost: x\r\n\r\n";
     List<RawHttp> open = new ArrayList<>();
     try {

@@ -33,7 +33,7 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
 
   @Override
   IdentityOptions identity() {
-    return super.identity().withAdministrators(Set.of(operator.clientId()));
+    return super.identity().toBuilder().administrators(Set.of(operator.clientId())).build();
   }
 
   private long paint(String source, String key, String colour) {

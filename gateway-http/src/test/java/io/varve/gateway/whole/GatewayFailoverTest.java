@@ -76,11 +76,14 @@ class GatewayFailoverTest {
         Gateway.start(
             GatewayConfig.of(
                     nodes.targets(),
-                    IdentityOptions.keys(keys)
-                        .withCreateSigningKeys(true)
-                        .withSelfRegistration(true)
-                        .withDefaultGrants(Grants.everything()))
-                .withDeadline(Duration.ofSeconds(20)));
+                    IdentityOptions.keys(keys).toBuilder()
+                        .createSigningKeys(true)
+                        .selfRegistration(true)
+                        .defaultGrants(Grants.everything())
+                        .build())
+                .toBuilder()
+                .deadline(Duration.ofSeconds(20))
+                .build());
     gateways.add(gateway);
     return gateway;
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class GroupsGatewayTest extends WholeGatewayTest {
   @Override
   IdentityOptions identity() {
-    return super.identity().withAdministrators(Set.of(operator.clientId()));
+    return super.identity().toBuilder().administrators(Set.of(operator.clientId())).build();
   }
 
   private String group(String source) {

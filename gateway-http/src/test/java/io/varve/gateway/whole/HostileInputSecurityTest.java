@@ -48,8 +48,8 @@ class HostileInputSecurityTest extends WholeGatewayTest {
 
   @BeforeAll
   void startShortTimeoutGateway() {
-    Limits limits = Limits.defaults().withIdleTimeout(Duration.ofSeconds(3));
-    shortTimeoutGateway = start(config -> config.withLimits(limits));
+    Limits limits = Limits.builder().idleTimeout(Duration.ofSeconds(3)).build();
+    shortTimeoutGateway = start(config -> config.limits(limits));
   }
 
   private List<Event> events(String source) {

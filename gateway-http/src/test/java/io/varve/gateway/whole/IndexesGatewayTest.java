@@ -18,7 +18,7 @@ class IndexesGatewayTest extends WholeGatewayTest {
 
   @Override
   IdentityOptions identity() {
-    return super.identity().withAdministrators(Set.of(operator.clientId()));
+    return super.identity().toBuilder().administrators(Set.of(operator.clientId())).build();
   }
 
   @BeforeAll

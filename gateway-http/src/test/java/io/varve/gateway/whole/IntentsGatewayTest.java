@@ -27,7 +27,6 @@ import io.varve.client.localfirst.LocalSource;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
@@ -58,9 +57,10 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   @Override
   IdentityOptions identity() {
-    return super.identity()
-        .withDefaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)))
-        .withShareable(List.of("box/"));
+    return super.identity().toBuilder()
+        .defaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)))
+        .shareable(List.of("box/"))
+        .build();
   }
 
   @Test
@@ -411,7 +411,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   @Test
   void deniedIntentDoesNotBlockLaterEvents() {
-    Gateway strict = start(config -> GatewayConfig.of(List.of(varve.target()), super.identity()));
+    Gateway strict = start(config -> config.identity(super.identity()));
     try (LocalBuffer buffer =
         LocalBuffer.builder().gateway(strict.uri()).directory(directory).open()) {
       LocalIntent intent = buffer.intend(request("hall/1", "1A"));

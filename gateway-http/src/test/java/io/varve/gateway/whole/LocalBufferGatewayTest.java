@@ -17,7 +17,6 @@ import io.varve.client.localfirst.LocalStatus;
 import io.varve.client.localfirst.LocalStatus.State;
 import io.varve.client.localfirst.RejectedEvent;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityRecords;
@@ -123,8 +122,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   private Gateway startAt(int port) {
-    return start(
-        config -> config.withListen(Ports.awaitFree(port)).withDrain(Duration.ofSeconds(2)));
+    return start(config -> config.listen(Ports.awaitFree(port)).drain(Duration.ofSeconds(2)));
   }
 
   @Test
@@ -280,7 +278,10 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   @Test
   void expiringTokensAreRefreshedWhileStreaming() throws Exception {
     Gateway brief =
-        start(config -> config.withIdentity(identity().withTokenLifetime(Duration.ofSeconds(10))));
+        start(
+            config ->
+                config.identity(
+                    identity().toBuilder().tokenLifetime(Duration.ofSeconds(10)).build()));
     LocalBuffer buffer = open(brief.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     // Run for two token lifetimes plus the allowed clock skew.
@@ -336,7 +337,9 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   private URI startSharing() {
-    return start(config -> config.withIdentity(identity().withShareable(List.of("projects/"))))
+    return start(
+            config ->
+                config.identity(identity().toBuilder().shareable(List.of("projects/")).build()))
         .uri();
   }
 
@@ -400,7 +403,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   void tenantBufferKeepsEventsUntilLogIsGranted() throws Exception {
     String tenant = fresh("tenant");
     log.logs().create(tenant);
-    URI serving = start(config -> config.withOtherLogs(List.of(tenant))).uri();
+    URI serving = start(config -> config.otherLogs(List.of(tenant))).uri();
     open(serving).source(name).append(paint(1, "of the default log"));
     LocalBuffer.Builder builder =
         LocalBuffer.builder().directory(directory).log(tenant).retry(FAST);
@@ -414,10 +417,12 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     URI granting =
         start(
                 config ->
-                    GatewayConfig.of(
-                            config.targets(),
-                            identity().withDefaultGrants(Grants.everything().in(List.of(tenant))))
-                        .withOtherLogs(List.of(tenant)))
+                    config
+                        .identity(
+                            identity().toBuilder()
+                                .defaultGrants(Grants.everything().in(List.of(tenant)))
+                                .build())
+                        .otherLogs(List.of(tenant)))
             .uri();
     try (LocalBuffer buffer =
         LocalBuffer.builder()

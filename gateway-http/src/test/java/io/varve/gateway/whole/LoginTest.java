@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.util.Base64URL;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
-import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.ClientRecord;
@@ -77,9 +76,11 @@ class LoginTest extends WholeGatewayTest {
             Optional.empty());
     return start(
             config ->
-                GatewayConfig.of(
-                    config.targets(),
-                    identity().withSelfRegistration(false).withIssuers(List.of(trusted))))
+                config.identity(
+                    identity().toBuilder()
+                        .selfRegistration(false)
+                        .issuers(List.of(trusted))
+                        .build()))
         .uri();
   }
 

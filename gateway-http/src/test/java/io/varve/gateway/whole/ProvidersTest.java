@@ -17,7 +17,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.ClaimLogs;
 import io.varve.gateway.identity.ClaimPrefixes;
@@ -87,12 +86,13 @@ class ProvidersTest extends WholeGatewayTest {
     trustingGateway =
         start(
             config ->
-                GatewayConfig.of(
-                        config.targets(),
-                        identity()
-                            .withIssuers(issuers)
-                            .withAdministrators(Set.of(operator.clientId())))
-                    .withOtherLogs(List.of("org-")));
+                config
+                    .identity(
+                        identity().toBuilder()
+                            .issuers(issuers)
+                            .administrators(Set.of(operator.clientId()))
+                            .build())
+                    .otherLogs(List.of("org-")));
     trusting = new Http(trustingGateway.uri()).as("");
   }
 

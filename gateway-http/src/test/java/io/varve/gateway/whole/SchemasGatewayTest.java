@@ -40,7 +40,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
 
   @Override
   IdentityOptions identity() {
-    return super.identity().withAdministrators(Set.of(operator.clientId()));
+    return super.identity().toBuilder().administrators(Set.of(operator.clientId())).build();
   }
 
   private static String element(String type, int price) {

@@ -199,7 +199,8 @@ class SecurityTest extends WholeGatewayTest {
 
   @Test
   void tokenForAnotherAudienceIsRejectedDespiteSharedKeys() {
-    Gateway other = start(config -> config.withIdentity(identity().withAudience("staging")));
+    Gateway other =
+        start(config -> config.identity(identity().toBuilder().audience("staging").build()));
     Http staging = new Http(other.uri()).as("");
     String token = token(staging, alice, "staging");
     assertThat(staging.as(token).get("/v1/source?source=canvas%2Fmain").status()).isEqualTo(200);
@@ -405,9 +406,7 @@ class SecurityTest extends WholeGatewayTest {
   @Test
   void corsAllowsOnlyConfiguredOrigins() {
     Gateway open =
-        start(
-            config ->
-                config.withAllowedOrigins(Set.of("https://app.example", "http://localhost:*")));
+        start(config -> config.allowedOrigins(Set.of("https://app.example", "http://localhost:*")));
     Http at = new Http(open.uri()).as(aliceToken);
     for (String origin :
         List.of("https://app.example", "http://localhost:3000", "http://localhost")) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalProblem;
 import io.varve.client.localfirst.LocalSource;
+import io.varve.gateway.http.Limits;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,7 +55,7 @@ class SlowLinkTest extends WholeGatewayTest {
     int port =
         start(
                 config ->
-                    config.withLimits(config.limits().withRequestTimeout(Duration.ofSeconds(2))))
+                    config.limits(Limits.builder().requestTimeout(Duration.ofSeconds(2)).build()))
             .port();
     try (ServerSocket link = new ServerSocket()) {
       link.setReceiveBufferSize(16 << 10);

@@ -45,7 +45,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     log.log(theirs).append(NewEvent.builder("secret", "Written").build());
     log.log(mine).append(NewEvent.builder("secret", "Mine").build());
     log.log(mine).groups().create("g", GroupSettings.defaults());
-    serving = new Http(start(config -> config.withOtherLogs(List.of(prefix))).uri()).as("");
+    serving = new Http(start(config -> config.otherLogs(List.of(prefix))).uri()).as("");
     tenant = holder(serving, mine, unserved);
   }
 
@@ -174,7 +174,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
 
   @Test
   void defaultGrantsApplyToGatewaysConfiguredLog() {
-    Http at = new Http(start(config -> config.withLog(mine)).uri()).as("");
+    Http at = new Http(start(config -> config.log(mine)).uri()).as("");
     String source = fresh("canvas/");
     Http device = at.as(token(at, new Device()));
 
@@ -193,7 +193,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     log.logs().create(leaving);
     Device device = new Device();
     grant(device, Grants.everything().in(List.of(prefix)));
-    Gateway at = start(config -> config.withOtherLogs(List.of("*")));
+    Gateway at = start(config -> config.otherLogs(List.of("*")));
     HttpRequest follow =
         HttpRequest.newBuilder(at.uri().resolve("/v1/stream?source=s&log=" + leaving))
             .header("authorization", "Bearer " + token(serving, device))

@@ -21,7 +21,7 @@ class TimersGatewayTest extends WholeGatewayTest {
 
   @Override
   IdentityOptions identity() {
-    return super.identity().withTagDevices(true);
+    return super.identity().toBuilder().tagDevices(true).build();
   }
 
   private static Http.Answer send(Http as, String source, String... timers) {

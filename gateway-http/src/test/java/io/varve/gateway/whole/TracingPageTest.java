@@ -88,8 +88,9 @@ class TracingPageTest extends WholeGatewayTest {
 
   @Override
   IdentityOptions identity() {
-    return super.identity()
-        .withDefaultGrants(new Grants(List.of("hall"), List.of("hall", Intents.SOURCES)));
+    return super.identity().toBuilder()
+        .defaultGrants(new Grants(List.of("hall"), List.of("hall", Intents.SOURCES)))
+        .build();
   }
 
   @BeforeAll

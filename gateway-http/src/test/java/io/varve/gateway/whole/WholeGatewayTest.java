@@ -83,8 +83,9 @@ abstract class WholeGatewayTest {
   }
 
   /** Starts another gateway with the same keys, which is stopped after all tests. */
-  Gateway start(UnaryOperator<GatewayConfig> further) {
-    Gateway started = Gateway.start(further.apply(config().withDeadline(Duration.ofSeconds(20))));
+  Gateway start(UnaryOperator<GatewayConfig.Builder> further) {
+    Gateway started =
+        Gateway.start(further.apply(config().toBuilder().deadline(Duration.ofSeconds(20))).build());
     gateways.add(started);
     return started;
   }
@@ -95,10 +96,11 @@ abstract class WholeGatewayTest {
 
   IdentityOptions identity() {
     List<String> prefixes = List.of("canvas/", "clients/{client}/");
-    return IdentityOptions.keys(keys)
-        .withCreateSigningKeys(true)
-        .withSelfRegistration(true)
-        .withDefaultGrants(new Grants(prefixes, prefixes));
+    return IdentityOptions.keys(keys).toBuilder()
+        .createSigningKeys(true)
+        .selfRegistration(true)
+        .defaultGrants(new Grants(prefixes, prefixes))
+        .build();
   }
 
   /** Sets a client's grants, registering it if necessary. */

@@ -141,24 +141,26 @@ public final class DemoCluster implements AutoCloseable {
   /** Starts the gateway with every client as an administrator, for local trials only. */
   public void startGateway(Function<GatewayConfig, Diagnosis> diagnosis) {
     IdentityOptions identity =
-        IdentityOptions.keys(directory.signingKeys())
-            .withCreateSigningKeys(true)
-            .withSelfRegistration(true)
-            .withAdministrators(Set.of(Access.EVERY_CLIENT))
-            .withShareable(List.of("projects/"))
-            .withDefaultGrants(
+        IdentityOptions.keys(directory.signingKeys()).toBuilder()
+            .createSigningKeys(true)
+            .selfRegistration(true)
+            .administrators(Set.of(Access.EVERY_CLIENT))
+            .shareable(List.of("projects/"))
+            .defaultGrants(
                 new Grants(
                     List.of("*"),
                     List.of("*"),
                     Grants.everything().appendTypes(),
-                    Stream.concat(Stream.of(LogNames.DEFAULT), OTHER_LOGS.stream()).toList()));
+                    Stream.concat(Stream.of(LogNames.DEFAULT), OTHER_LOGS.stream()).toList()))
+            .build();
     GatewayConfig config =
-        GatewayConfig.of(addresses(ports::clientAddress), identity)
-            .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.httpPort()))
-            .withOtherLogs(OTHER_LOGS)
-            .withAdmin(addresses(ports::adminAddress))
-            .withAllowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
-            .withDrain(GATEWAY_DRAIN);
+        GatewayConfig.of(addresses(ports::clientAddress), identity).toBuilder()
+            .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.httpPort()))
+            .otherLogs(OTHER_LOGS)
+            .admin(addresses(ports::adminAddress))
+            .allowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
+            .drain(GATEWAY_DRAIN)
+            .build();
     synchronized (this) {
       if (closed) {
         throw new IllegalStateException("the cluster was closed");

@@ -146,7 +146,8 @@ class BenchGatewayCommandTest {
     int port = Ports.reserve();
     Cli.Running bench;
     try (Gateway first =
-        Gateway.start(config(cluster, identity).withListen(Ports.awaitFree(port)))) {
+        Gateway.start(
+            config(cluster, identity).toBuilder().listen(Ports.awaitFree(port)).build())) {
       bench =
           cli.start(
               "bench",
@@ -170,7 +171,8 @@ class BenchGatewayCommandTest {
     }
     InetSocketAddress again = Ports.awaitFree(port);
     long between = head(cli);
-    try (Gateway second = Gateway.start(config(cluster, identity).withListen(again))) {
+    try (Gateway second =
+        Gateway.start(config(cluster, identity).toBuilder().listen(again).build())) {
       Eventually.holds(() -> head(cli) > between || bench.result().isDone());
       Cli.Result result = bench.result().get(60, TimeUnit.SECONDS);
 
@@ -209,7 +211,7 @@ class BenchGatewayCommandTest {
   @Test
   void disabledSelfRegistrationAndMissingReadGrantAreReported(TestCluster cluster, Cli cli) {
     try (Gateway gateway =
-        gateway(cluster, keys(Grants.everything()).withSelfRegistration(false))) {
+        gateway(cluster, keys(Grants.everything()).toBuilder().selfRegistration(false).build())) {
       Cli.Result result = cli.run("bench", "gateway", "--http", gateway.uri().toString());
 
       assertThat(result.exit()).isEqualTo(1);
@@ -257,10 +259,11 @@ class BenchGatewayCommandTest {
   }
 
   private IdentityOptions keys(Grants grants) {
-    return IdentityOptions.keys(directory.resolve("keys.json"))
-        .withCreateSigningKeys(true)
-        .withSelfRegistration(true)
-        .withDefaultGrants(grants);
+    return IdentityOptions.keys(directory.resolve("keys.json")).toBuilder()
+        .createSigningKeys(true)
+        .selfRegistration(true)
+        .defaultGrants(grants)
+        .build();
   }
 
   private static Gateway gateway(TestCluster cluster, IdentityOptions identity) {
@@ -268,7 +271,9 @@ class BenchGatewayCommandTest {
   }
 
   private static GatewayConfig config(TestCluster cluster, IdentityOptions identity) {
-    return GatewayConfig.of(cluster.targets(), identity).withDrain(Duration.ofSeconds(1));
+    return GatewayConfig.of(cluster.targets(), identity).toBuilder()
+        .drain(Duration.ofSeconds(1))
+        .build();
   }
 
   private static List<JsonNode> benchEvents(Cli cli, long after) {

@@ -228,9 +228,10 @@ class DoctorCommandTest {
   void gatewayServesDoctorFindings(TestCluster cluster, Cli cli) throws Exception {
     cli.wholeCluster();
     GatewayConfig config =
-        GatewayConfig.of(cluster.targets(), IdentityOptions.open())
-            .withListen(Ports.awaitFree(0))
-            .withDeadline(Duration.ofSeconds(20));
+        GatewayConfig.of(cluster.targets(), IdentityOptions.open()).toBuilder()
+            .listen(Ports.awaitFree(0))
+            .deadline(Duration.ofSeconds(20))
+            .build();
 
     try (Gateway gateway = Gateway.start(config, ClusterDiagnosis.of(config))) {
       JsonNode served =

@@ -126,7 +126,8 @@ class TokenGetCommandTest {
   void tlsGatewayIsTrustedOnlyWithItsCa(TestCluster cluster) throws Exception {
     SelfSigned server = SelfSigned.make(directory, "server", "DNS:localhost");
     Path chain = server.certificate();
-    GatewayConfig config = config(cluster, keys(true)).withTls(new TlsFiles(chain, server.key()));
+    GatewayConfig config =
+        config(cluster, keys(true)).toBuilder().tls(new TlsFiles(chain, server.key())).build();
     try (Gateway gateway = Gateway.start(config)) {
       assertThat(gateway.uri().getScheme()).isEqualTo("https");
       Cli.Result stranger = get(gateway);
@@ -170,10 +171,11 @@ class TokenGetCommandTest {
   }
 
   private IdentityOptions keys(boolean selfRegistration) {
-    return IdentityOptions.keys(directory.resolve("signing-keys.json"))
-        .withCreateSigningKeys(true)
-        .withSelfRegistration(selfRegistration)
-        .withDefaultGrants(Grants.everything());
+    return IdentityOptions.keys(directory.resolve("signing-keys.json")).toBuilder()
+        .createSigningKeys(true)
+        .selfRegistration(selfRegistration)
+        .defaultGrants(Grants.everything())
+        .build();
   }
 
   private static Gateway gateway(TestCluster cluster, IdentityOptions identity) {
@@ -181,7 +183,9 @@ class TokenGetCommandTest {
   }
 
   private static GatewayConfig config(TestCluster cluster, IdentityOptions identity) {
-    return GatewayConfig.of(cluster.targets(), identity).withDrain(Duration.ofSeconds(1));
+    return GatewayConfig.of(cluster.targets(), identity).toBuilder()
+        .drain(Duration.ofSeconds(1))
+        .build();
   }
 
   private static int status(Gateway gateway, String token) throws Exception {

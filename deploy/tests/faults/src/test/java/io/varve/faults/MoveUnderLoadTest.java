@@ -179,13 +179,14 @@ class MoveUnderLoadTest {
     String access = "gateway --rights gateway --log default --log " + PREFIX;
     ClusterOptions first = source.access(access);
     return Gateway.start(
-        GatewayConfig.of(first.targets(), IdentityOptions.open())
-            .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .withClusterTls(first.tls().orElseThrow())
-            .withClusterToken(first.token().orElseThrow())
-            .withOtherClusters(List.of(target.access(access)))
-            .withOtherLogs(List.of(PREFIX))
-            .withDrain(Duration.ofSeconds(1)));
+        GatewayConfig.of(first.targets(), IdentityOptions.open()).toBuilder()
+            .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .clusterTls(first.tls().orElseThrow())
+            .clusterToken(first.token().orElseThrow())
+            .otherClusters(List.of(target.access(access)))
+            .otherLogs(List.of(PREFIX))
+            .drain(Duration.ofSeconds(1))
+            .build());
   }
 
   private String runDevice(Gateway gateway, String step) throws IOException, InterruptedException {
