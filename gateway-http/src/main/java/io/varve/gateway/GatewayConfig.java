@@ -13,32 +13,30 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * A gateway's configuration. Immutable.
  *
- * @param listen the bind address; port 0 picks a free port. Default {@code 127.0.0.1:0}
+ * @param listen the bind address; port 0 picks a free port
  * @param targets cluster nodes, each {@code HOST:PORT}; at least one
  * @param admin the nodes' admin addresses, each {@code [https://]HOST:PORT}, scraped for {@code
- *     /v1/stats}; at most 64. Default none
+ *     /v1/stats}; at most 64
  * @param log the log for requests that name none; empty means {@code default}
- * @param tls the server certificate; empty for plaintext. Default empty
+ * @param tls the server certificate; empty for plaintext
  * @param allowedOrigins the CORS origins, exactly as browsers send them ({@code
- *     https://app.example.com}) or with {@code :*} for any port. Default none
+ *     https://app.example.com}) or with {@code :*} for any port
  * @param clusterTls TLS settings for connections to the cluster; empty for plaintext
  * @param clusterToken the access token sent to the cluster, if any
- * @param deadline the deadline of cluster calls, including retries; up to 20 s. Default 10 s
+ * @param deadline the deadline of cluster calls, including retries
  * @param identity authentication settings
  * @param streams stream limits
  * @param limits request and connection limits
- * @param drain the time that open requests and streams get to finish at shutdown; up to 1 min.
- *     Default 10 s
+ * @param drain the time that open requests and streams get to finish at shutdown
  * @param otherLogs other logs that requests may name: names, prefixes ending in {@code .}, {@code
- *     -} or {@code _}, or {@code *} for all. Default none
- * @param otherClusters further clusters in which logs are looked up. Default none
+ *     -} or {@code _}, or {@code *} for all
+ * @param otherClusters further clusters in which logs are looked up
  */
 public record GatewayConfig(
     InetSocketAddress listen,
@@ -58,21 +56,11 @@ public record GatewayConfig(
     List<ClusterOptions> otherClusters) {
 
   private static final int MAX_ADMIN = 64;
-  private static final Duration MAX_DEADLINE = Duration.ofSeconds(20);
-  private static final Duration MAX_DRAIN = Duration.ofMinutes(1);
 
   public GatewayConfig {
-    Objects.requireNonNull(listen, "listen");
     targets = List.copyOf(targets);
     admin = List.copyOf(admin);
-    Objects.requireNonNull(log, "log");
-    Objects.requireNonNull(tls, "tls");
     allowedOrigins = Set.copyOf(allowedOrigins);
-    Objects.requireNonNull(clusterTls, "clusterTls");
-    Objects.requireNonNull(clusterToken, "clusterToken");
-    Objects.requireNonNull(identity, "identity");
-    Objects.requireNonNull(streams, "streams");
-    Objects.requireNonNull(limits, "limits");
     if (targets.isEmpty()) {
       throw new IllegalArgumentException("targets: at least one node is required");
     }
@@ -82,8 +70,6 @@ public record GatewayConfig(
     }
     admin.forEach(address -> requireAddress(address.replaceFirst("^https://", "")));
     allowedOrigins.forEach(GatewayConfig::requireOrigin);
-    requireWithin(deadline, MAX_DEADLINE, "deadline");
-    requireWithin(drain, MAX_DRAIN, "drain");
     otherLogs = Grants.everything().in(otherLogs).logs();
     otherClusters = List.copyOf(otherClusters);
   }
@@ -145,13 +131,6 @@ public record GatewayConfig(
               + origin
               + "' is not an origin such as https://app.example.com (no path; the only wildcard"
               + " is :* for any port)");
-    }
-  }
-
-  private static void requireWithin(Duration time, Duration max, String name) {
-    if (time.isNegative() || time.isZero() || time.compareTo(max) > 0) {
-      throw new IllegalArgumentException(
-          name + " must be above 0 and at most " + max.toSeconds() + " s: " + time);
     }
   }
 

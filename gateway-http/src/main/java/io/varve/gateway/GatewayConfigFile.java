@@ -244,10 +244,15 @@ public final class GatewayConfigFile {
             : IdentityOptions.open();
     String audience = section.text("audience", defaults.audience());
     Duration token =
-        section.duration(
-            "tokenLifetime", defaults.tokenLifetime(), Duration.ofSeconds(10), Duration.ofDays(1));
+        wholeSeconds(
+            section,
+            "tokenLifetime",
+            defaults.tokenLifetime(),
+            Duration.ofSeconds(10),
+            IdentityOptions.MAX_TOKEN_LIFETIME);
     Duration challenge =
-        section.duration(
+        wholeSeconds(
+            section,
             "challengeLifetime",
             defaults.challengeLifetime(),
             Duration.ofSeconds(5),
@@ -271,9 +276,9 @@ public final class GatewayConfigFile {
     section.taken("shareable", options.shareable(shareable)::build);
     section.taken("issuers", options.issuers(issuers)::build);
     section.taken("audience", options.audience(audience)::build);
-    section.taken("tokenLifetime", options.tokenLifetime(token)::build);
-    section.taken("challengeLifetime", options.challengeLifetime(challenge)::build);
     return options
+        .tokenLifetime(token)
+        .challengeLifetime(challenge)
         .selfRegistration(register)
         .tagDevices(flag(section, "tagDevices", defaults.tagDevices()))
         .createSigningKeys(create)
@@ -334,6 +339,16 @@ public final class GatewayConfigFile {
         .idleTimeout(
             section.duration("idleTimeout", defaults.idleTimeout(), SECOND, Duration.ofMinutes(10)))
         .build();
+  }
+
+  private static Duration wholeSeconds(
+      ConfigSection section, String key, Duration otherwise, Duration min, Duration max) {
+    Duration value = section.duration(key, otherwise, min, max);
+    if (value.toNanosPart() != 0) {
+      String range = min.toSeconds() + " to " + max.toSeconds();
+      throw section.refused(key, key + " must be " + range + " whole seconds: " + value);
+    }
+    return value;
   }
 
   /** A boolean, in any of the spellings of YAML 1.2. */

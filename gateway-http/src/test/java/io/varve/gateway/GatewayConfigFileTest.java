@@ -227,6 +227,14 @@ class GatewayConfigFileTest {
         "allowedOrigins=*     | allowedOrigins | '*' is not an origin such as",
         "allowedOrigins=https://a.example/ | allowedOrigins | is not an origin such as",
         "allowedOrigins=a.example | allowedOrigins | is not an origin such as",
+        "drain=2m | drain | must be from 1ms to 1m",
+        "deadline=0s | deadline | must be from 100ms to 20s",
+        "limits.waiters=0 | limits.waiters | must be from 1 to 65536",
+        "streams.streams=0 | streams.streams | must be from 1 to 1000000",
+        "streams.bufferBytes=100 | streams.bufferBytes | must be from 1MiB to 16GiB",
+        "streams.heartbeat=0s | streams.heartbeat | must be from 1s to 5m",
+        "identity.tokenLifetime=25h | identity.tokenLifetime | must be from 10s to 1d",
+        "identity.challengeLifetime=4s | identity.challengeLifetime | must be from 5s to 10m",
         "deadline=soon        | deadline | must be a duration",
         "tls.privateKey=k     | tls.certificateChain | needs both a certificateChain and its",
         "tls.certificateChain=c | tls.privateKey | needs both a certificateChain and its",
@@ -235,8 +243,10 @@ class GatewayConfigFileTest {
         "identity.mode=keys   | identity.signingKeys | create one with 'varve token keygen --out"
             + " FILE'",
         "identity.audience=a b | identity.audience | printable ASCII",
-        "identity.tokenLifetime=10500ms | identity.tokenLifetime | whole seconds",
-        "identity.challengeLifetime=5500ms | identity.challengeLifetime | whole seconds",
+        "identity.tokenLifetime=10500ms | identity.tokenLifetime | tokenLifetime must be 10 to"
+            + " 86400 whole seconds: PT10.5S",
+        "identity.challengeLifetime=5500ms | identity.challengeLifetime | challengeLifetime must be"
+            + " 5 to 600 whole seconds: PT5.5S",
         "identity.selfRegistration=1 | identity.selfRegistration | must be true or false",
         "identity.read=shop/* | identity.read | write 'shop/' rather than 'shop/*'",
         "identity.append=a/*  | identity.append | write 'a/' rather than 'a/*'",

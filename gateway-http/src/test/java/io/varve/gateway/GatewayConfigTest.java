@@ -57,12 +57,6 @@ class GatewayConfigTest {
         .hasMessageContaining("targets");
     assertThatThrownBy(() -> CONFIG.toBuilder().admin(List.of("host")).build())
         .hasMessageContaining("admin");
-    assertThatThrownBy(() -> CONFIG.toBuilder().drain(Duration.ofMinutes(2)).build())
-        .hasMessageContaining("drain");
-    assertThatThrownBy(() -> CONFIG.toBuilder().deadline(Duration.ZERO).build())
-        .hasMessageContaining("deadline");
-    assertThatThrownBy(() -> CONFIG.limits().toBuilder().waiters(0).build())
-        .hasMessageContaining("waiters");
   }
 
   @Test

@@ -25,8 +25,7 @@ public record StoreOptions(
   private static final long MIB = 1L << 20;
 
   public StoreOptions {
-    requirePositive("blockCacheBytes", blockCacheBytes);
-    requirePositive("writeBufferBytes", writeBufferBytes);
+    // NodeConfigFile has the ranges of the configurable settings.
     requirePositive("nameCacheBytes", nameCacheBytes);
     requirePositive("formatLevel", formatLevel);
   }

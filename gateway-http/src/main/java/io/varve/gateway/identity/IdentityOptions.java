@@ -6,7 +6,6 @@ import io.varve.sources.ShareRecords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,18 +18,17 @@ import java.util.Set;
  *     without spaces. It should differ between clusters
  * @param signingKeys the {@link SigningKeys} file; required for {@link IdentityMode#KEYS}
  * @param createSigningKeys whether to create that file if it is missing
- * @param tokenLifetime how long a token is valid, 10 s to 24 h in whole seconds
- * @param challengeLifetime how long a challenge is valid, 5 s to 10 min in whole seconds
+ * @param tokenLifetime how long a token is valid, in whole seconds
+ * @param challengeLifetime how long a challenge is valid, in whole seconds
  * @param selfRegistration whether unknown keys may register themselves
  * @param defaultGrants the grants of clients that have no explicit ones; {@code {client}} expands
  *     to the client's id
  * @param secureCookie when the cookie is marked {@code Secure}
- * @param issuers the trusted identity providers. Default none
+ * @param issuers the trusted identity providers
  * @param administrators ids of the clients that may use the administrative HTTP routes, such as
- *     grant and revoke. Default none
- * @param shareable the source prefixes under which shares count. Default none
- * @param tagDevices whether live appends without a user are tagged as coming from a device. Default
- *     false
+ *     grant and revoke
+ * @param shareable the source prefixes under which shares count
+ * @param tagDevices whether live appends without a user are tagged as coming from a device
  */
 public record IdentityOptions(
     IdentityMode mode,
@@ -50,17 +48,9 @@ public record IdentityOptions(
   /** The maximum token lifetime. */
   public static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(24);
 
-  private static final Duration MIN_TOKEN_LIFETIME = Duration.ofSeconds(10);
-  private static final Duration MAX_CHALLENGE_LIFETIME = Duration.ofMinutes(10);
-  private static final Duration MIN_CHALLENGE_LIFETIME = Duration.ofSeconds(5);
   private static final int MAX_AUDIENCE = 200;
 
   public IdentityOptions {
-    Objects.requireNonNull(mode, "mode");
-    Objects.requireNonNull(audience, "audience");
-    Objects.requireNonNull(signingKeys, "signingKeys");
-    Objects.requireNonNull(defaultGrants, "defaultGrants");
-    Objects.requireNonNull(secureCookie, "secureCookie");
     if (audience.isEmpty()
         || audience.length() > MAX_AUDIENCE
         || !audience.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
@@ -80,13 +70,10 @@ public record IdentityOptions(
     if (mode == IdentityMode.OPEN && !issuers.isEmpty()) {
       throw new IllegalArgumentException("issuers need the mode 'keys'");
     }
-    require(tokenLifetime, "tokenLifetime", MIN_TOKEN_LIFETIME, MAX_TOKEN_LIFETIME);
-    require(challengeLifetime, "challengeLifetime", MIN_CHALLENGE_LIFETIME, MAX_CHALLENGE_LIFETIME);
   }
 
   /**
-   * Returns the defaults for key authentication: audience {@code varve}, 15 min tokens, 60 s
-   * challenges, no self-registration, and read and append access to {@code clients/{client}/}.
+   * Returns the defaults for key authentication.
    *
    * @param signingKeys the file of token signing keys
    */
@@ -167,19 +154,6 @@ public record IdentityOptions(
                 + " must be listed only once, and its userPrefix must not be a prefix of another"
                 + " issuer's");
       }
-    }
-  }
-
-  private static void require(Duration value, String name, Duration min, Duration max) {
-    if (value.compareTo(min) < 0 || value.compareTo(max) > 0 || value.toNanosPart() != 0) {
-      throw new IllegalArgumentException(
-          name
-              + " must be "
-              + min.toSeconds()
-              + " to "
-              + max.toSeconds()
-              + " whole seconds: "
-              + value);
     }
   }
 

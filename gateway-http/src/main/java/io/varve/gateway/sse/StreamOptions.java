@@ -2,35 +2,32 @@ package io.varve.gateway.sse;
 
 import com.google.auto.value.AutoBuilder;
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * Limits and timeouts of {@link StreamService}. Immutable.
  *
- * @param maxStreams the maximum number of open streams; further requests get 429. Default 10,000
+ * @param maxStreams the maximum number of open streams; further requests get 429
  * @param maxStreamsPerClient the maximum per client; ignored in open mode, where callers are
- *     anonymous. Default 32
+ *     anonymous
  * @param maxSelections how many distinct selections (a source, up to 16 sources, or a filter) get
  *     their own upstream subscription; the rest share one subscription to the whole log, filtered
- *     by the gateway. Default 64
+ *     by the gateway
  * @param bufferBytes the total size of send buffers, excluding {@code ringBytes}. Streams get equal
  *     shares, from 4 KiB to {@code streamBufferBytes}. A stream that exceeds its share catches up
- *     at its client's pace. Default 64 MiB
- * @param streamBufferBytes the maximum send buffer of one stream. Default 256 KiB
+ *     at its client's pace
+ * @param streamBufferBytes the maximum send buffer of one stream
  * @param ringBytes the size of the buffers of recent events for new and slow streams: half for the
- *     whole log, half for the selections. Default 32 MiB
- * @param readers the number of threads for catch-up reads. Default 4
- * @param heartbeat the idle time before a heartbeat comment is sent. Default 15 s
- * @param recheck the interval for reauthenticating each token in use. Default 5 s
- * @param expiryNotice how long before token expiry the client is notified, once. Default 60 s
- * @param checkpointPositions the maximum positions without a match before a checkpoint is sent.
- *     Default 10,000
- * @param checkpointInterval the time after which a checkpoint is sent for fewer positions. Default
- *     30 s
- * @param linger how long an unused upstream subscription is kept for reuse. Default 10 s
+ *     whole log, half for the selections
+ * @param readers the number of threads for catch-up reads
+ * @param heartbeat the idle time before a heartbeat comment is sent
+ * @param recheck the interval for reauthenticating each token in use
+ * @param expiryNotice how long before token expiry the client is notified, once
+ * @param checkpointPositions the maximum positions without a match before a checkpoint is sent
+ * @param checkpointInterval the time after which a checkpoint is sent for fewer positions
+ * @param linger how long an unused upstream subscription is kept for reuse
  * @param stallLimit how long a client may consume nothing before it is disconnected; it can resume
- *     later. A dead peer holds its slot for this long. Default 2 min
- * @param drain the timeout for sending a stream's final frames. Default 5 s
+ *     later. A dead peer holds its slot for this long
+ * @param drain the timeout for sending a stream's final frames
  */
 public record StreamOptions(
     int maxStreams,
@@ -55,20 +52,15 @@ public record StreamOptions(
   private static final int MIB = 1 << 20;
 
   public StreamOptions {
-    requireAtLeast(maxStreams, 1, "maxStreams");
-    requireAtLeast(maxStreamsPerClient, 1, "maxStreamsPerClient");
+    // GatewayConfigFile has the ranges of the configurable settings.
     requireAtLeast(maxSelections, 0, "maxSelections");
-    requireAtLeast(bufferBytes, MIN_SHARE_BYTES, "bufferBytes");
     requireAtLeast(streamBufferBytes, MIN_SHARE_BYTES, "streamBufferBytes");
-    requireAtLeast(ringBytes, 0, "ringBytes");
     requireAtLeast(readers, 1, "readers");
-    requirePositive(heartbeat, "heartbeat");
     requirePositive(recheck, "recheck");
     requirePositive(expiryNotice, "expiryNotice");
     requireAtLeast(checkpointPositions, 2, "checkpointPositions");
     requirePositive(checkpointInterval, "checkpointInterval");
     requirePositive(linger, "linger");
-    requirePositive(stallLimit, "stallLimit");
     requirePositive(drain, "drain");
   }
 
@@ -107,7 +99,6 @@ public record StreamOptions(
   }
 
   private static void requirePositive(Duration value, String name) {
-    Objects.requireNonNull(value, name);
     if (value.isNegative() || value.isZero()) {
       throw new IllegalArgumentException(name + " must be positive: " + value);
     }

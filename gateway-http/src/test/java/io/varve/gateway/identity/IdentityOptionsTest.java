@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,12 +21,6 @@ class IdentityOptionsTest {
 
   @Test
   void invalidOptionErrorStatesConstraint() {
-    assertThatThrownBy(() -> options.toBuilder().tokenLifetime(Duration.ofHours(25)).build())
-        .hasMessageContaining("tokenLifetime must be 10 to 86400 whole seconds");
-    assertThatThrownBy(() -> options.toBuilder().tokenLifetime(Duration.ofMillis(10_500)).build())
-        .hasMessageContaining("whole seconds");
-    assertThatThrownBy(() -> options.toBuilder().challengeLifetime(Duration.ofSeconds(4)).build())
-        .hasMessageContaining("challengeLifetime must be 5 to 600 whole seconds");
     for (String audience : List.of("", "a b", "\u00e4", "x".repeat(201))) {
       assertThatThrownBy(() -> options.toBuilder().audience(audience).build())
           .hasMessageContaining("audience must be 1 to 200 printable ASCII characters");

@@ -39,13 +39,13 @@ class StreamOptionsTest {
   @Test
   void invalidLimitErrorNamesOption() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> defaults.toBuilder().maxStreams(0).maxStreamsPerClient(1).build())
-        .withMessage("maxStreams must be at least 1: 0");
+        .isThrownBy(() -> defaults.toBuilder().readers(0).build())
+        .withMessage("readers must be at least 1: 0");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> defaults.toBuilder().bufferBytes(100).streamBufferBytes(4096).build())
-        .withMessageContaining("bufferBytes must be at least 4096: 100");
+        .isThrownBy(() -> defaults.toBuilder().streamBufferBytes(100).build())
+        .withMessageContaining("streamBufferBytes must be at least 4096: 100");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> defaults.toBuilder().heartbeat(Duration.ZERO).build())
-        .withMessage("heartbeat must be positive: PT0S");
+        .isThrownBy(() -> defaults.toBuilder().linger(Duration.ZERO).build())
+        .withMessage("linger must be positive: PT0S");
   }
 }

@@ -22,16 +22,6 @@ public record ConnectionOptions(
     Duration minClientKeepAlive,
     Duration connectionIdle) {
 
-  public ConnectionOptions {
-    if (maxConnections <= 0
-        || keepAliveTime.toMillis() <= 0
-        || keepAliveTimeout.toMillis() <= 0
-        || minClientKeepAlive.toMillis() <= 0
-        || connectionIdle.toMillis() <= 0) {
-      throw new IllegalArgumentException("bounds must be positive");
-    }
-  }
-
   /** Returns a builder with the defaults. */
   public static Builder builder() {
     return new AutoBuilder_ConnectionOptions_Builder()

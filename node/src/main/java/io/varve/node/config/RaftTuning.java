@@ -50,20 +50,14 @@ public record RaftTuning(
   private static final int MIB = 1 << 20;
 
   public RaftTuning {
-    requirePositive("electionTimeoutMin", electionTimeoutMin.toMillis());
-    if (electionTimeoutMax.compareTo(electionTimeoutMin) < 0) {
-      throw new IllegalArgumentException("electionTimeoutMax is less than electionTimeoutMin");
-    }
-    requirePositive("logSegmentBytes", logSegmentBytes);
+    // NodeConfigFile has the ranges of the configurable settings.
     requirePositive("logPreallocatedBytes", logPreallocatedBytes);
     requirePositive("logCacheBytes", logCacheBytes);
     requirePositive("entryBytes", entryBytes);
     requirePositive("pendingEntries", pendingEntries);
     requirePositive("pendingBytes", pendingBytes);
-    requirePositive("snapshotLogBytes", snapshotLogBytes);
     requirePositive("snapshotsKept", snapshotsKept);
     requirePositive("snapshotChunkBytes", snapshotChunkBytes);
-    requirePositive("retryCacheExpiry", retryCacheExpiry.toMillis());
     requirePositive("readTimeout", readTimeout.toMillis());
   }
 

@@ -34,11 +34,9 @@ public record PipelineOptions(
     LogQuota logQuota) {
 
   public PipelineOptions {
-    require(maxQueuedAppends > 0, "maxQueuedAppends");
-    require(maxQueuedBytes > 0, "maxQueuedBytes");
+    // NodeConfigFile has the ranges of the configurable settings.
     require(maxEntryAppends > 0, "maxEntryAppends");
     require(maxEntryBytes > 0, "maxEntryBytes");
-    require(maxInFlight > 0, "maxInFlight");
     require(sweepInterval.toNanos() > 0, "sweepInterval");
   }
 

@@ -28,13 +28,11 @@ public record ReadLimits(
     Duration checkpointInterval) {
 
   public ReadLimits {
-    if (workers <= 0
-        || maxStreams <= 0
-        || batchEvents <= 0
+    // NodeConfigFile has the ranges of the configurable settings.
+    if (batchEvents <= 0
         || batchBytes <= 0
         || windowEvents <= 0
         || windowBytes <= 0
-        || historyCacheBytes < 0
         || checkpointPositions <= 0) {
       throw new IllegalArgumentException("bounds must be positive");
     }

@@ -12,12 +12,12 @@ import java.time.Duration;
 public record RoutingOptions(int maxHeldAppends, long maxHeldBytes, Duration tick) {
 
   public RoutingOptions {
-    if (maxHeldAppends <= 0 || maxHeldBytes <= 0 || tick.toNanos() <= 0) {
-      throw new IllegalArgumentException("bounds must be positive");
+    // NodeConfigFile has the ranges of the configurable settings.
+    if (tick.toNanos() <= 0) {
+      throw new IllegalArgumentException("tick must be positive");
     }
   }
 
-  /** 131,072 appends, 256 MiB, 20 ms. */
   public static RoutingOptions defaults() {
     return new RoutingOptions(131_072, 256L << 20, Duration.ofMillis(20));
   }
