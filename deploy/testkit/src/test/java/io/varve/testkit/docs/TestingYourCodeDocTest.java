@@ -69,7 +69,7 @@ class TestingYourCodeDocTest {
   @VarveTest
   class AccountsTest {
     @Test
-    void anAccountIsOpenedOnce(VarveClient client) {
+    void opensNewAccount(VarveClient client) {
       NewEvent opened = NewEvent.builder("account/ada", "AccountOpened").build();
       ExpectedVersion unopened = ExpectedVersion.notExists("account/ada");
 
@@ -88,7 +88,7 @@ class TestingYourCodeDocTest {
     private final AccountId account = new AccountId("account/ada");
 
     @Test
-    void takesWhatIsThere(Specification specification) {
+    void withdrawalWithinBalanceSucceeds(Specification specification) {
       specification
           .given(new MoneyDeposited(account, 100))
           .when(new Withdraw(account, 40))
@@ -96,7 +96,7 @@ class TestingYourCodeDocTest {
     }
 
     @Test
-    void refusesWhatIsNot(Specification specification) {
+    void overdraftIsRejected(Specification specification) {
       specification
           .given(new MoneyDeposited(account, 100), new MoneyWithdrawn(account, 90))
           .when(new Withdraw(account, 40))
@@ -104,7 +104,7 @@ class TestingYourCodeDocTest {
     }
 
     @Test
-    void isRefusedWhenAnotherWithdrawalSlipsIn(Specification specification) {
+    void concurrentWithdrawalConflicts(Specification specification) {
       specification
           .given(new MoneyDeposited(account, 100))
           .meanwhile(new MoneyWithdrawn(account, 90)) // decided, but not yet appended

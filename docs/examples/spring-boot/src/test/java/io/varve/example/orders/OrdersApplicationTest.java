@@ -34,7 +34,7 @@ class OrdersApplicationTest {
 
   /** Before Spring makes its beans. */
   @DynamicPropertySource
-  static void whereTheNodeIs(DynamicPropertyRegistry properties) {
+  static void registerVarveTarget(DynamicPropertyRegistry properties) {
     properties.add("varve.target", VARVE::target);
     // After the context has closed, so that projections can release their leases.
     SpringApplication.getShutdownHandlers().add(VARVE::close);
@@ -62,7 +62,7 @@ class OrdersApplicationTest {
   }
 
   @Test
-  void refusesWhatIsNotThereAndWhatWasPlacedBefore() throws Exception {
+  void rejectsDuplicateOutOfStockAndEmptyOrders() throws Exception {
     post("/products/cake/stock", "{\"quantity\": 1}");
     String one = "{\"product\": \"cake\", \"quantity\": 1}";
     assertThat(put("/orders/c-1", one).statusCode()).isEqualTo(201);
@@ -80,7 +80,7 @@ class OrdersApplicationTest {
   }
 
   @Test
-  void sellsTheLastPiecesOnceHoweverManyWantThem() throws Exception {
+  void concurrentOrdersDoNotOversell() throws Exception {
     post("/products/tart/stock", "{\"quantity\": 3}");
     List<CompletableFuture<HttpResponse<String>>> orders = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -94,7 +94,7 @@ class OrdersApplicationTest {
             .filter(status -> status == 201)
             .count();
 
-    // One that was overtaken too often is told to try again, so there may be fewer.
+    // An order that conflicts too often must be retried, so fewer than three may succeed.
     assertThat(placed).isBetween(1L, 3L);
     assertThat(get("/products/tart/stock").body()).contains("\"quantity\":" + (3 - placed));
   }

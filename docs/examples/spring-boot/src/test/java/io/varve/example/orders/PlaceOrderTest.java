@@ -14,7 +14,7 @@ class PlaceOrderTest {
   private static final ReceiveStock TEN_PIES = new ReceiveStock(new ProductId("pie"), 10);
 
   @Test
-  void takesFromStock(Specification specification) {
+  void orderWithinStockIsPlaced(Specification specification) {
     specification
         .given(TEN_PIES)
         .when(order("o-1", 10))
@@ -22,7 +22,7 @@ class PlaceOrderTest {
   }
 
   @Test
-  void refusesMoreThanThereIs(Specification specification) {
+  void orderExceedingStockIsRejected(Specification specification) {
     specification
         .given(TEN_PIES, order("o-1", 6))
         .when(order("o-2", 5))
@@ -30,7 +30,7 @@ class PlaceOrderTest {
   }
 
   @Test
-  void placesAnOrderOnce(Specification specification) {
+  void duplicateOrderIsRejected(Specification specification) {
     specification
         .given(TEN_PIES, order("o-1", 1))
         .when(order("o-1", 1))
@@ -38,12 +38,12 @@ class PlaceOrderTest {
   }
 
   @Test
-  void anOrderThatTakesTheLastOnesMeanwhileIsSeen(Specification specification) {
+  void concurrentOrderOfSameProductConflicts(Specification specification) {
     specification.given(TEN_PIES).meanwhile(order("o-1", 10)).when(order("o-2", 1)).thenViolation();
   }
 
   @Test
-  void ordersOfAnotherProductAreNoConflict(Specification specification) {
+  void concurrentOrderOfOtherProductSucceeds(Specification specification) {
     ReceiveStock cakes = new ReceiveStock(new ProductId("cake"), 5);
     specification
         .given(TEN_PIES, cakes)
