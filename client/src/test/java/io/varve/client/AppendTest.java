@@ -771,20 +771,17 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
-  void completesOnTheCallersExecutor() throws Exception {
-    FakeNode node = leader("n1");
+  void completesOnTheCallersExecutor() {
+    FakeNode node = node("n1");
     ExecutorService executor = Executors.newSingleThreadExecutor(r -> new Thread(r, "callers own"));
     try {
       VarveClient client = client(builder(node).executor(executor));
-      AtomicReference<String> thread = new AtomicReference<>();
+      // Without a leader, the append cannot complete before the callback is attached.
+      CompletableFuture<String> thread =
+          client.appendAsync(event("s", "a")).thenApply(result -> Thread.currentThread().getName());
+      node.leader = node::address;
 
-      client
-          .appendAsync(event("s", "a"))
-          .thenAccept(result -> thread.set(Thread.currentThread().getName()))
-          .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-
-      // If the future has already completed, thenAccept runs on this thread.
-      assertThat(thread.get()).isIn("callers own", Thread.currentThread().getName());
+      assertThat(thread).succeedsWithin(TIMEOUT).isEqualTo("callers own");
     } finally {
       executor.shutdown();
     }

@@ -72,15 +72,18 @@ class StandAsideTest extends WithOwnCluster {
 
   @Test
   void leaderLowOnDiskSpaceTransfersLeadership() {
-    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
-    String full = cluster.awaitLeader();
-    cluster.stop(full);
-    reserve(full, free -> free * 2);
-    String other = cluster.awaitLeader();
-    cluster.start(full);
-    cluster.awaitReady();
+    // While all disks are low, the leader has no successor. Long timeouts rule out other elections.
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY);
+    cluster.ids().forEach(id -> reserve(id, free -> free * 2));
+    String full = cluster.start().awaitReady().awaitLeader();
+    Eventually.holds("the leader to report it", () -> cluster.node(full).full().isPresent());
 
-    cluster.node(other).raft().orElseThrow().handOver(full);
+    for (String follower : cluster.othersThan(full)) {
+      cluster.stop(follower);
+      reserve(follower, free -> free / 100);
+      cluster.start(follower);
+      cluster.awaitReady();
+    }
 
     Eventually.holds("another leader", () -> !cluster.awaitLeader().equals(full));
     cluster.append("a", 1);

@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -72,13 +75,19 @@ class ReadingTest {
   }
 
   @Test
-  void readsLocally() {
-    String head = cli.run("head", "--json").onlyJson().get("head").asText();
+  void localReadsSucceedWithoutAMajority(@TempDir Path directory) {
+    try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
+      String survivor = cluster.othersThan(cluster.awaitLeader()).get(0);
+      cli = new Cli().with("VARVE_TARGET", cluster.address(survivor));
+      append(1, 2);
+      long head = cli.run("head", "--json").done().get("head").asLong();
+      cluster.awaitHead(survivor, head);
+      cluster.othersThan(survivor).forEach(cluster::stop);
 
-    // A local read may be stale, but is never ahead of the head.
-    assertThat(cli.run("read", "--local", "--limit", "1", "--json").json()).hasSize(1);
-    assertThat(cli.run("head", "--local", "--json").onlyJson().get("head").asLong())
-        .isLessThanOrEqualTo(Long.parseLong(head));
+      assertThat(versions("read", "--local", "--source", source)).containsExactly(1, 2);
+      assertThat(cli.run("head", "--local", "--json").done().get("head").asLong()).isEqualTo(head);
+      assertThat(cli.run("head", "--deadline", "1").exit()).as("without --local").isNotZero();
+    }
   }
 
   @Test

@@ -131,9 +131,15 @@ class FollowerTest {
 
   @Test
   void tallyDiffersWhenEventIsMissing() {
+    Follower complete = new Follower(new Selected(Kind.TAG, 3, false));
+    complete.onNext(event(5, 13, 1));
+    complete.onNext(event(7, 23, 1));
+    complete.onNext(event(9, 13, 2));
     tag.onNext(event(5, 13, 1));
-    assertThat(tag.tally())
-        .as("the first event of another device was left out")
-        .isNotEqualTo(Tally.NOTHING.and(5, 1).and(9, 1));
+    tag.onNext(event(9, 13, 2));
+
+    assertThat(complete.failure()).isEmpty();
+    assertThat(tag.failure()).as("a source's only event leaves no gap in versions").isEmpty();
+    assertThat(tag.tally()).isNotEqualTo(complete.tally());
   }
 }

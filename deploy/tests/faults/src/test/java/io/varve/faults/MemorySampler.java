@@ -27,7 +27,7 @@ final class MemorySampler {
   private static final String CACHE = "varve_store_block_cache_bytes";
   private static final String MEMTABLES = "varve_store_memtable_bytes";
 
-  /** RocksDB's memory metrics, where the node exports them. */
+  /** RocksDB's memory metrics. */
   private static final List<String> STORE =
       List.of(CACHE, MEMTABLES, "varve_store_table_reader_bytes");
 
@@ -155,14 +155,14 @@ final class MemorySampler {
   void assertBounds(NodeProcess node) {
     synchronized (peaks) {
       Map<String, Long> seen = peaks.getOrDefault(node.id(), Map.of());
-      assertThat(seen).as("what was measured of %s", node).containsKey(OUTSIDE);
+      assertThat(seen).as("what was measured of %s", node).containsKeys(OUTSIDE, CACHE, MEMTABLES);
       assertThat(seen.get(OUTSIDE))
           .as("bytes of %s outside the JVM", node)
           .isLessThan(CACHE_BYTES + 2 * WRITE_BUFFER_BYTES + OTHER_BYTES);
-      assertThat(seen.getOrDefault(CACHE, 0L))
+      assertThat(seen.get(CACHE))
           .as("bytes of %s's block cache", node)
           .isLessThan(CACHE_BYTES + CACHE_BYTES / 8);
-      assertThat(seen.getOrDefault(MEMTABLES, 0L))
+      assertThat(seen.get(MEMTABLES))
           .as("bytes of %s's memtables", node)
           .isLessThan(2 * WRITE_BUFFER_BYTES);
     }
