@@ -12,7 +12,7 @@
 
   <artifactId>varve-proto</artifactId>
   <name>Varve: wire formats</name>
-  <description>The public API (varve.v1), the replicated commands, the peers' own protocol, and shared TLS and configuration code.</description>
+  <description>The public API (varve.v1), the replicated commands, the peers' own protocol, and shared TLS, configuration and metrics code.</description>
 
   <dependencies>
     <dependency>
@@ -40,6 +40,12 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- For io.varve.metrics, which only servers use. -->
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

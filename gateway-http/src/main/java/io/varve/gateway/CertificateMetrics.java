@@ -1,8 +1,8 @@
 package io.varve.gateway;
 
-import com.codahale.metrics.MetricRegistry;
 import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
+import io.varve.metrics.Metrics;
 import io.varve.tls.CertificateExpiry;
 import io.varve.tls.ReloadingKeyManager;
 import io.varve.tls.ReloadingTrustManager;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class CertificateMetrics {
   private CertificateMetrics() {}
 
-  static void register(MetricRegistry registry, GatewayConfig config) {
+  static void register(Metrics registry, GatewayConfig config) {
     List<ReloadingKeyManager> own = new ArrayList<>();
     List<ReloadingTrustManager> trusted = new ArrayList<>();
     config
@@ -38,11 +38,13 @@ final class CertificateMetrics {
             clusters.stream().map(TlsOptions::trustedCertificates))
         .filter(Optional::isPresent)
         .forEach(file -> trusted.add(ReloadingTrustManager.of(file)));
-    registry.registerGauge(
+    registry.gauge(
         "varve_gateway_certificate_expiry_time_seconds",
+        "When the first of the gateway's certificates ends, in seconds since 1970; 0 = it has none.",
         () -> CertificateExpiry.ofCertificates(own.stream()));
-    registry.registerGauge(
+    registry.gauge(
         "varve_gateway_authority_expiry_time_seconds",
+        "When the first of the gateway's authorities ends, in seconds since 1970; 0 = it has none.",
         () -> CertificateExpiry.ofAuthorities(own.stream(), trusted.stream()));
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.gateway;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.server.GracefulShutdown;
 import com.linecorp.armeria.server.Server;
@@ -17,6 +16,7 @@ import io.varve.gateway.http.Diagnosis;
 import io.varve.gateway.http.Routes;
 import io.varve.gateway.web.RapidResetGuard;
 import io.varve.gateway.web.Router;
+import io.varve.metrics.Metrics;
 import io.varve.sources.LogNames;
 import io.varve.tls.ReloadingKeyManager;
 import io.varve.tls.ReloadingTrustManager;
@@ -103,7 +103,7 @@ public final class Gateway implements AutoCloseable {
             config.servedLogs(),
             clients,
             new ShareCache(config.identity().shareable(), System::nanoTime));
-    MetricRegistry registry = new MetricRegistry();
+    Metrics registry = new Metrics();
     GatewayParts parts;
     try {
       parts = maker.make(logs, registry);

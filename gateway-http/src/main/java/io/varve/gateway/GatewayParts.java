@@ -1,10 +1,10 @@
 package io.varve.gateway;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Router;
+import io.varve.metrics.Metrics;
 import java.util.concurrent.CompletableFuture;
 
 /** A gateway's components other than its {@link Routes}. */
@@ -24,6 +24,6 @@ interface GatewayParts extends AutoCloseable {
 
   @FunctionalInterface
   interface Maker {
-    GatewayParts make(ServedLogs logs, MetricRegistry registry);
+    GatewayParts make(ServedLogs logs, Metrics registry);
   }
 }

@@ -1,12 +1,12 @@
 package io.varve.gateway;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.identity.IdentityService;
 import io.varve.gateway.sse.StreamService;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Router;
+import io.varve.metrics.Metrics;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,7 +15,7 @@ final class IdentityAndStreams implements GatewayParts {
   private final IdentityService identity;
   private final StreamService streams;
 
-  IdentityAndStreams(GatewayConfig config, ServedLogs logs, MetricRegistry registry) {
+  IdentityAndStreams(GatewayConfig config, ServedLogs logs, Metrics registry) {
     this.identity = new IdentityService(logs.own(), config.identity(), Clock.systemUTC());
     this.streams = new StreamService(logs, identity, config.streams(), registry);
   }

@@ -1,7 +1,7 @@
 package io.varve.gateway;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
@@ -17,6 +17,7 @@ import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Router;
+import io.varve.metrics.Metrics;
 import io.varve.testing.Eventually;
 import java.net.URI;
 import java.time.Clock;
@@ -44,8 +45,7 @@ public final class TestGateway implements AutoCloseable {
   private Parts parts;
 
   private TestGateway(
-      Function<GatewayParts.Maker, Gateway> start,
-      BiFunction<ServedLogs, MetricRegistry, Parts> factory) {
+      Function<GatewayParts.Maker, Gateway> start, BiFunction<ServedLogs, Metrics, Parts> factory) {
     gateway =
         start.apply(
             (logs, metrics) -> {
@@ -75,7 +75,7 @@ public final class TestGateway implements AutoCloseable {
   public static TestGateway withStreams(
       Supplier<VarveClient> clients,
       Authenticator callers,
-      BiFunction<ServedLogs, MetricRegistry, StreamService> streams) {
+      BiFunction<ServedLogs, Metrics, StreamService> streams) {
     return withClients(
         clients,
         (logs, metrics) -> new Parts(callers, Optional.of(streams.apply(logs, metrics)), metrics));
@@ -103,7 +103,7 @@ public final class TestGateway implements AutoCloseable {
   }
 
   private static TestGateway withClients(
-      Supplier<VarveClient> clients, BiFunction<ServedLogs, MetricRegistry, Parts> factory) {
+      Supplier<VarveClient> clients, BiFunction<ServedLogs, Metrics, Parts> factory) {
     return new TestGateway(
         maker -> Gateway.start(config("unused.invalid:1").build(), clients, maker), factory);
   }
@@ -134,17 +134,17 @@ public final class TestGateway implements AutoCloseable {
     return parts.streams().orElseThrow();
   }
 
-  public MetricRegistry metrics() {
+  public Metrics metrics() {
     return parts.metrics();
   }
 
   public long gauge(String name) {
-    Gauge<?> gauge = (Gauge<?>) metrics().getMetrics().get(name);
+    Gauge<?> gauge = metrics().find(name, Gauge.class).orElseThrow();
     return ((Number) gauge.getValue()).longValue();
   }
 
   public long counter(String name) {
-    return metrics().counter(name).getCount();
+    return metrics().find(name, Counter.class).orElseThrow().getCount();
   }
 
   @Override
@@ -158,7 +158,7 @@ public final class TestGateway implements AutoCloseable {
   }
 
   private record Parts(
-      Authenticator authenticator, Optional<StreamService> streams, MetricRegistry metrics)
+      Authenticator authenticator, Optional<StreamService> streams, Metrics metrics)
       implements GatewayParts {
     @Override
     public void addTo(ServerBuilder server, Router router) {

@@ -1,7 +1,7 @@
 package io.varve.node;
 
 import io.varve.config.HostAndPort;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.monitoring.AdminServer;
 import io.varve.node.monitoring.JvmMetrics;
 import io.varve.node.monitoring.NodeHealth;

@@ -2,6 +2,7 @@ package io.varve.node;
 
 import io.grpc.ManagedChannel;
 import io.varve.config.HostAndPort;
+import io.varve.metrics.Metrics;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.AuditLog;
@@ -19,7 +20,6 @@ import io.varve.node.groups.GroupRecords;
 import io.varve.node.indexes.IndexJob;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.NodeChannels;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.monitoring.HealthMonitor;
 import io.varve.node.monitoring.LogMetrics;
 import io.varve.node.monitoring.StoreMetrics;

@@ -1,83 +1,110 @@
 package io.varve.metrics;
 
-import java.util.NavigableMap;
-import java.util.function.DoubleFunction;
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Metric;
+import com.codahale.metrics.Snapshot;
+import com.codahale.metrics.Timer;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.StringJoiner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Writes the Prometheus text exposition format 0.0.4. Not thread-safe. */
-public final class PrometheusText {
+/**
+ * Writes the Prometheus text format 0.0.4. The existing Dropwizard bridges derive labels only from
+ * dotted names, and have neither help texts nor buckets.
+ */
+final class PrometheusText {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
+  private static final List<Double> QUANTILES = List.of(0.5, 0.99, 0.999);
+
   private final StringBuilder out = new StringBuilder(32 << 10);
 
-  /**
-   * Begins a family; its samples follow.
-   *
-   * @param help empty = none
-   */
-  public void family(String name, String type, String help) {
-    if (!help.isEmpty()) {
-      out.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
+  private PrometheusText() {}
+
+  static String of(Collection<Family> families) {
+    PrometheusText text = new PrometheusText();
+    families.forEach(text::family);
+    return text.out.toString();
+  }
+
+  private void family(Family family) {
+    String name = family.name();
+    out.append("# HELP ").append(name).append(' ').append(escaped(family.help())).append('\n');
+    out.append("# TYPE ").append(name).append(' ').append(family.type().text()).append('\n');
+    family.series().entrySet().stream()
+        .sorted(Comparator.comparing(series -> text(series.getKey())))
+        .forEach(series -> series(name, series.getKey(), series.getValue()));
+  }
+
+  private void series(String name, Labels labels, Metric metric) {
+    if (metric instanceof Counter counter) {
+      sample(name, labels, counter.getCount());
+    } else if (metric instanceof Gauge<?> gauge) {
+      gauge(name, labels, gauge);
+    } else if (metric instanceof Histogram histogram) {
+      histogram(name, labels, histogram);
+    } else if (metric instanceof Timer timer) {
+      summary(name, labels, timer);
     }
-    out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
   }
 
-  /**
-   * One sample.
-   *
-   * @param labels as {@link #labels} writes them
-   */
-  public void sample(String name, String labels, Number value) {
-    out.append(name).append(labels).append(' ').append(number(value)).append('\n');
-  }
-
-  /**
-   * Writes the samples of a histogram.
-   *
-   * @param upTo the cumulative count for each upper bound; the last bound is infinite
-   * @param spelling formats the finite bounds. Its output identifies the series, so it must not
-   *     change
-   */
-  public void histogram(
-      String name,
-      String labels,
-      NavigableMap<Double, Long> upTo,
-      double sum,
-      DoubleFunction<String> spelling) {
-    upTo.forEach(
-        (bound, count) ->
-            sample(
-                name + "_bucket",
-                with(labels, "le", bound.isInfinite() ? "+Inf" : spelling.apply(bound)),
-                count));
-    sample(name + "_sum", labels, sum);
-    sample(name + "_count", labels, upTo.lastEntry().getValue());
-  }
-
-  /**
-   * Formats alternating keys and values as {@code {method="Append",code="OK"}}; empty if there are
-   * none.
-   */
-  public static String labels(String... keysAndValues) {
-    if (keysAndValues.length % 2 != 0) {
-      throw new IllegalArgumentException("a label without a value");
+  /** Skips a gauge that throws, so that the rest of the scrape succeeds. */
+  private void gauge(String name, Labels labels, Gauge<?> gauge) {
+    Object value;
+    try {
+      value = gauge.getValue();
+    } catch (RuntimeException e) {
+      LOG.debug("Cannot read {}{}", name, text(labels), e);
+      return;
     }
-    String labels = "";
-    for (int i = 0; i < keysAndValues.length; i += 2) {
-      labels = with(labels, keysAndValues[i], keysAndValues[i + 1]);
+    if (value instanceof Samples samples) {
+      samples.values().forEach((sampleLabels, number) -> sample(name, sampleLabels, number));
+    } else if (value instanceof Number number) {
+      sample(name, labels, number);
     }
-    return labels;
   }
 
-  /** Adds a label to formatted labels. */
-  public static String with(String labels, String key, String value) {
-    String before = labels.isEmpty() ? "{" : labels.substring(0, labels.length() - 1) + ",";
-    return before + key + "=\"" + escaped(value).replace("\"", "\\\"") + "\"}";
+  private void histogram(String name, Labels labels, Histogram histogram) {
+    Buckets buckets = histogram.buckets();
+    long count = 0;
+    for (int i = 0; i < buckets.size(); i++) {
+      count += histogram.count(i);
+      sample(name + "_bucket", labels.with("le", buckets.label(i)), count);
+    }
+    sample(name + "_sum", labels, histogram.sum());
+    sample(name + "_count", labels, count);
+  }
+
+  private void summary(String name, Labels labels, Timer timer) {
+    Snapshot nanos = timer.getSnapshot();
+    for (double quantile : QUANTILES) {
+      sample(name, labels.with("quantile", number(quantile)), nanos.getValue(quantile) / 1e9);
+    }
+    sample(name + "_count", labels, timer.getCount());
+  }
+
+  private void sample(String name, Labels labels, Number value) {
+    out.append(name).append(text(labels)).append(' ').append(number(value)).append('\n');
+  }
+
+  private static String text(Labels labels) {
+    StringJoiner text = new StringJoiner(",", "{", "}").setEmptyValue("");
+    List<String> pairs = labels.namesAndValues();
+    for (int i = 0; i < pairs.size(); i += 2) {
+      text.add(pairs.get(i) + "=\"" + escaped(pairs.get(i + 1)).replace("\"", "\\\"") + "\"");
+    }
+    return text.toString();
   }
 
   private static String escaped(String text) {
     return text.replace("\\", "\\\\").replace("\n", "\\n");
   }
 
-  /** Formats a sample value. */
-  public static String number(Number value) {
+  private static String number(Number value) {
     if (value instanceof Long || value instanceof Integer) {
       return value.toString();
     }
@@ -88,10 +115,5 @@ public final class PrometheusText {
     return number == Math.rint(number) && Math.abs(number) < 1e15
         ? Long.toString((long) number)
         : Double.toString(number);
-  }
-
-  @Override
-  public String toString() {
-    return out.toString();
   }
 }

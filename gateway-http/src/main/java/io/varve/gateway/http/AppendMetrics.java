@@ -1,9 +1,9 @@
 package io.varve.gateway.http;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.MetricRegistry;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
+import io.varve.metrics.Metrics;
 
 /** Counters for pushes and live appends. Thread-safe. */
 final class AppendMetrics {
@@ -14,13 +14,27 @@ final class AppendMetrics {
   private final Counter appended;
   private final Counter conflicts;
 
-  AppendMetrics(MetricRegistry registry) {
-    this.runs = registry.counter("push_runs_total");
-    this.pushedEvents = registry.counter("push_events_total");
-    this.pushedVoids = registry.counter("push_voids_total");
-    this.replayedRuns = registry.counter("push_replayed_runs_total");
-    this.appended = registry.counter("appends_total{outcome=\"appended\"}");
-    this.conflicts = registry.counter("appends_total{outcome=\"conflict\"}");
+  AppendMetrics(Metrics registry) {
+    this.runs =
+        registry.counter(
+            "varve_gateway_push_runs_total",
+            "Pushes that were answered as landed, repeated ones each time.");
+    this.pushedEvents =
+        registry.counter(
+            "varve_gateway_push_events_total", "Events in pushes that were answered as landed.");
+    this.pushedVoids =
+        registry.counter(
+            "varve_gateway_push_voids_total", "Numbers in pushes whose events were refused.");
+    this.replayedRuns =
+        registry.counter(
+            "varve_gateway_push_replayed_runs_total", "Pushes that had landed before.");
+    this.appended = outcome(registry, "appended");
+    this.conflicts = outcome(registry, "conflict");
+  }
+
+  private static Counter outcome(Metrics registry, String outcome) {
+    return registry.counter(
+        "varve_gateway_appends_total", "Live appends, by outcome.", "outcome", outcome);
   }
 
   /** Counts a pushed run that has landed. */

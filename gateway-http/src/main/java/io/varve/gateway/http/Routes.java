@@ -1,6 +1,5 @@
 package io.varve.gateway.http;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.MediaType;
@@ -15,6 +14,7 @@ import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.Router;
 import io.varve.gateway.web.Workers;
+import io.varve.metrics.Metrics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +49,7 @@ public final class Routes implements AutoCloseable {
   private final SharesEndpoint shares;
   private final Health health;
   private final StatsEndpoint stats;
-  private final MetricRegistry registry;
+  private final Metrics registry;
 
   /**
    * Creates the routes.
@@ -66,7 +66,7 @@ public final class Routes implements AutoCloseable {
       List<String> admin,
       Optional<TlsOptions> adminTls,
       Limits limits,
-      MetricRegistry registry) {
+      Metrics registry) {
     this.registry = registry;
     this.health = new Health(logs.own());
     this.logs = logs;
@@ -98,8 +98,10 @@ public final class Routes implements AutoCloseable {
             registry,
             waiters,
             new NodeScraper(admin, adminTls));
-    registry.registerGauge("waiting_requests", waiters::count);
-    registry.registerGauge("held_page_bytes", pages::taken);
+    registry.gauge(
+        "varve_gateway_waiting_requests", "Requests that wait for an event.", waiters::count);
+    registry.gauge(
+        "varve_gateway_held_page_bytes", "Memory used by pages that are being sent.", pages::taken);
   }
 
   /** Adds the routes, limits and common response handling to a server. */
@@ -295,8 +297,8 @@ public final class Routes implements AutoCloseable {
                 reading.run(
                     () ->
                         HttpResponses.bytes(
-                            MediaType.parse(MetricsText.CONTENT_TYPE),
-                            HttpData.ofUtf8(MetricsText.of(registry)),
+                            MediaType.parse(Metrics.CONTENT_TYPE),
+                            HttpData.ofUtf8(registry.text()),
                             headers -> {}))));
   }
 

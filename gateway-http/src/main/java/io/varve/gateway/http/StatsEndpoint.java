@@ -1,6 +1,6 @@
 package io.varve.gateway.http;
 
-import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -13,6 +13,8 @@ import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.RequestMetrics;
+import io.varve.gateway.web.RequestMetrics.RouteMetrics;
+import io.varve.metrics.Metrics;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -32,7 +34,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
   private final Cluster cluster;
   private final RequestMetrics requests;
   private final AppendMetrics appends;
-  private final MetricRegistry registry;
+  private final Metrics registry;
   private final LongPolls waiters;
   private final NodeScraper scraper;
   private final Instant started = Instant.now();
@@ -44,7 +46,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
       Cluster cluster,
       RequestMetrics requests,
       AppendMetrics appends,
-      MetricRegistry registry,
+      Metrics registry,
       LongPolls waiters,
       NodeScraper scraper) {
     this.cluster = cluster;
@@ -139,19 +141,19 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     }
     streams(out);
     out.writeArrayFieldStart("routes");
-    for (String route : requests.routes()) {
-      Timer timer = requests.timer(route);
+    for (Map.Entry<String, RouteMetrics> route : requests.routes().entrySet()) {
+      Timer timer = route.getValue().timer();
       Snapshot took = timer.getSnapshot();
       out.writeStartObject();
-      out.writeStringField("route", route);
+      out.writeStringField("route", route.getKey());
       out.writeNumberField("count", timer.getCount());
       out.writeNumberField("perSecond", timer.getOneMinuteRate());
       out.writeNumberField("p50Micros", took.getMedian() / MICROS);
       out.writeNumberField("p99Micros", took.get99thPercentile() / MICROS);
       out.writeNumberField("maxMicros", took.getMax() / MICROS);
       out.writeObjectFieldStart("statuses");
-      for (Map.Entry<Integer, Long> status : requests.statuses(route).entrySet()) {
-        out.writeNumberField(status.getKey().toString(), status.getValue());
+      for (Map.Entry<Integer, Counter> status : route.getValue().statuses().entrySet()) {
+        out.writeNumberField(status.getKey().toString(), status.getValue().getCount());
       }
       out.writeEndObject();
       out.writeEndObject();

@@ -2,9 +2,9 @@ package io.varve.gateway.http;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
-import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
+import io.varve.metrics.Metrics;
 import java.util.Optional;
 
 /**
@@ -17,19 +17,22 @@ import java.util.Optional;
  */
 record StreamStats(long open, long upstreams, long events, Snapshot delivery) {
 
-  static Optional<StreamStats> of(MetricRegistry registry) {
-    Gauge<?> open = registry.getGauges().get("varve_gateway_streams_open");
-    Gauge<?> upstreams = registry.getGauges().get("varve_gateway_upstream_subscriptions");
-    Counter events = registry.getCounters().get("varve_gateway_stream_events_total");
-    Timer delivery = registry.getTimers().get("varve_gateway_stream_delivery");
-    if (open == null || upstreams == null || events == null || delivery == null) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new StreamStats(
-            ((Number) open.getValue()).longValue(),
-            ((Number) upstreams.getValue()).longValue(),
-            events.getCount(),
-            delivery.getSnapshot()));
+  static Optional<StreamStats> of(Metrics registry) {
+    return registry
+        .find("varve_gateway_stream_delivery", Timer.class)
+        .map(
+            delivery ->
+                new StreamStats(
+                    gauge(registry, "varve_gateway_streams_open"),
+                        gauge(registry, "varve_gateway_upstream_subscriptions"),
+                    registry
+                            .find("varve_gateway_stream_events_total", Counter.class)
+                            .orElseThrow()
+                            .getCount(),
+                        delivery.getSnapshot()));
+  }
+
+  private static long gauge(Metrics registry, String name) {
+    return ((Number) registry.find(name, Gauge.class).orElseThrow().getValue()).longValue();
   }
 }

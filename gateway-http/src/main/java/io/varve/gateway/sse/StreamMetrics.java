@@ -1,9 +1,10 @@
 package io.varve.gateway.sse;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
-import io.varve.gateway.web.DurationHistogram;
+import io.varve.gateway.web.RequestMetrics;
+import io.varve.metrics.Histogram;
+import io.varve.metrics.Metrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -17,18 +18,32 @@ final class StreamMetrics {
   private final Counter pages;
   private final Counter slow;
   private final Timer delivery;
-  private final DurationHistogram deliveries;
+  private final Histogram deliveries;
 
-  StreamMetrics(MetricRegistry registry) {
-    events = registry.counter("varve_gateway_stream_events_total");
-    bytes = registry.counter("varve_gateway_stream_bytes_total");
-    opened = registry.counter("varve_gateway_streams_opened_total");
-    refused = registry.counter("varve_gateway_streams_refused_total");
-    pages = registry.counter("varve_gateway_stream_catch_up_reads_total");
-    slow = registry.counter("varve_gateway_streams_cut_slow_total");
+  StreamMetrics(Metrics registry) {
+    events = registry.counter("varve_gateway_stream_events_total", "Events sent to streams.");
+    bytes =
+        registry.counter(
+            "varve_gateway_stream_bytes_total", "Bytes of the events sent to streams.");
+    opened = registry.counter("varve_gateway_streams_opened_total", "Streams opened.");
+    refused = registry.counter("varve_gateway_streams_refused_total", "Streams answered 429.");
+    pages =
+        registry.counter(
+            "varve_gateway_stream_catch_up_reads_total",
+            "Pages read from the cluster for streams that were behind.");
+    slow =
+        registry.counter(
+            "varve_gateway_streams_cut_slow_total",
+            "Streams that were closed because memory was full and their clients read nothing.");
     deliveries =
-        registry.register("varve_gateway_stream_delivery_seconds", new DurationHistogram());
-    delivery = registry.timer("varve_gateway_stream_delivery");
+        registry.histogram(
+            "varve_gateway_stream_delivery_seconds",
+            "From an event's recorded time until it is sent to a client.",
+            RequestMetrics.LATENCY_BUCKETS);
+    delivery =
+        registry.summary(
+            "varve_gateway_stream_delivery",
+            "Seconds from the recorded time of this gateway's recent events until they were sent.");
   }
 
   /** Counts events and bytes handed to a connection. */
@@ -42,7 +57,7 @@ final class StreamMetrics {
     // The leader's clock may be ahead of this one.
     Duration lag = Duration.between(recorded, now);
     delivery.update(lag.isNegative() ? Duration.ZERO : lag);
-    deliveries.record(Math.max(0, TimeUnit.NANOSECONDS.convert(lag)));
+    deliveries.update(Math.max(0, TimeUnit.NANOSECONDS.convert(lag)));
   }
 
   void opened() {

@@ -1,6 +1,5 @@
 package io.varve.gateway.sse;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
@@ -26,6 +25,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Router;
+import io.varve.metrics.Metrics;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,7 +64,7 @@ public final class StreamService implements Endpoint {
    * @param metrics the registry for the {@code varve_gateway_stream…} metrics
    */
   public StreamService(
-      ServedLogs logs, Authenticator authenticator, StreamOptions options, MetricRegistry metrics) {
+      ServedLogs logs, Authenticator authenticator, StreamOptions options, Metrics metrics) {
     this(logs, authenticator, options, metrics, Clock.systemUTC());
   }
 
@@ -72,7 +72,7 @@ public final class StreamService implements Endpoint {
       ServedLogs logs,
       Authenticator authenticator,
       StreamOptions options,
-      MetricRegistry metrics,
+      Metrics metrics,
       Clock clock) {
     this.options = options;
     this.logs = logs;

@@ -1,6 +1,5 @@
 package io.varve.gateway.sse;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
@@ -9,6 +8,7 @@ import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.metrics.Metrics;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +69,7 @@ final class Streams {
       ServedLogs logs,
       Authenticator authenticator,
       StreamOptions options,
-      MetricRegistry registry,
+      Metrics registry,
       Clock clock) {
     this.own = logs.own();
     this.context =
@@ -81,11 +81,19 @@ final class Streams {
             new StreamMetrics(registry));
     this.fetcher = new Fetcher(context);
     this.sessions = new Sessions(authenticator, context);
-    registry.registerGauge("varve_gateway_streams_open", count::get);
-    registry.registerGauge("varve_gateway_streams_behind", () -> behind);
-    registry.registerGauge(
-        "varve_gateway_upstream_subscriptions", () -> feeds().mapToInt(Feeds::count).sum());
-    registry.registerGauge("varve_gateway_stream_buffer_bytes", context.memory()::bytes);
+    registry.gauge("varve_gateway_streams_open", "Open streams.", count::get);
+    registry.gauge(
+        "varve_gateway_streams_behind",
+        "Streams that read from the log because their clients are slow.",
+        () -> behind);
+    registry.gauge(
+        "varve_gateway_upstream_subscriptions",
+        "Subscriptions to the cluster.",
+        () -> feeds().mapToInt(Feeds::count).sum());
+    registry.gauge(
+        "varve_gateway_stream_buffer_bytes",
+        "Memory used by events that wait for clients.",
+        context.memory()::bytes);
     context.thread().every(tick(options), this::tick);
   }
 

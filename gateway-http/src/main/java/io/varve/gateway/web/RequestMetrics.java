@@ -1,33 +1,37 @@
 package io.varve.gateway.web;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import com.linecorp.armeria.common.logging.RequestLog;
 import com.linecorp.armeria.common.logging.RequestLogAccess;
 import com.linecorp.armeria.common.logging.RequestLogProperty;
+import io.varve.metrics.Buckets;
+import io.varve.metrics.Histogram;
+import io.varve.metrics.Metrics;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Request counts and latencies by {@link Operation} name. Registry names include labels in
- * Prometheus syntax. Thread-safe.
- */
+/** Request counts and latencies by {@link Operation} name. Thread-safe. */
 public final class RequestMetrics {
-  private final MetricRegistry registry;
 
-  /** These maps are bounded by the number of routes and statuses. */
-  private final Map<String, Timer> timers = new ConcurrentHashMap<>();
+  /** The buckets of the gateway's histograms. */
+  public static final Buckets LATENCY_BUCKETS =
+      Buckets.seconds(
+          "0.0005", "0.001", "0.0025", "0.005", "0.01", "0.025", "0.05", "0.1", "0.25", "0.5", "1",
+          "2.5", "5", "10", "30", "60");
 
-  private final Map<String, DurationHistogram> durations = new ConcurrentHashMap<>();
-  private final Map<String, Counter> answers = new ConcurrentHashMap<>();
-  private final Set<String> routes = ConcurrentHashMap.newKeySet();
+  private final Metrics registry;
 
-  RequestMetrics(MetricRegistry registry) {
+  /** Bounded by the number of routes and statuses. */
+  private final Map<String, RouteMetrics> routes = new ConcurrentHashMap<>();
+
+  /** One route's latencies, and its response counts by status. */
+  public record RouteMetrics(Histogram durations, Timer timer, Map<Integer, Counter> statuses) {}
+
+  RequestMetrics(Metrics registry) {
     this.registry = registry;
   }
 
@@ -49,49 +53,47 @@ public final class RequestMetrics {
   }
 
   private void answered(String route, RequestLog log, long nanos) {
-    routes.add(route);
-    durations
+    RouteMetrics metrics = routes.computeIfAbsent(route, this::register);
+    metrics.durations().update(nanos);
+    metrics.timer().update(nanos, TimeUnit.NANOSECONDS);
+    metrics
+        .statuses()
         .computeIfAbsent(
-            route,
-            name ->
-                registry.register(
-                    "request_duration_seconds{route=\"" + name + "\"}", new DurationHistogram()))
-        .record(nanos);
-    timers
-        .computeIfAbsent(route, name -> registry.timer("request_seconds{route=\"" + name + "\"}"))
-        .update(nanos, TimeUnit.NANOSECONDS);
-    answers
-        .computeIfAbsent(
-            route + "\",status=\"" + log.responseStatus().code(),
-            labels -> registry.counter("requests_total{route=\"" + labels + "\"}"))
+            log.responseStatus().code(),
+            status ->
+                registry.counter(
+                    "varve_gateway_requests_total",
+                    "Requests answered, by route and status.",
+                    "route",
+                    route,
+                    "status",
+                    status.toString()))
         .inc();
   }
 
-  /** Returns the sorted names of the routes that have served requests. */
-  public Set<String> routes() {
-    return new TreeSet<>(routes);
+  private RouteMetrics register(String route) {
+    return new RouteMetrics(
+        registry.histogram(
+            "varve_gateway_request_duration_seconds",
+            "How long answers took; of a stream, how long until it began.",
+            LATENCY_BUCKETS,
+            "route",
+            route),
+        registry.summary(
+            "varve_gateway_request_seconds",
+            "How long this gateway's recent answers took.",
+            "route",
+            route),
+        new ConcurrentSkipListMap<>());
+  }
+
+  /** Returns the routes that have served requests, sorted by name. */
+  public Map<String, RouteMetrics> routes() {
+    return new TreeMap<>(routes);
   }
 
   /** Returns the total request count. */
   public long total() {
-    return timers.values().stream().mapToLong(Timer::getCount).sum();
-  }
-
-  /** Returns a route's latency timer. */
-  public Timer timer(String route) {
-    return timers.getOrDefault(route, new Timer());
-  }
-
-  /** Returns a route's response counts by status. */
-  public Map<Integer, Long> statuses(String route) {
-    Map<Integer, Long> statuses = new TreeMap<>();
-    String prefix = route + "\",status=\"";
-    answers.forEach(
-        (labels, counter) -> {
-          if (labels.startsWith(prefix)) {
-            statuses.put(Integer.parseInt(labels.substring(prefix.length())), counter.getCount());
-          }
-        });
-    return statuses;
+    return routes.values().stream().mapToLong(route -> route.timer().getCount()).sum();
   }
 }

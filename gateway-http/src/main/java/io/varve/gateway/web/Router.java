@@ -1,10 +1,10 @@
 package io.varve.gateway.web;
 
-import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.varve.metrics.Metrics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,11 +25,12 @@ public final class Router {
    *
    * @param heldBodyBytes the total size limit for request bodies in flight
    */
-  public Router(Authenticator authenticator, long heldBodyBytes, MetricRegistry registry) {
+  public Router(Authenticator authenticator, long heldBodyBytes, Metrics registry) {
     this.authenticator = authenticator;
     this.bodies = new ByteBudget("bodies", heldBodyBytes);
     this.requests = new RequestMetrics(registry);
-    registry.registerGauge("held_body_bytes", bodies::taken);
+    registry.gauge(
+        "varve_gateway_held_body_bytes", "Memory used by the bodies of requests.", bodies::taken);
   }
 
   public HttpService get(Operation operation) {

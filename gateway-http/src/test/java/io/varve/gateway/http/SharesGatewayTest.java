@@ -220,7 +220,7 @@ class SharesGatewayTest {
     append(log, user.read(project));
     CompletableFuture<Http.Answer> poll =
         CompletableFuture.supplyAsync(() -> http.get("/v1/events?wait=30&source=" + project));
-    Eventually.holds(() -> gateway.gauge("waiting_requests") == 1);
+    Eventually.holds(() -> gateway.gauge("varve_gateway_waiting_requests") == 1);
     append(log, user.withdraw(project));
     Eventually.holds(() -> read(project) == 403);
     log.append(NewEvent.builder(project, "Set").build()).orThrow();
@@ -252,7 +252,7 @@ class SharesGatewayTest {
     CompletableFuture<Http.Answer> poll =
         CompletableFuture.supplyAsync(
             () -> http.get("/v1/events?wait=30&source=public/" + project));
-    Eventually.holds(() -> gateway.gauge("waiting_requests") == 1);
+    Eventually.holds(() -> gateway.gauge("varve_gateway_waiting_requests") == 1);
 
     granted = List.of();
     append(log, user.read(project));

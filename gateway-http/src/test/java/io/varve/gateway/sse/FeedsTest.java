@@ -2,8 +2,8 @@ package io.varve.gateway.sse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.codahale.metrics.MetricRegistry;
 import io.varve.gateway.cluster.Cluster;
+import io.varve.metrics.Metrics;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.time.Clock;
@@ -28,7 +28,7 @@ class FeedsTest {
           Clock.systemUTC(),
           new StreamThread(),
           new StreamMemory(1 << 20, 1 << 20),
-          new StreamMetrics(new MetricRegistry()));
+          new StreamMetrics(new Metrics()));
   private final Fetcher fetcher = new Fetcher(streams);
   private Cluster cluster;
   private Feeds feeds;

@@ -1,5 +1,6 @@
 package io.varve.gateway.sse;
 
+import com.codahale.metrics.Timer;
 import io.varve.client.VarveClient;
 import io.varve.gateway.TestGateway;
 import java.io.BufferedReader;
@@ -35,7 +36,12 @@ final class LoadGateway {
   }
 
   private static String stats(TestGateway gateway) {
-    var lag = gateway.metrics().timer("varve_gateway_stream_delivery").getSnapshot();
+    var lag =
+        gateway
+            .metrics()
+            .find("varve_gateway_stream_delivery", Timer.class)
+            .orElseThrow()
+            .getSnapshot();
     long cpu =
         ((com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
             .getProcessCpuTime();

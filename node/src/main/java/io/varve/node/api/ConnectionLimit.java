@@ -7,7 +7,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ErrorCode;
 import java.util.concurrent.Semaphore;

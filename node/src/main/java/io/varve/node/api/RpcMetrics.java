@@ -1,7 +1,6 @@
 package io.varve.node.api;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.Histogram;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -11,8 +10,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Histogram;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +45,7 @@ final class RpcMetrics implements ServerInterceptor {
     this.metrics = metrics;
     metrics.declare(CALLS, MetricType.COUNTER, CALLS_HELP);
     metrics.declare(OPEN, MetricType.GAUGE, OPEN_HELP);
-    metrics.declareDurations(SECONDS, SECONDS_HELP);
+    metrics.declare(SECONDS, MetricType.HISTOGRAM, SECONDS_HELP);
     metrics.declare(RECEIVED, MetricType.COUNTER, RECEIVED_HELP);
     metrics.declare(SENT, MetricType.COUNTER, SENT_HELP);
   }

@@ -1,7 +1,7 @@
 package io.varve.node.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;

@@ -1,7 +1,7 @@
 package io.varve.node.groups;
 
 import com.codahale.metrics.Counter;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 
 /** Counters of group activity while this node leads. Thread-safe. */
 record GroupCounters(Counter acknowledged, Counter failed, Counter missed) {

@@ -1,8 +1,8 @@
 package io.varve.node.groups;
 
 import io.grpc.Status;
+import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.scheduling.Scheduler;

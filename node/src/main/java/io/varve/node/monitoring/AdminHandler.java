@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.varve.metrics.Metrics;
 import io.varve.node.security.NodeTls;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,6 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHandler.class);
 
   private static final String TEXT = "text/plain; charset=utf-8";
-  private static final String EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";
   private static final String INDEX =
       """
       /live     200 unless the process needs a restart
@@ -113,7 +113,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
               answer(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, why, head);
               return;
             }
-            answer(context, HttpResponseStatus.OK, EXPOSITION, text, head);
+            answer(context, HttpResponseStatus.OK, Metrics.CONTENT_TYPE, text, head);
           });
     } catch (RejectedExecutionException e) {
       answer(

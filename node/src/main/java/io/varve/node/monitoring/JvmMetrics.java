@@ -1,9 +1,9 @@
 package io.varve.node.monitoring;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
-import io.varve.node.metrics.Samples;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;

@@ -1,8 +1,8 @@
 package io.varve.node.monitoring;
 
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
-import io.varve.node.metrics.Samples;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogGoneException;

@@ -1,6 +1,6 @@
 package io.varve.node.monitoring;
 
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.security.NodeTls;
 import io.varve.tls.CertificateExpiry;
 import java.util.Optional;

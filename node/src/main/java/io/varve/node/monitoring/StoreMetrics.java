@@ -1,8 +1,8 @@
 package io.varve.node.monitoring;
 
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
-import io.varve.node.metrics.Samples;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreStatistics;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.varve.node.moves;
 
 import com.google.common.collect.Iterables;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import io.varve.node.backup.BackupRecords;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
-import io.varve.node.metrics.Samples;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.removal.RelatedLogs;
 import io.varve.node.schemas.SchemaChanges;

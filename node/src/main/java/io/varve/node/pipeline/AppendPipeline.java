@@ -1,7 +1,7 @@
 package io.varve.node.pipeline;
 
+import io.varve.metrics.Metrics;
 import io.varve.node.membership.Replicator;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;

@@ -1,8 +1,8 @@
 package io.varve.node.pipeline;
 
+import io.varve.metrics.Metrics;
 import io.varve.node.membership.Replicator;
 import io.varve.node.membership.Replicator.NotAppendedException;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;

@@ -1,8 +1,8 @@
 package io.varve.node.pipeline;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.Histogram;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Histogram;
+import io.varve.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;

@@ -1,10 +1,10 @@
 package io.varve.node.purge;
 
 import io.grpc.StatusRuntimeException;
+import io.varve.metrics.Metrics;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;

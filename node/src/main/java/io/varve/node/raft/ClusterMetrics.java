@@ -1,9 +1,9 @@
 package io.varve.node.raft;
 
-import com.codahale.metrics.Histogram;
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
-import io.varve.node.metrics.Samples;
+import io.varve.metrics.Histogram;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.LogReader;

@@ -1,6 +1,6 @@
 package io.varve.node.raft;
 
-import com.codahale.metrics.Histogram;
+import io.varve.metrics.Histogram;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;

@@ -1,6 +1,7 @@
 package io.varve.node.raft;
 
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Samples;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.membership.LocalRaftServer;
@@ -8,7 +9,6 @@ import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.RaftMembership;
 import io.varve.node.membership.Replicator.NotAppendedException;
-import io.varve.node.metrics.Samples;
 import io.varve.node.raft.PendingEntries.Pending;
 import io.varve.proto.peer.v1.LeaderLoss;
 import io.varve.proto.v1.MemberLink;

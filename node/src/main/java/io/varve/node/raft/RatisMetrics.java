@@ -1,6 +1,6 @@
 package io.varve.node.raft;
 
-import io.varve.node.metrics.Samples;
+import io.varve.metrics.Samples;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.metrics.MetricRegistries;

@@ -1,7 +1,7 @@
 package io.varve.node.raft;
 
-import com.codahale.metrics.Histogram;
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Histogram;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Peers;

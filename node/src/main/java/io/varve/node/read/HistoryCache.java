@@ -3,7 +3,7 @@ package io.varve.node.read;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.proto.v1.Filter;
 import io.varve.sources.FieldFilters;
 import io.varve.statemachine.LogReader;

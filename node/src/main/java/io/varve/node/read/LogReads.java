@@ -1,8 +1,8 @@
 package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Metrics;
 import io.varve.node.membership.Replicator;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scheduling.ThreadPools;

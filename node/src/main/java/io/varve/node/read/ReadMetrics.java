@@ -1,9 +1,9 @@
 package io.varve.node.read;
 
 import com.codahale.metrics.Counter;
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
-import io.varve.node.metrics.Samples;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import io.varve.node.wire.Events;
 import io.varve.proto.v1.ReadResponse;
 import java.util.Collection;

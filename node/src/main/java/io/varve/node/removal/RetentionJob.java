@@ -2,8 +2,8 @@ package io.varve.node.removal;
 
 import com.codahale.metrics.Counter;
 import io.grpc.StatusRuntimeException;
+import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.replicated.v1.Command;

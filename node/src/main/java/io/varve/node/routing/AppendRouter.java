@@ -2,9 +2,9 @@ package io.varve.node.routing;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.varve.metrics.Metrics;
 import io.varve.node.membership.ChannelPool;
 import io.varve.node.membership.Replicator;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PendingAppend;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.varve.node.schemas;
 
 import com.codahale.metrics.Counter;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.pipeline.AppendCheck;
 import io.varve.node.pipeline.AppendRejection;
 import io.varve.node.pipeline.PipelineAnswer;

@@ -1,6 +1,6 @@
 package io.varve.node.scrub;
 
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.CheckedFile;

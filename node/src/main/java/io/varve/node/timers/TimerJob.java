@@ -2,8 +2,8 @@ package io.varve.node.timers;
 
 import com.codahale.metrics.Counter;
 import io.grpc.StatusRuntimeException;
+import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;

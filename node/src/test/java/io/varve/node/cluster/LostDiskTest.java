@@ -3,12 +3,12 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
-import io.varve.node.metrics.MetricType;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.raft.RaftStorageFiles;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Elections;

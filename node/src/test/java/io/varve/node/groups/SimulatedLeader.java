@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.StatusRuntimeException;
+import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.Replicator;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.Errors;

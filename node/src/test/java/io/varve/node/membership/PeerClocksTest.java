@@ -3,7 +3,7 @@ package io.varve.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.SettableFuture;
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.testing.logging.LogCapture;
 import java.time.Duration;

@@ -3,8 +3,11 @@ package io.varve.node.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.codahale.metrics.Histogram;
-import com.codahale.metrics.Snapshot;
+import io.varve.metrics.Buckets;
+import io.varve.metrics.Histogram;
+import io.varve.metrics.MetricType;
+import io.varve.metrics.Metrics;
+import io.varve.metrics.Samples;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -66,24 +69,57 @@ class MetricsTest {
             "t_seconds_sum{of=\"all\"} 30.002000001\n",
             "t_seconds_count{of=\"all\"} 3\n");
     assertThat(ExpositionCheck.of(metrics.text()).problems()).isEmpty();
-    assertThat(seconds.getCount()).isEqualTo(3);
     assertThat(metrics.durations("t_seconds", "Time.", "of", "all")).isSameAs(seconds);
   }
 
   @Test
-  void snapshotQuantilesHaveBucketResolution() {
+  void valuesAreCountedInTheFirstBucketThatHoldsThem() {
     Histogram counts = metrics.counts("n_appends", "How many.");
     for (int i = 1; i <= 100; i++) {
       counts.update(i);
     }
-    Snapshot snapshot = counts.getSnapshot();
-    assertThat(snapshot.getMedian()).isEqualTo(64);
-    assertThat(snapshot.get99thPercentile()).isEqualTo(128);
-    assertThat(snapshot.getMin()).isEqualTo(1);
-    assertThat(snapshot.getMax()).isEqualTo(128);
-    assertThat(snapshot.getMean()).isEqualTo(50.5);
+    assertThat(metrics.text())
+        .contains(
+            "{le=\"1\"} 1\n",
+            "{le=\"32\"} 32\n",
+            "{le=\"64\"} 64\n",
+            "{le=\"128\"} 100\n",
+            "n_appends_sum 5050\n",
+            "n_appends_count 100\n");
     counts.update(1_000_000);
-    assertThat(counts.getSnapshot().getMax()).isEqualTo(4_096);
+    assertThat(metrics.text()).contains("{le=\"4096\"} 100\n", "{le=\"+Inf\"} 101\n");
+  }
+
+  @Test
+  void customBucketsKeepTheirSpelling() {
+    metrics.histogram("t_seconds", "Time.", Buckets.seconds("0.0005")).update(500_000);
+
+    assertThat(metrics.text()).contains("t_seconds_bucket{le=\"0.0005\"} 1\n");
+  }
+
+  @Test
+  void histogramSumDoesNotOverflow() {
+    Histogram seconds = metrics.durations("t_seconds", "Time.");
+    seconds.update(TimeUnit.SECONDS.toNanos(5_000_000_000L));
+    seconds.update(TimeUnit.SECONDS.toNanos(5_000_000_000L));
+
+    assertThat(metrics.text()).contains("t_seconds_sum 10000000000\n");
+  }
+
+  @Test
+  void summariesHaveQuantilesInSeconds() {
+    metrics.summary("t_seconds", "Time.", "of", "all").update(250, TimeUnit.MILLISECONDS);
+
+    assertThat(metrics.text())
+        .isEqualTo(
+            """
+            # HELP t_seconds Time.
+            # TYPE t_seconds summary
+            t_seconds{of="all",quantile="0.5"} 0.25
+            t_seconds{of="all",quantile="0.99"} 0.25
+            t_seconds{of="all",quantile="0.999"} 0.25
+            t_seconds_count{of="all"} 1
+            """);
   }
 
   @Test
@@ -114,6 +150,9 @@ class MetricsTest {
         .hasMessageContaining("declared twice");
     assertThatThrownBy(() -> metrics.counter("b_total", "One thing.", "key"))
         .hasMessageContaining("a label without a value");
+    metrics.gauge("c", "Once.", () -> 1);
+    assertThatThrownBy(() -> metrics.gauge("c", "Once.", () -> 2))
+        .hasMessageContaining("registered twice");
   }
 
   @Test

@@ -3,10 +3,10 @@ package io.varve.node.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Metrics;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
 import io.varve.node.metrics.ExpositionCheck;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;

@@ -2,7 +2,7 @@ package io.varve.node.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
 import io.varve.proto.v1.Append;
 import java.time.Duration;

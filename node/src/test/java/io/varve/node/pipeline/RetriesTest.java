@@ -3,11 +3,11 @@ package io.varve.node.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Metrics;
 import io.varve.node.LocalReplicator;
 import io.varve.node.Requests;
 import io.varve.node.config.QuotaOverride;
 import io.varve.node.membership.Replicator;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.Errors;
 import io.varve.proto.features.Capability;

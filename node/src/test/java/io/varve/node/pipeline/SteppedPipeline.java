@@ -1,7 +1,7 @@
 package io.varve.node.pipeline;
 
+import io.varve.metrics.Metrics;
 import io.varve.node.membership.Replicator;
-import io.varve.node.metrics.Metrics;
 import java.util.function.BiConsumer;
 
 /** The append pipeline, driven by a simulation instead of its own thread. */

@@ -3,8 +3,8 @@ package io.varve.node.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Metrics;
 import io.varve.node.LocalReplicator;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.records.CommandFactory;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;

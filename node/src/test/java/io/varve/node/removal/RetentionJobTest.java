@@ -2,10 +2,10 @@ package io.varve.node.removal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.metrics.Metrics;
 import io.varve.node.LocalReplicator;
 import io.varve.node.Requests;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.ManualClock;
 import io.varve.node.scheduling.Scheduler;

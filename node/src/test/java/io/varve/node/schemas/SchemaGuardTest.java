@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.metrics.Metrics;
 import io.varve.node.LocalReplicator;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.AppendCheck.Budget;
 import io.varve.node.pipeline.AppendCheck.OverBudgetException;
 import io.varve.node.pipeline.AppendRejection;

@@ -2,7 +2,7 @@ package io.varve.node.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.metrics.Metrics;
+import io.varve.metrics.Metrics;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;

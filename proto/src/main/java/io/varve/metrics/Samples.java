@@ -1,6 +1,5 @@
-package io.varve.node.metrics;
+package io.varve.metrics;
 
-import io.varve.metrics.PrometheusText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -10,7 +9,7 @@ import java.util.Map;
  */
 public final class Samples {
 
-  private final Map<String, Number> values = new LinkedHashMap<>();
+  private final Map<Labels, Number> values = new LinkedHashMap<>();
 
   /** Creates an empty set of samples. */
   public Samples() {}
@@ -21,11 +20,11 @@ public final class Samples {
    * @param labels alternating names and values
    */
   public Samples add(Number value, String... labels) {
-    values.put(PrometheusText.labels(labels), value);
+    values.put(Labels.of(labels), value);
     return this;
   }
 
-  Map<String, Number> values() {
+  Map<Labels, Number> values() {
     return values;
   }
 }

@@ -1,4 +1,4 @@
-package io.varve.node.metrics;
+package io.varve.metrics;
 
 import java.util.Locale;
 
@@ -9,10 +9,12 @@ public enum MetricType {
   /** Goes up and down. */
   GAUGE,
   /** How many values fell into each bucket, and their sum. */
-  HISTOGRAM;
+  HISTOGRAM,
+  /** Quantiles of recent values, and the count of all values. */
+  SUMMARY;
 
   /** The type's name in the text format. */
-  public String text() {
+  String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -1,31 +1,30 @@
-package io.varve.node.metrics;
+package io.varve.metrics;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.Gauge;
-import com.codahale.metrics.Histogram;
-import com.codahale.metrics.MetricRegistry;
-import io.varve.metrics.PrometheusText;
+import com.codahale.metrics.Metric;
+import com.codahale.metrics.Timer;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * One node's metrics. The instruments are Dropwizard's, registered by Prometheus name and labels.
- * This class adds each family's type, help text and unit.
+ * One server's metrics: Dropwizard instruments with a Prometheus name, type, help text and labels.
  *
  * <p>A family is declared with its first instrument, and exported even without values. Requesting a
- * counter or histogram twice returns the same instance. Thread-safe.
+ * counter, histogram or summary twice returns the same instance; keep it in a field on hot paths.
+ * Thread-safe.
  */
 public final class Metrics {
 
+  /** The media type of {@link #text}. */
+  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(_[a-z0-9]+)*");
 
-  /** The metadata of a metric family. */
-  record Family(String name, MetricType type, String help, double unit) {}
-
-  private final MetricRegistry registry = new MetricRegistry();
   private final Map<String, Family> families = new ConcurrentSkipListMap<>();
 
   /** Creates an empty registry. */
@@ -39,39 +38,28 @@ public final class Metrics {
    * @param labels alternating names and values
    */
   public Counter counter(String name, String help, String... labels) {
-    declare(name, MetricType.COUNTER, help, 1);
-    return registry.counter(name + PrometheusText.labels(labels));
+    return (Counter)
+        family(name, MetricType.COUNTER, help).getOrAdd(Labels.of(labels), Counter::new);
   }
 
   /** Declares a family before its first instrument, so that it is shown from the start. */
   public void declare(String name, MetricType type, String help) {
-    declare(name, type, help, 1);
-  }
-
-  /** Declares a family of {@link #durations} before its first instrument. */
-  public void declareDurations(String name, String help) {
-    declare(name, MetricType.HISTOGRAM, help, Buckets.DURATIONS.unit());
+    family(name, type, help);
   }
 
   /** Registers a counter whose value is maintained elsewhere. */
   public void counted(String name, String help, LongSupplier value, String... labels) {
-    declare(name, MetricType.COUNTER, help, 1);
-    Gauge<Long> gauge = value::getAsLong;
-    registry.register(name + PrometheusText.labels(labels), gauge);
+    family(name, MetricType.COUNTER, help).add(Labels.of(labels), value::getAsLong);
   }
 
   /** Registers a gauge. The supplier is called at scrape time and must not block. */
   public void gauge(String name, String help, Supplier<? extends Number> value, String... labels) {
-    declare(name, MetricType.GAUGE, help, 1);
-    Gauge<Number> gauge = value::get;
-    registry.register(name + PrometheusText.labels(labels), gauge);
+    family(name, MetricType.GAUGE, help).add(Labels.of(labels), value::get);
   }
 
   /** Registers a family whose labels are known only at scrape time. The supplier must not block. */
   public void samples(String name, MetricType type, String help, Supplier<Samples> values) {
-    declare(name, type, help, 1);
-    Gauge<Samples> gauge = values::get;
-    registry.register(name, gauge);
+    family(name, type, help).add(Labels.of(), values::get);
   }
 
   /** A histogram of durations, updated with nanoseconds; its name ends with {@code _seconds}. */
@@ -89,19 +77,30 @@ public final class Metrics {
     return histogram(name, help, Buckets.SIZES, labels);
   }
 
-  private Histogram histogram(String name, String help, Buckets buckets, String... labels) {
-    declare(name, MetricType.HISTOGRAM, help, buckets.unit());
-    return registry.histogram(
-        name + PrometheusText.labels(labels),
-        () -> new BucketHistogram(new BucketReservoir(buckets)));
+  /** A histogram with custom buckets. */
+  public Histogram histogram(String name, String help, Buckets buckets, String... labels) {
+    return (Histogram)
+        family(name, MetricType.HISTOGRAM, help)
+            .getOrAdd(Labels.of(labels), () -> new Histogram(buckets));
+  }
+
+  /** Quantiles of recent durations, in seconds. Unlike a histogram's, updates lock and allocate. */
+  public Timer summary(String name, String help, String... labels) {
+    return (Timer) family(name, MetricType.SUMMARY, help).getOrAdd(Labels.of(labels), Timer::new);
+  }
+
+  /** Returns the instrument of a metric without labels, if it is registered. */
+  public <M extends Metric> Optional<M> find(String name, Class<M> type) {
+    return Optional.ofNullable(families.get(name))
+        .map(family -> type.cast(family.series().get(Labels.of())));
   }
 
   /** Renders all metrics in the Prometheus text format 0.0.4. */
   public String text() {
-    return new Exposition(families.values(), registry.getMetrics()).text();
+    return PrometheusText.of(families.values());
   }
 
-  private void declare(String name, MetricType type, String help, double unit) {
+  private Family family(String name, MetricType type, String help) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("invalid metric name: " + name);
     }
@@ -109,24 +108,12 @@ public final class Metrics {
       throw new IllegalArgumentException(
           "the names of counters, and of no other metrics, must end with _total: " + name);
     }
-    Family family = new Family(name, type, help, unit);
-    Family known = families.putIfAbsent(name, family);
-    if (known != null && !known.equals(family)) {
+    Family family =
+        families.computeIfAbsent(
+            name, key -> new Family(name, type, help, new ConcurrentHashMap<>()));
+    if (family.type() != type || !family.help().equals(help)) {
       throw new IllegalArgumentException(name + " is declared twice, differently");
     }
-  }
-
-  /** A histogram that exposes its buckets. */
-  static final class BucketHistogram extends Histogram {
-    private final BucketReservoir reservoir;
-
-    BucketHistogram(BucketReservoir reservoir) {
-      super(reservoir);
-      this.reservoir = reservoir;
-    }
-
-    BucketReservoir reservoir() {
-      return reservoir;
-    }
+    return family;
   }
 }
