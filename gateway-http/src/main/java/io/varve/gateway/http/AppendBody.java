@@ -102,18 +102,20 @@ record AppendBody(
 
     private NewEvent event(String path, JsonReader value) {
       int begin = value.begin();
-      Set<String> fields = fields(path, value, EventElements.FIELDS, "an event");
-      NewEvent event;
+      Set<String> fields = new HashSet<>();
+      value.fields(
+          path,
+          (name, field) -> {
+            EventElements.skipField(path, name, field);
+            fields.add(name);
+          });
+      String json = value.since(begin);
       if (fields.contains("source") || source.isEmpty()) {
-        event = EventElements.read(value.since(begin), path);
-      } else {
-        // The parser requires a source, so insert a placeholder and replace it afterwards.
-        String rest = value.since(begin).substring(1);
-        NewEvent read =
-            EventElements.read("{\"source\":\"-\"" + (fields.isEmpty() ? "" : ",") + rest, path);
-        event = read.toBuilder().source(source.get()).build();
+        return EventElements.read(json, path);
       }
-      return event;
+      // The parser requires a source, so insert a placeholder and replace it afterwards.
+      String complete = "{\"source\":\"-\"" + (fields.isEmpty() ? "" : ",") + json.substring(1);
+      return EventElements.read(complete, path).toBuilder().source(source.get()).build();
     }
 
     private void condition(int index, JsonReader value) {
@@ -141,22 +143,6 @@ record AppendBody(
       } catch (JsonSyntaxException e) {
         throw ProblemException.invalid(path, String.valueOf(e.getMessage()));
       }
-    }
-
-    private static Set<String> fields(
-        String path, JsonReader value, Set<String> known, String what) {
-      Set<String> fields = new HashSet<>();
-      value.fields(
-          path,
-          (name, at) -> {
-            if (!known.contains(name)) {
-              throw ProblemException.invalid(
-                  path + "." + name, "unknown field '" + name + "' in " + what);
-            }
-            fields.add(name);
-            at.skip();
-          });
-      return fields;
     }
   }
 

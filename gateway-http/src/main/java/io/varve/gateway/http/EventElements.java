@@ -6,11 +6,14 @@ import io.varve.client.json.JsonSyntaxException;
 import io.varve.gateway.web.ProblemException;
 import java.util.Set;
 
-/** Parses events in request bodies. */
+/**
+ * Parses events in request bodies. A first pass checks the syntax and field names, with paths for
+ * errors. {@link EventJson} then decodes the event's text, so that the format has one decoder.
+ */
 final class EventElements {
 
   /** The accepted event fields. Those that only the log can set are ignored. */
-  static final Set<String> FIELDS =
+  private static final Set<String> FIELDS =
       Set.of(
           "source",
           "type",
@@ -35,6 +38,14 @@ final class EventElements {
           "clientSeq");
 
   private EventElements() {}
+
+  /** Skips the value of an event's field, or rejects an unknown field. */
+  static void skipField(String path, String name, JsonReader value) {
+    if (!FIELDS.contains(name)) {
+      throw ProblemException.invalid(path + "." + name, "unknown field '" + name + "' in an event");
+    }
+    value.skip();
+  }
 
   /**
    * Parses an event.

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.varve.client.json.Json;
 import io.varve.gateway.web.Nesting;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
@@ -139,7 +140,7 @@ final class JsonReader implements AutoCloseable {
   private String text() {
     try {
       String text = in.getText();
-      if (surrogates && !wellFormed(text)) {
+      if (surrogates && Json.halfSurrogate(text, 0) >= 0) {
         throw ProblemException.invalid(
             "body", "a string is not valid Unicode: it contains an unpaired surrogate");
       }
@@ -173,20 +174,6 @@ final class JsonReader implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static boolean wellFormed(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (Character.isHighSurrogate(c)
-          && i + 1 < text.length()
-          && Character.isLowSurrogate(text.charAt(i + 1))) {
-        i++;
-      } else if (Character.isSurrogate(c)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private ProblemException malformed(JsonProcessingException failure) {

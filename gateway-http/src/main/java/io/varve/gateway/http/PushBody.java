@@ -190,12 +190,9 @@ record PushBody(
       } else if (name.equals("void")) {
         value.requireTrue(path + "." + name);
         isVoid = true;
-      } else if (EventElements.FIELDS.contains(name)) {
-        other = name;
-        value.skip();
       } else {
-        throw ProblemException.invalid(
-            path + "." + name, "unknown field '" + name + "' in an event");
+        EventElements.skipField(path, name, value);
+        other = name;
       }
     }
 
