@@ -35,19 +35,20 @@ final class BatchApplier<T> {
   private final HandlerCalls<T> handler;
   private final Counters counters;
   private final StopSignal stop;
+  private final Clock clock;
 
   BatchApplier(
-      Projection<T> projection,
+      WorkerContext<T> context,
       OwnedPartition<T> partition,
       ParkedActions<T> parkedActions,
       HandlerCalls<T> handler,
-      Counters counters,
       StopSignal stop) {
-    this.projection = projection;
+    this.clock = context.clock();
+    this.projection = context.projection();
     this.partition = partition;
     this.parkedActions = parkedActions;
     this.handler = handler;
-    this.counters = counters;
+    this.counters = context.counters();
     this.stop = stop;
   }
 
@@ -118,7 +119,7 @@ final class BatchApplier<T> {
         return end;
       }
       partition.blocked(true);
-      stop.pause(PartitionFeed.POLL.toMillis());
+      stop.pause(PartitionFeed.POLL);
       parkedActions.performWhileBlocked();
     }
   }
@@ -179,6 +180,7 @@ final class BatchApplier<T> {
     Event event = events.get(index);
     HandlerFailure failure = first;
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
+    Backoff backoff = new Backoff(projection.retry(), clock::random);
     for (int tries = 1; !stop.isGiven(); tries++) {
       long counted =
           projection.blocksAtParkingLimit() ? partition.parkedSources() : partition.failedSources();
@@ -207,7 +209,7 @@ final class BatchApplier<T> {
                 tries,
                 Printable.line(String.valueOf(failure.getCause())));
       }
-      stop.pause(Backoff.spacedMillis(projection.retry(), tries - 1));
+      stop.pause(backoff.nextSpaced());
       if (stop.isGiven()) {
         return false;
       }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Tracks, per client, the projections whose runners have failed. Thread-safe. */
 final class FailedProjections {
   private static final Logger LOG = LoggerFactory.getLogger(FailedProjections.class);
-  private static final long READ_TIMEOUT_SECONDS = 2;
+  private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   enum Kind {
     /** A live generation has failed. */
@@ -142,9 +142,9 @@ final class FailedProjections {
               }
             },
             null);
-    new WorkerThreads().start("varve-projection-health", read);
+    Clock.SYSTEM.newThread("varve-projection-health", read).start();
     try {
-      read.get(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      Clock.SYSTEM.get(read, READ_TIMEOUT_NANOS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("cannot read which generations are live: {}", e.toString());
     } catch (InterruptedException e) {

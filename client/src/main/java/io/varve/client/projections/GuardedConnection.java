@@ -63,7 +63,7 @@ final class GuardedConnection implements InvocationHandler {
     if (transaction instanceof Proxy
         && Proxy.getInvocationHandler(transaction) instanceof GuardedConnection guard) {
       // Drivers may block here.
-      new WorkerThreads().start("varve-projection-cancel", () -> guard.cancel(abort));
+      Clock.SYSTEM.newThread("varve-projection-cancel", () -> guard.cancel(abort)).start();
     }
   }
 

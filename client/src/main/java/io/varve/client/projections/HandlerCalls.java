@@ -20,6 +20,7 @@ final class HandlerCalls<T> {
   private final Projection<T> projection;
   private final OwnedPartition<T> partition;
   private final StopSignal stop;
+  private final Clock clock;
   private final Tracing tracing;
 
   /** Whether the handler has returned for every event of the current commit. */
@@ -32,12 +33,12 @@ final class HandlerCalls<T> {
   private long sinceNanos;
   private boolean overdue;
 
-  HandlerCalls(
-      Projection<T> projection, OwnedPartition<T> partition, StopSignal stop, Tracing tracing) {
-    this.projection = projection;
+  HandlerCalls(WorkerContext<T> context, OwnedPartition<T> partition, StopSignal stop) {
+    this.clock = context.clock();
+    this.projection = context.projection();
     this.partition = partition;
     this.stop = stop;
-    this.tracing = tracing;
+    this.tracing = context.client().tracing();
   }
 
   /**
@@ -88,7 +89,7 @@ final class HandlerCalls<T> {
     lent = transaction;
     caller = Thread.currentThread();
     position = event.position();
-    sinceNanos = System.nanoTime();
+    sinceNanos = clock.nanoTime();
     overdue = false;
   }
 
@@ -108,7 +109,7 @@ final class HandlerCalls<T> {
    * @throws ProjectionException if the call is still running a second timeout later
    */
   synchronized void watch() {
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     if (caller == null
         || Duration.ofNanos(now - sinceNanos).compareTo(projection.handlerTimeout()) < 0) {
       return;

@@ -196,7 +196,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
       Duration deadline,
       TransactionalWork<? super Connection> work)
       throws Exception {
-    new JdbcSwitchOver(transactions, to, deadline)
+    new JdbcSwitchOver(transactions, to, deadline, Clock.SYSTEM)
         .run(
             connection -> {
               int live = JdbcGenerations.lockLive(connection, projection).orElse(0);

@@ -180,6 +180,7 @@ final class JdbcLogs {
 
   /** Switches over the projections, which are listed once no more can be registered. */
   void switchOver(
+      Clock clock,
       String pattern,
       Supplier<List<String>> projections,
       int to,
@@ -189,7 +190,7 @@ final class JdbcLogs {
       throws Exception {
     transactions.runCreating(connection -> lockPrefix(connection, pattern));
     List<String> names = new ArrayList<>();
-    new JdbcSwitchOver(transactions, to, deadline)
+    new JdbcSwitchOver(transactions, to, deadline, clock)
         .run(
             connection -> {
               StoreChecks.notRetired(pattern, to, lockPrefix(connection, pattern));

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Makes a generation of one or more projections live: see {@link CheckpointStore#switchOver}. */
 final class JdbcSwitchOver {
-  private static final long POLL_MILLIS = 10;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** Positions from before a restore of the log set no goal. */
   private static final String PROGRESS =
@@ -34,13 +34,15 @@ final class JdbcSwitchOver {
   private final JdbcTransactions transactions;
   private final int to;
   private final Duration deadline;
+  private final Clock clock;
   private final long endNanos;
 
-  JdbcSwitchOver(JdbcTransactions transactions, int to, Duration deadline) {
+  JdbcSwitchOver(JdbcTransactions transactions, int to, Duration deadline, Clock clock) {
     this.transactions = transactions;
     this.to = to;
     this.deadline = deadline;
-    this.endNanos = System.nanoTime() + deadline.toNanos();
+    this.clock = clock;
+    this.endNanos = clock.nanoTime() + deadline.toNanos();
   }
 
   static List<Pending> pending(Connection connection, List<String> projections, int to)
@@ -69,7 +71,7 @@ final class JdbcSwitchOver {
       throws Exception {
     while (!transactions.runWithWork(
         connection -> attempt(connection, lock.in(connection), work))) {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      clock.sleep(POLL_NANOS);
     }
   }
 
@@ -93,7 +95,7 @@ final class JdbcSwitchOver {
         connection.rollback();
         return false;
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      clock.sleep(POLL_NANOS);
     }
     for (String names : inLists(projections)) {
       update(
@@ -134,7 +136,7 @@ final class JdbcSwitchOver {
         pending(connection, projections, to).stream()
             .filter(one -> one.reached < one.goal)
             .findFirst();
-    if (behind.isPresent() && System.nanoTime() - endNanos >= 0) {
+    if (behind.isPresent() && clock.nanoTime() - endNanos >= 0) {
       throw new TimeoutException(
           StoreChecks.tooSlow(
               behind.get().projection, to, behind.get().reached, behind.get().goal, deadline));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -61,19 +61,21 @@ final class Leases {
 
   private final LeaseLog log;
   private final Holder holder;
+  private final Clock clock;
   private final String runner;
   private final int partitions;
   private final long leaseNanos;
   private final Map<Integer, Held> held = new HashMap<>();
   private final Map<Integer, Seen> seen = new HashMap<>();
-  private final Map<String, Life> lives = new HashMap<>();
+  private final Map<String, Life> lives = new LinkedHashMap<>();
   private final Set<String> failing = new HashSet<>();
   private long saidLiveNanos;
   private boolean saidLive;
 
-  Leases(LeaseLog log, Projection<?> projection, String runner, Holder holder) {
+  Leases(LeaseLog log, Projection<?> projection, String runner, Holder holder, Clock clock) {
     this.log = log;
     this.holder = holder;
+    this.clock = clock;
     this.runner = runner;
     this.partitions = projection.partitions();
     this.leaseNanos = projection.lease().toNanos();
@@ -126,7 +128,7 @@ final class Leases {
 
   /** Sends a heartbeat if due. The caller awaits it after the renewals, so as not to delay them. */
   private Optional<CompletableFuture<?>> sendHeartbeat() {
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     if (saidLive && now - saidLiveNanos <= leaseNanos / 3) {
       return Optional.empty();
     }
@@ -136,7 +138,7 @@ final class Leases {
 
   private void renew() throws InterruptedException {
     Map<Integer, CompletableFuture<Optional<Long>>> renewals = new HashMap<>();
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     for (Map.Entry<Integer, Held> entry : held.entrySet()) {
       if (now - entry.getValue().renewedNanos > leaseNanos / 3) {
         renewals.put(
@@ -154,7 +156,7 @@ final class Leases {
         } else {
           confirm(partition, lease, now);
         }
-      } else if (System.nanoTime() - lease.renewedNanos > leaseNanos) {
+      } else if (clock.nanoTime() - lease.renewedNanos > leaseNanos) {
         // Other runners may already consider the lease expired.
         drop(partition, "it could not be renewed in time");
       } else {
@@ -189,7 +191,7 @@ final class Leases {
   /** Returns this runner's fair number of partitions, given the live runners it knows of. */
   private int share() throws InterruptedException {
     Optional<List<Event>> living = value("reading heartbeats", log.living());
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     if (living.isPresent()) {
       Set<String> named = new HashSet<>();
       for (Event event : living.get()) {
@@ -202,7 +204,7 @@ final class Leases {
       lives.keySet().retainAll(named);
     }
     int others = 0;
-    for (Map.Entry<String, Life> life : Map.copyOf(lives).entrySet()) {
+    for (Map.Entry<String, Life> life : new LinkedHashMap<>(lives).entrySet()) {
       if (life.getKey().equals(runner)) {
         continue;
       }
@@ -232,14 +234,14 @@ final class Leases {
       if (state.isPresent()) {
         Seen before = seen.get(read.getKey());
         if (before == null || before.state().version() < state.get().version()) {
-          seen.put(read.getKey(), new Seen(state.get(), System.nanoTime()));
+          seen.put(read.getKey(), new Seen(state.get(), clock.nanoTime()));
         }
       }
     }
   }
 
   private boolean isFree(Seen lease) {
-    long silent = System.nanoTime() - lease.sinceNanos();
+    long silent = clock.nanoTime() - lease.sinceNanos();
     return lease.state().released()
         || silent > Math.max(leaseNanos, lease.state().lease().toNanos());
   }
@@ -272,14 +274,14 @@ final class Leases {
   private void take(int share) throws InterruptedException {
     long wanted = share - held.values().stream().filter(lease -> !lease.releasing).count();
     // Start at a random partition to reduce contention among runners that start together.
-    int first = ThreadLocalRandom.current().nextInt(partitions);
+    int first = clock.random().nextInt(partitions);
     for (int i = 0; i < partitions && wanted > 0; i++) {
       int partition = (first + i) % partitions;
       Seen lease = seen.get(partition);
       if (held.containsKey(partition) || lease == null || !isFree(lease)) {
         continue;
       }
-      long now = System.nanoTime();
+      long now = clock.nanoTime();
       Optional<Optional<Long>> answer =
           value("taking a lease", log.append(partition, LeaseLog.TAKEN, lease.state().version()));
       if (answer.isPresent() && answer.get().isPresent()) {
@@ -305,7 +307,7 @@ final class Leases {
   private <V> Optional<V> value(String what, CompletableFuture<V> future)
       throws InterruptedException {
     try {
-      @Nullable V value = future.get(leaseNanos, TimeUnit.NANOSECONDS);
+      @Nullable V value = clock.get(future, leaseNanos);
       failing.remove(what);
       return Optional.ofNullable(value);
     } catch (ExecutionException | CompletionException | TimeoutException e) {

@@ -18,8 +18,8 @@ final class LocalProgress {
    */
   record Local(long position, List<ParkedSource> parked, boolean blocked, long verifiedNanos) {
     /** Whether {@code await} may rely on this state; the database can lose transactions. */
-    boolean isFresh() {
-      return System.nanoTime() - verifiedNanos < 2 * OwnedPartition.VERIFY_INTERVAL.toNanos();
+    boolean isFresh(Clock clock) {
+      return clock.nanoTime() - verifiedNanos < 2 * OwnedPartition.VERIFY_INTERVAL.toNanos();
     }
 
     boolean hasRequests() {

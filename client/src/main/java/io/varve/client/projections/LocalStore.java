@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -186,7 +185,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
       Duration deadline,
       TransactionalWork<? super NoTransaction> work)
       throws Exception {
-    long end = System.nanoTime() + deadline.toNanos();
+    long end = Clock.SYSTEM.nanoTime() + deadline.toNanos();
     String old = projection + "/" + from;
     synchronized (this) {
       LocalProjection known = known(projection);
@@ -202,14 +201,11 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
         // Positions from before a restore of the log set no goal.
         long goal =
             live.logIdentity.equals(generation(projection, to).logIdentity) ? live.highest() : 0;
-        while (generation(projection, to).lowest() < goal) {
-          long left = end - System.nanoTime();
-          if (left <= 0) {
-            throw new TimeoutException(
-                StoreChecks.tooSlow(
-                    projection, to, generation(projection, to).lowest(), goal, deadline));
-          }
-          TimeUnit.NANOSECONDS.timedWait(this, left);
+        long left = end - Clock.SYSTEM.nanoTime();
+        if (!Clock.SYSTEM.await(this, left, () -> generation(projection, to).lowest() >= goal)) {
+          throw new TimeoutException(
+              StoreChecks.tooSlow(
+                  projection, to, generation(projection, to).lowest(), goal, deadline));
         }
       }
       work.run(NoTransaction.INSTANCE);

@@ -16,10 +16,13 @@ final class LogPoller {
   private static final Logger LOG = LoggerFactory.getLogger(LogPoller.class);
 
   private final LogScheduler scheduler;
-  private long sweptNanos = System.nanoTime();
+  private final Clock clock;
+  private long sweptNanos;
 
-  LogPoller(LogScheduler scheduler) {
+  LogPoller(LogScheduler scheduler, Clock clock) {
     this.scheduler = scheduler;
+    this.clock = clock;
+    this.sweptNanos = clock.nanoTime();
   }
 
   Duration interval() {
@@ -27,9 +30,9 @@ final class LogPoller {
   }
 
   void poll() {
-    boolean sweep = System.nanoTime() - sweptNanos > OwnedPartition.VERIFY_INTERVAL.toNanos();
+    boolean sweep = clock.nanoTime() - sweptNanos > OwnedPartition.VERIFY_INTERVAL.toNanos();
     if (sweep) {
-      sweptNanos = System.nanoTime();
+      sweptNanos = clock.nanoTime();
     }
     scheduler.toPoll(sweep).entrySet().stream()
         .collect(
@@ -50,7 +53,7 @@ final class LogPoller {
   }
 
   private void poll(List<Map.Entry<String, LogProjection<?>>> logs, int generation) {
-    long readNanos = System.nanoTime();
+    long readNanos = clock.nanoTime();
     List<String> names = logs.stream().map(log -> log.getValue().projection().name()).toList();
     Map<String, JdbcLogs.Stored> found =
         logs.get(0).getValue().database().orElseThrow().read(names, generation);

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,7 @@ final class LogScheduler {
   record Turn(String log, Optional<LogProjection<?>> opened, long goal, long expiredLease) {}
 
   private final String runner;
+  private final Clock clock;
 
   // Guarded by this.
   private final Map<String, TrackedLog> logs = new HashMap<>();
@@ -42,14 +42,15 @@ final class LogScheduler {
   private int idleWorkers;
   private @Nullable RuntimeException ended;
 
-  LogScheduler(String runner) {
+  LogScheduler(String runner, Clock clock) {
     this.runner = runner;
+    this.clock = clock;
   }
 
   // ---- changes ----
 
   synchronized void watched(LogDescription log) {
-    logs.computeIfAbsent(log.name(), any -> new TrackedLog()).watched(log);
+    logs.computeIfAbsent(log.name(), any -> new TrackedLog(clock)).watched(log);
     schedule(log.name());
   }
 
@@ -152,9 +153,7 @@ final class LogScheduler {
   /** Blocks until a log is queued and takes the oldest; empty once ended. */
   synchronized Optional<Turn> take() throws InterruptedException {
     idleWorkers++;
-    while (ended == null && queued.isEmpty()) {
-      wait();
-    }
+    clock.await(this, Long.MAX_VALUE, () -> ended != null || !queued.isEmpty());
     idleWorkers--;
     if (ended != null) {
       return Optional.empty();
@@ -258,11 +257,7 @@ final class LogScheduler {
 
   /** Sleeps for the given time; returns false as soon as the runner has ended. */
   synchronized boolean pause(Duration time) throws InterruptedException {
-    long end = System.nanoTime() + time.toNanos();
-    while (ended == null && end - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-    }
-    return ended == null;
+    return !clock.await(this, time.toNanos(), () -> ended != null);
   }
 
   synchronized boolean hasEnded() {

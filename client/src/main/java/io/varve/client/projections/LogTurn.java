@@ -22,7 +22,8 @@ final class LogTurn<T> {
   private final LogScheduler scheduler;
   private final LocalProgress progress = new LocalProgress(this::progressed);
   private final Counters counters;
-  private final long beganNanos = System.nanoTime();
+  private final Clock clock;
+  private final long beganNanos;
 
   // The worker's thread only.
   private long work = -1;
@@ -30,10 +31,11 @@ final class LogTurn<T> {
   private long workedNanos;
 
   /** The polling thread only. */
-  private long renewedNanos = beganNanos;
+  private long renewedNanos;
 
   LogTurn(
       VarveClient client,
+      Clock clock,
       String log,
       LogProjection<T> opened,
       LogScheduler scheduler,
@@ -43,10 +45,14 @@ final class LogTurn<T> {
     this.log = log;
     this.opened = opened;
     this.scheduler = scheduler;
+    this.clock = clock;
+    this.beganNanos = clock.nanoTime();
+    this.renewedNanos = beganNanos;
     this.counters = new Counters(Optional.of(totals));
     this.worker =
         new PartitionWorker<>(
-            new WorkerContext<>(client, opened.projection(), progress, counters, retries, reopen),
+            new WorkerContext<>(
+                client, clock, opened.projection(), progress, counters, retries, reopen),
             0,
             0);
   }
@@ -67,8 +73,8 @@ final class LogTurn<T> {
   }
 
   void renewIfDue(String runner) {
-    if (System.nanoTime() - renewedNanos > opened.projection().lease().toNanos() / 3) {
-      renewedNanos = System.nanoTime();
+    if (clock.nanoTime() - renewedNanos > opened.projection().lease().toNanos() / 3) {
+      renewedNanos = clock.nanoTime();
       opened.database().ifPresent(database -> database.renew(opened.partition(), runner));
     }
   }
@@ -81,7 +87,7 @@ final class LogTurn<T> {
     progress.head(head);
     progress.awaited(head);
 
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     long done = state.position() + counters.applied.sum();
     if (done != work) {
       worked = work >= 0;

@@ -29,16 +29,17 @@ final class LogWorkers<T> {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final String id = UUID.randomUUID().toString();
-  final LogScheduler scheduler = new LogScheduler(id);
+  final LogScheduler scheduler;
   final CompletableFuture<Void> done = new CompletableFuture<>();
 
   private final StartupRetries retries = new StartupRetries();
   private final VarveClient client;
+  private final Clock clock;
   private final String prefix;
   private final String name;
   private final Function<String, Projection<T>> projections;
   private final LogWatch watch;
-  private final WorkerThreads threads = new WorkerThreads();
+  private final WorkerThreads threads;
   private final Counters counters = new Counters(Optional.empty());
   private final Map<String, LogTurn<T>> turns = new ConcurrentHashMap<>();
 
@@ -49,8 +50,12 @@ final class LogWorkers<T> {
     void run() throws InterruptedException;
   }
 
-  LogWorkers(VarveClient client, String prefix, Function<String, Projection<T>> projections) {
+  LogWorkers(
+      VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
     this.client = client;
+    this.clock = clock;
+    this.scheduler = new LogScheduler(id, clock);
+    this.threads = new WorkerThreads(clock);
     this.prefix = prefix;
     this.name = "varve-logs-" + prefix;
     this.projections = projections;
@@ -134,7 +139,7 @@ final class LogWorkers<T> {
   }
 
   private void poll() throws InterruptedException {
-    LogPoller poller = new LogPoller(scheduler);
+    LogPoller poller = new LogPoller(scheduler, clock);
     while (scheduler.pause(poller.interval())) {
       turns.values().forEach(this::supervise);
       poller.poll();
@@ -287,7 +292,14 @@ final class LogWorkers<T> {
   private void run(String log, LogProjection<T> opened, Optional<Checkpoint> claimed) {
     LogTurn<T> turn =
         new LogTurn<>(
-            client.log(log), log, opened, scheduler, counters, retries, () -> open(log, opened));
+            client.log(log),
+            clock,
+            log,
+            opened,
+            scheduler,
+            counters,
+            retries,
+            () -> open(log, opened));
     turns.put(log, turn);
     try {
       Optional<Throwable> failure = scheduler.hasEnded() ? Optional.empty() : turn.run(claimed);

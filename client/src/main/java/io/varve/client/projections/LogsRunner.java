@@ -36,16 +36,18 @@ public final class LogsRunner<T> implements AutoCloseable {
   private static final int AT_A_TIME = 8;
 
   private final VarveClient client;
+  private final Clock clock;
   private final String prefix;
   private final Function<String, Projection<T>> projections;
   private final LogWorkers<T> workers;
 
   private LogsRunner(
-      VarveClient client, String prefix, Function<String, Projection<T>> projections) {
+      VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
     this.client = client;
+    this.clock = clock;
     this.prefix = prefix;
     this.projections = projections;
-    this.workers = new LogWorkers<>(client, prefix, projections);
+    this.workers = new LogWorkers<>(client, prefix, projections, clock);
   }
 
   /**
@@ -66,11 +68,20 @@ public final class LogsRunner<T> implements AutoCloseable {
    */
   public static <T> LogsRunner<T> start(
       VarveClient client, String prefix, Function<String, Projection<T>> projections, int atATime) {
+    return start(client, prefix, projections, atATime, Clock.SYSTEM);
+  }
+
+  static <T> LogsRunner<T> start(
+      VarveClient client,
+      String prefix,
+      Function<String, Projection<T>> projections,
+      int atATime,
+      Clock clock) {
     if (atATime < 1 || atATime > 256) {
       throw new IllegalArgumentException("atATime must be 1 to 256: " + atATime);
     }
     LogsRunner<T> runner =
-        new LogsRunner<>(client, prefix, Objects.requireNonNull(projections, "projections"));
+        new LogsRunner<>(client, prefix, Objects.requireNonNull(projections, "projections"), clock);
     runner.workers.start(atATime);
     return runner;
   }
@@ -107,7 +118,8 @@ public final class LogsRunner<T> implements AutoCloseable {
    */
   public void await(String log, long position, Duration deadline) throws InterruptedException {
     Applied unused =
-        Waiters.get(await(log, position), "the projection of the log " + log, position, deadline);
+        Waiters.get(
+            clock, await(log, position), "the projection of the log " + log, position, deadline);
   }
 
   /**
@@ -118,10 +130,10 @@ public final class LogsRunner<T> implements AutoCloseable {
    * @throws ProjectionException if a log's projection or this runner has ended
    */
   public void awaitAll(Duration deadline) throws InterruptedException {
-    long end = System.nanoTime() + deadline.toNanos();
+    long end = clock.nanoTime() + deadline.toNanos();
     for (LogDescription log : logs()) {
-      while (!isSettled(log, Math.min(end - System.nanoTime(), TimeUnit.SECONDS.toNanos(1)))) {
-        if (System.nanoTime() - end >= 0) {
+      while (!isSettled(log, Math.min(end - clock.nanoTime(), TimeUnit.SECONDS.toNanos(1)))) {
+        if (clock.nanoTime() - end >= 0) {
           throw new DeadlineExceededException(
               "the projection of the log " + log.name() + " has not caught up in " + deadline,
               null);
@@ -224,7 +236,7 @@ public final class LogsRunner<T> implements AutoCloseable {
   private void switchOver(
       Duration deadline, boolean despiteParked, TransactionalWork<? super T> work)
       throws Exception {
-    long end = System.nanoTime() + deadline.toNanos();
+    long end = clock.nanoTime() + deadline.toNanos();
     Prefix all = describe();
     if (all.database.isLive(all.pattern, all.names, all.generation)) {
       return;
@@ -235,10 +247,11 @@ public final class LogsRunner<T> implements AutoCloseable {
       throw new TimeoutException(e.getMessage() + "; nothing was changed");
     }
     all.database.switchOver(
+        clock,
         all.pattern,
         () -> describe().names,
         all.generation,
-        Duration.ofNanos(end - System.nanoTime()),
+        Duration.ofNanos(end - clock.nanoTime()),
         despiteParked,
         connection -> work.run((T) connection));
     FailedProjections.replaced(client, all.store, all.pattern, all.generation - 1);

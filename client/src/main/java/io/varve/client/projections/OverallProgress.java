@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,21 +21,24 @@ final class OverallProgress {
 
   private final Projection<?> projection;
   private final LocalProgress here;
+  private final Clock clock;
   private final long maxAgeNanos;
   private List<Checkpoint> checkpoints = List.of();
-  private long readNanos = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
+  private long readNanos;
 
   /** Caches the checkpoints of other runners' partitions for {@code maxAge}. */
-  OverallProgress(Projection<?> projection, LocalProgress here, Duration maxAge) {
+  OverallProgress(Projection<?> projection, LocalProgress here, Duration maxAge, Clock clock) {
     this.projection = projection;
     this.here = here;
     this.maxAgeNanos = maxAge.toNanos();
+    this.clock = clock;
+    this.readNanos = clock.nanoTime() - maxAgeNanos;
   }
 
   /** Returns the current progress; empty if the checkpoints cannot be read. */
   Optional<Reached> now() {
     Map<Integer, LocalProgress.Local> locals = here.locals();
-    locals.values().removeIf(local -> !local.isFresh());
+    locals.values().removeIf(local -> !local.isFresh(clock));
     long reached = Long.MAX_VALUE;
     List<ParkedSource> parked = new ArrayList<>();
     for (LocalProgress.Local local : locals.values()) {
@@ -59,7 +61,7 @@ final class OverallProgress {
   }
 
   private void readCheckpoints() {
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     if (now - readNanos >= maxAgeNanos) {
       try {
         checkpoints = projection.store().checkpoints(projection.name(), projection.generation());

@@ -34,6 +34,7 @@ final class OwnedPartition<T> {
   private final ProjectionPartition partition;
   private final CheckpointStore<T> store;
   private final LocalProgress progress;
+  private final Clock clock;
   private final Map<String, ParkedSource> parked = new LinkedHashMap<>();
   private long token;
   private long stored;
@@ -52,12 +53,13 @@ final class OwnedPartition<T> {
    *
    * @param token the lease's fencing token, or 0 to use the store's next one
    */
-  OwnedPartition(
-      ProjectionPartition partition, long token, CheckpointStore<T> store, LocalProgress progress) {
-    this.partition = partition;
+  OwnedPartition(WorkerContext<T> context, int number, long token) {
+    Projection<T> projection = context.projection();
+    this.partition = new ProjectionPartition(projection.name(), projection.generation(), number);
     this.token = token;
-    this.store = store;
-    this.progress = progress;
+    this.store = projection.store();
+    this.clock = context.clock();
+    this.progress = context.progress();
   }
 
   ProjectionPartition id() {
@@ -90,7 +92,7 @@ final class OwnedPartition<T> {
     token = checkpoint.token();
     stored = checkpoint.position();
     position = stored;
-    storedNanos = System.nanoTime();
+    storedNanos = clock.nanoTime();
     verifiedNanos = storedNanos;
     unverifiable = false;
     blocked = false;
@@ -114,7 +116,7 @@ final class OwnedPartition<T> {
               .formatted(found.position(), stored),
           null);
     }
-    verifiedNanos = System.nanoTime();
+    verifiedNanos = clock.nanoTime();
     unverifiable = false;
     return found.parked();
   }
@@ -125,7 +127,7 @@ final class OwnedPartition<T> {
   }
 
   void verifyIfDue() {
-    if (System.nanoTime() - verifiedNanos > VERIFY_INTERVAL.toNanos()) {
+    if (clock.nanoTime() - verifiedNanos > VERIFY_INTERVAL.toNanos()) {
       verify();
     }
   }
@@ -156,7 +158,7 @@ final class OwnedPartition<T> {
     commits++;
     unverifiable = to == stored;
     stored = to;
-    storedNanos = System.nanoTime();
+    storedNanos = clock.nanoTime();
     verifiedNanos = storedNanos;
   }
 
@@ -194,7 +196,7 @@ final class OwnedPartition<T> {
 
   /** Whether nothing was stored for a second. */
   boolean isStoredLongAgo() {
-    return System.nanoTime() - storedNanos > PASSIVE_NANOS;
+    return clock.nanoTime() - storedNanos > PASSIVE_NANOS;
   }
 
   // ---- parked sources, as stored ----

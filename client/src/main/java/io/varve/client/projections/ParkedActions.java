@@ -43,28 +43,28 @@ final class ParkedActions<T> {
   private final Counters counters;
   private final StartupRetries retries;
   private final StopSignal stop;
+  private final Clock clock;
   private volatile boolean asked;
   private long askedNanos;
-  private long lookedAheadNanos = System.nanoTime() - OwnedPartition.VERIFY_INTERVAL.toNanos();
+  private long lookedAheadNanos;
 
   /** By source, the last notice that was applied ahead of the position. */
   private final Map<String, Long> noticed = new HashMap<>();
 
   ParkedActions(
-      VarveClient client,
-      Projection<T> projection,
+      WorkerContext<T> context,
       OwnedPartition<T> partition,
       HandlerCalls<T> handler,
-      Counters counters,
-      StartupRetries retries,
       StopSignal stop) {
-    this.retries = retries;
-    this.client = client;
-    this.projection = projection;
+    this.clock = context.clock();
+    this.retries = context.retries();
+    this.client = context.client();
+    this.projection = context.projection();
     this.partition = partition;
     this.handler = handler;
-    this.counters = counters;
+    this.counters = context.counters();
     this.stop = stop;
+    this.lookedAheadNanos = clock.nanoTime() - OwnedPartition.VERIFY_INTERVAL.toNanos();
   }
 
   /** Makes the next {@link #perform} poll the store. Callable from any thread. */
@@ -139,11 +139,11 @@ final class ParkedActions<T> {
   /** Performs the requested actions, if woken or if a poll is due. */
   void perform() throws Exception {
     if (partition.parkedSources() == 0
-        || !(asked || System.nanoTime() - askedNanos > INTERVAL_NANOS)) {
+        || !(asked || clock.nanoTime() - askedNanos > INTERVAL_NANOS)) {
       return;
     }
     asked = false;
-    askedNanos = System.nanoTime();
+    askedNanos = clock.nanoTime();
     for (ParkedSource source : partition.verify()) {
       if (projection.skips(source.source())) {
         // Earlier releases passed timer records to every unfiltered handler.
@@ -169,8 +169,8 @@ final class ParkedActions<T> {
 
   /** Applies the notices of parked sources that a blocked partition has not reached. */
   void performWhileBlocked() throws Exception {
-    if (System.nanoTime() - lookedAheadNanos > OwnedPartition.VERIFY_INTERVAL.toNanos()) {
-      lookedAheadNanos = System.nanoTime();
+    if (clock.nanoTime() - lookedAheadNanos > OwnedPartition.VERIFY_INTERVAL.toNanos()) {
+      lookedAheadNanos = clock.nanoTime();
       noticed.values().removeIf(position -> position <= partition.position());
       for (ParkedSource source : partition.verify()) {
         long from = Math.max(partition.position(), noticed.getOrDefault(source.source(), 0L)) + 1;
@@ -297,7 +297,8 @@ final class ParkedActions<T> {
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     // Backing off for each of a thousand sources would hold up every start.
     boolean once = retries.isPending(partition.id(), from.source());
-    for (int tries = 1; ; tries++) {
+    Backoff backoff = new Backoff(projection.retry(), clock::random);
+    while (true) {
       try {
         handler.commit(
             partition.position(),
@@ -313,7 +314,7 @@ final class ParkedActions<T> {
           Throwable cause = failure.getCause();
           return Optional.of(cause == null ? failure : cause);
         }
-        stop.pause(Backoff.spacedMillis(projection.retry(), tries - 1));
+        stop.pause(backoff.nextSpaced());
         if (stop.isGiven()) {
           return Optional.empty();
         }

@@ -39,19 +39,15 @@ final class PartitionFeed implements AutoCloseable {
   private final int partition;
   private final LocalProgress progress;
   private final StopSignal stop;
+  private final Clock clock;
   private final SubscriptionStream items;
 
-  PartitionFeed(
-      VarveClient client,
-      Projection<?> projection,
-      int partition,
-      long afterPosition,
-      LocalProgress progress,
-      StopSignal stop) {
-    this.client = client;
-    this.projection = projection;
+  PartitionFeed(WorkerContext<?> context, int partition, long afterPosition, StopSignal stop) {
+    this.clock = context.clock();
+    this.client = context.client();
+    this.projection = context.projection();
     this.partition = partition;
-    this.progress = progress;
+    this.progress = context.progress();
     this.stop = stop;
     SubscribeOptions.Builder options =
         SubscribeOptions.builder()
@@ -73,12 +69,12 @@ final class PartitionFeed implements AutoCloseable {
   }
 
   private Optional<SubscriptionItem> poll() {
-    long before = System.nanoTime();
+    long before = clock.nanoTime();
     Optional<SubscriptionItem> item = items.poll(POLL);
-    if (item.isEmpty() && System.nanoTime() - before < POLL.toNanos() / 2 && !stop.isGiven()) {
+    if (item.isEmpty() && clock.nanoTime() - before < POLL.toNanos() / 2 && !stop.isGiven()) {
       // An early return means that closing the client has ended the subscription.
       progress.head(client.head(ReadConsistency.local()).position());
-      stop.pause(POLL.toMillis());
+      stop.pause(POLL);
     }
     return item;
   }

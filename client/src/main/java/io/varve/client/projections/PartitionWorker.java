@@ -1,7 +1,6 @@
 package io.varve.client.projections;
 
 import io.varve.client.RetryPolicy;
-import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.retry.Backoff;
 import java.time.Duration;
@@ -27,12 +26,11 @@ final class PartitionWorker<T> {
   private static final RetryPolicy RESTARTS =
       new RetryPolicy(Duration.ofMillis(50), Duration.ofSeconds(2), 2.0, Integer.MAX_VALUE);
 
-  private final VarveClient client;
+  private final WorkerContext<T> context;
   private final Projection<T> projection;
   private final LocalProgress progress;
   private final Counters counters;
-  private final Runnable reopen;
-  private final StopSignal stop = new StopSignal();
+  private final StopSignal stop;
   private final OwnedPartition<T> partition;
   private final ParkedActions<T> parkedActions;
   private final HandlerCalls<T> handler;
@@ -40,7 +38,7 @@ final class PartitionWorker<T> {
 
   // The worker's thread only.
   /** Restarts since the worker last made progress or was idle. */
-  private int restarts;
+  private final Backoff restarts;
 
   /** How many of those restarts were not caused by an unavailable log or store. */
   private int fruitless;
@@ -55,23 +53,16 @@ final class PartitionWorker<T> {
    * @param token the lease's fencing token, or 0 to use the store's next one
    */
   PartitionWorker(WorkerContext<T> context, int number, long token) {
-    this.client = context.client();
+    this.context = context;
     this.projection = context.projection();
     this.progress = context.progress();
     this.counters = context.counters();
-    this.reopen = context.reopen();
-    this.partition =
-        new OwnedPartition<>(
-            new ProjectionPartition(projection.name(), projection.generation(), number),
-            token,
-            projection.store(),
-            progress);
-    this.handler = new HandlerCalls<>(projection, partition, stop, client.tracing());
-    this.parkedActions =
-        new ParkedActions<>(
-            client, projection, partition, handler, counters, context.retries(), stop);
-    this.applier =
-        new BatchApplier<>(projection, partition, parkedActions, handler, counters, stop);
+    this.stop = new StopSignal(context.clock());
+    this.restarts = new Backoff(RESTARTS, context.clock()::random);
+    this.partition = new OwnedPartition<>(context, number, token);
+    this.handler = new HandlerCalls<>(context, partition, stop);
+    this.parkedActions = new ParkedActions<>(context, partition, handler, stop);
+    this.applier = new BatchApplier<>(context, partition, parkedActions, handler, stop);
   }
 
   /** Asks the worker to stop after the current commit. Does not block. */
@@ -142,14 +133,15 @@ final class PartitionWorker<T> {
               .formatted(partition, fruitless, e.getMessage()),
           e);
     }
-    long millis = Backoff.spacedMillis(RESTARTS, restarts++);
-    LOG.warn("{} restarts from its checkpoint in {} ms: {}", partition, millis, e.toString());
+    Duration delay = restarts.nextSpaced();
+    LOG.warn(
+        "{} restarts from its checkpoint in {} ms: {}", partition, delay.toMillis(), e.toString());
     LOG.debug("cause of the restart of {}", partition, e);
-    stop.pause(millis);
+    stop.pause(delay);
   }
 
   private void wentWell() {
-    restarts = 0;
+    restarts.reset();
     fruitless = 0;
   }
 
@@ -164,8 +156,7 @@ final class PartitionWorker<T> {
     }
     parkedActions.wake();
     try (PartitionFeed feed =
-        new PartitionFeed(
-            client, projection, partition.number(), partition.position(), progress, stop)) {
+        new PartitionFeed(context, partition.number(), partition.position(), stop)) {
       while (!stop.isGiven()) {
         partition.verifyIfDue();
         parkedActions.perform();
@@ -184,7 +175,7 @@ final class PartitionWorker<T> {
     try {
       alreadyClaimed.ifPresentOrElse(partition::load, partition::claim);
     } catch (UnknownGenerationException lost) {
-      reopen.run();
+      context.reopen().run();
       partition.claim();
     }
     alreadyClaimed = Optional.empty();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class PartitionWorkers<T> implements Leases.Holder {
   private final WorkerContext<T> context;
   private final Consumer<Optional<Throwable>> ended;
-  private final WorkerThreads threads = new WorkerThreads();
+  private final WorkerThreads threads;
 
   // Guarded by this.
   private final Map<Integer, PartitionWorker<T>> workers = new HashMap<>();
@@ -29,6 +29,7 @@ final class PartitionWorkers<T> implements Leases.Holder {
   PartitionWorkers(WorkerContext<T> context, Consumer<Optional<Throwable>> ended) {
     this.context = context;
     this.ended = ended;
+    this.threads = new WorkerThreads(context.clock());
   }
 
   /** Starts a partition's worker; the token 0 stands for the store's next one. */

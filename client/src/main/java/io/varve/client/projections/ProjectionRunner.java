@@ -50,6 +50,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private static final Duration WAITED_FOR = Duration.ofMillis(100);
 
   private final VarveClient client;
+  private final Clock clock;
   private final Projection<T> projection;
   private final CheckpointStore<T> store;
   private final LocalProgress progress = new LocalProgress(this::progressed);
@@ -74,20 +75,22 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private boolean closing;
   private Optional<RuntimeException> failure = Optional.empty();
 
-  private ProjectionRunner(VarveClient client, Projection<T> projection, UUID logIdentity) {
+  private ProjectionRunner(
+      VarveClient client, Projection<T> projection, UUID logIdentity, Clock clock) {
     this.logIdentity = logIdentity;
     this.client = client;
+    this.clock = clock;
     this.projection = projection;
     this.store = projection.store();
     this.gauges = new Gauges(projection, projection.name());
     this.workers =
         new PartitionWorkers<>(
-            new WorkerContext<>(client, projection, progress, counters, retries, this::reopen),
+            new WorkerContext<>(
+                client, clock, projection, progress, counters, retries, this::reopen),
             this::ended);
-    this.overall = new OverallProgress(projection, progress, WAITED_FOR);
+    this.overall = new OverallProgress(projection, progress, WAITED_FOR, clock);
     this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
-    this.thread = new Thread(this::run, "varve-projection-" + projection);
-    this.thread.setDaemon(true);
+    this.thread = clock.newThread("varve-projection-" + projection, this::run);
   }
 
   /**
@@ -101,8 +104,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws io.varve.client.VarveException if the log is unreachable
    */
   public static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection) {
+    return start(client, projection, Clock.SYSTEM);
+  }
+
+  static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection, Clock clock) {
     Head head = client.head();
-    ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection, head.logIdentity());
+    ProjectionRunner<T> runner =
+        new ProjectionRunner<>(client, projection, head.logIdentity(), clock);
     runner.open();
     runner.progress.head(head.position());
     runner.gauges.register(runner::metrics);
@@ -115,7 +123,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private Leases newLeases() {
     String id = UUID.randomUUID().toString();
-    return new Leases(new LeaseLog(client, projection, id), projection, id, workers);
+    return new Leases(new LeaseLog(client, projection, id), projection, id, workers, clock);
   }
 
   private void open() {
@@ -207,7 +215,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    */
   public Applied await(long position, Duration deadline) {
     try {
-      return Waiters.get(await(position), "projection " + projection, position, deadline);
+      return Waiters.get(clock, await(position), "projection " + projection, position, deadline);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProjectionException("interrupted while waiting for position " + position, e);
@@ -338,10 +346,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       return;
     }
     try {
-      thread.join(
+      clock.join(
+          thread,
           WorkerThreads.CLOSE_TIMEOUT
               .plus(WorkerThreads.INTERRUPT_TIMEOUT.multipliedBy(2))
-              .toMillis());
+              .toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -409,10 +418,10 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       if (leases.isEmpty()) {
         workers.acquired(0, 0);
       }
-      long headNanos = System.nanoTime();
-      long ticked = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
+      long headNanos = clock.nanoTime();
+      long ticked = clock.nanoTime() - TimeUnit.HOURS.toNanos(1);
       while (!isClosing()) {
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         if (leases.isPresent() && now - ticked >= leases.get().interval().toNanos()) {
           ticked = now;
           tick(leases.get());
@@ -447,11 +456,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         LOG, "projection {} waits for a newer instance: {}", projection, newer.getMessage());
     FailedProjections.failed(client, "", projection, projection.generation(), newer);
     leases.orElseThrow().close();
-    long checkedNanos = System.nanoTime();
+    long checkedNanos = clock.nanoTime();
     while (!isClosing()) {
       // Once per lease period, since each return moves partitions.
-      if (System.nanoTime() - checkedNanos >= projection.lease().toNanos()) {
-        checkedNanos = System.nanoTime();
+      if (clock.nanoTime() - checkedNanos >= projection.lease().toNanos()) {
+        checkedNanos = clock.nanoTime();
         if (projection.liveGeneration() > projection.generation()) {
           throw StoreChecks.retired(projection.name(), projection.generation());
         }
@@ -508,9 +517,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     if (leases.isPresent() && leases.get().interval().compareTo(longest) < 0) {
       longest = leases.get().interval();
     }
-    if (!signalled && !closing) {
-      TimeUnit.NANOSECONDS.timedWait(this, longest.toNanos());
-    }
+    clock.await(this, longest.toNanos(), () -> signalled || closing);
     signalled = false;
   }
 

@@ -1,29 +1,34 @@
 package io.varve.client.projections;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /** A stop flag that also wakes a pausing thread. Thread-safe. */
 final class StopSignal {
 
-  private final CountDownLatch given = new CountDownLatch(1);
+  private final Clock clock;
+  private volatile boolean given;
+
+  StopSignal(Clock clock) {
+    this.clock = clock;
+  }
 
   /** Sets the flag permanently. */
-  void give() {
-    given.countDown();
+  synchronized void give() {
+    given = true;
+    notifyAll();
   }
 
   boolean isGiven() {
-    return given.getCount() == 0;
+    return given;
   }
 
   /**
    * Sleeps until the time elapses or the flag is set. An interrupt ends only the pause, because a
    * handler may have left it behind.
    */
-  void pause(long millis) {
+  synchronized void pause(Duration time) {
     try {
-      boolean unused = given.await(millis, TimeUnit.MILLISECONDS);
+      clock.await(this, Thread.interrupted() ? 0 : time.toNanos(), this::isGiven);
     } catch (InterruptedException e) {
       // A real stop request sets the flag before interrupting.
     }

@@ -15,7 +15,7 @@ final class TrackedLog {
   /** Empty until a turn has checked the log against its checkpoint. */
   Optional<LogProjection<?>> opened = Optional.empty();
 
-  Local state = new Local(0, List.of(), false, System.nanoTime());
+  Local state;
 
   /** Whether its state is in a database, also while it is not opened. */
   boolean shared;
@@ -28,9 +28,15 @@ final class TrackedLog {
   boolean fenced;
   @Nullable RuntimeException failure;
 
+  private final Clock clock;
   private @Nullable UUID identity;
   private JdbcLogs.Lease lease = new JdbcLogs.Lease("", -1);
   private long leaseSeenNanos;
+
+  TrackedLog(Clock clock) {
+    this.clock = clock;
+    this.state = new Local(0, List.of(), false, clock.nanoTime());
+  }
 
   void watched(LogDescription log) {
     head = log.head();
@@ -60,7 +66,7 @@ final class TrackedLog {
       opened = Optional.empty();
     } else if (!found.get().lease().equals(lease)) {
       lease = found.get().lease();
-      leaseSeenNanos = System.nanoTime();
+      leaseSeenNanos = clock.nanoTime();
     }
   }
 
@@ -81,7 +87,7 @@ final class TrackedLog {
 
   /** Whether {@code await} may rely on {@link #state}. */
   boolean isFresh() {
-    return !shared || state.isFresh();
+    return !shared || state.isFresh(clock);
   }
 
   boolean isLeasedToOther(String runner) {
@@ -90,7 +96,7 @@ final class TrackedLog {
 
   /** The lease's renewals if they have not changed for a lease period of this clock, else -1. */
   long expiredLease() {
-    long silent = System.nanoTime() - leaseSeenNanos;
+    long silent = clock.nanoTime() - leaseSeenNanos;
     return opened.filter(log -> silent > log.projection().lease().toNanos()).isPresent()
         ? lease.renewals()
         : -1;

@@ -11,7 +11,6 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -80,10 +79,10 @@ final class Waiters {
    * Blocks for a future of {@link #add}, as {@link ProjectionRunner#await(long, Duration)} does.
    */
   static Applied get(
-      CompletableFuture<Applied> future, String what, long position, Duration deadline)
+      Clock clock, CompletableFuture<Applied> future, String what, long position, Duration deadline)
       throws InterruptedException {
     try {
-      return future.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+      return clock.get(future, deadline.toNanos());
     } catch (TimeoutException e) {
       throw new DeadlineExceededException(
           what + " did not reach position " + position + " within " + deadline, e);

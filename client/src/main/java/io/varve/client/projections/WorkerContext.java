@@ -10,6 +10,7 @@ import io.varve.client.VarveClient;
  */
 record WorkerContext<T>(
     VarveClient client,
+    Clock clock,
     Projection<T> projection,
     LocalProgress progress,
     Counters counters,

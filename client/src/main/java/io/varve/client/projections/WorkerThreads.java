@@ -1,10 +1,8 @@
 package io.varve.client.projections;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.slf4j.LoggerFactory;
 
 /** The daemon threads of a runner. Thread-safe. */
@@ -12,20 +10,24 @@ final class WorkerThreads {
   static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(5);
 
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> threads = new CopyOnWriteArraySet<>();
+  private final Clock clock;
+
+  WorkerThreads(Clock clock) {
+    this.clock = clock;
+  }
 
   void start(String name, Runnable task) {
     Thread thread =
-        new Thread(
+        clock.newThread(
+            name,
             () -> {
               try {
                 task.run();
               } finally {
                 threads.remove(Thread.currentThread());
               }
-            },
-            name);
-    thread.setDaemon(true);
+            });
     threads.add(thread);
     thread.start();
   }
@@ -41,15 +43,14 @@ final class WorkerThreads {
 
   /** Waits for threads that were asked to stop, and interrupts those that take too long. */
   void join() {
-    long until = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+    long until = clock.nanoTime() + CLOSE_TIMEOUT.toNanos();
     try {
-      for (Thread thread : List.copyOf(threads)) {
-        TimeUnit.NANOSECONDS.timedJoin(thread, until - System.nanoTime());
-        if (thread.isAlive()) {
+      for (Thread thread : threads) {
+        if (!clock.join(thread, until - clock.nanoTime())) {
           LoggerFactory.getLogger(WorkerThreads.class)
               .warn("{} did not stop in time; interrupting it", thread.getName());
           thread.interrupt();
-          thread.join(INTERRUPT_TIMEOUT.toMillis());
+          clock.join(thread, INTERRUPT_TIMEOUT.toNanos());
         }
       }
     } catch (InterruptedException e) {

@@ -43,7 +43,7 @@ public final class Backoff {
 
   /** Counts a failure and returns the delay of {@link #spacedMillis}. */
   public Duration nextSpaced() {
-    return Duration.ofMillis(spacedMillis(policy, failures++));
+    return Duration.ofMillis(spacedMillis(policy, failures++, random.get()));
   }
 
   /**
@@ -52,9 +52,9 @@ public final class Backoff {
    *
    * @param earlier the number of consecutive failures before this one
    */
-  public static long spacedMillis(RetryPolicy policy, int earlier) {
+  static long spacedMillis(RetryPolicy policy, int earlier, Random random) {
     long longest = Math.max(1, TimeUnit.NANOSECONDS.toMillis(longestNanos(policy, earlier)));
-    return longest - ThreadLocalRandom.current().nextLong(longest / 2 + 1);
+    return longest - random.nextLong(longest / 2 + 1);
   }
 
   static long longestNanos(RetryPolicy policy, int earlier) {

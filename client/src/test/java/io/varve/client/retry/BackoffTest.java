@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.RetryPolicy;
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,13 +23,13 @@ class BackoffTest {
   @Test
   void delayIsAtLeastOneMillisecond() {
     RetryPolicy none = new RetryPolicy(Duration.ofNanos(1), Duration.ofNanos(1), 1.0, 1);
-    assertThat(Backoff.spacedMillis(none, 0)).isEqualTo(1);
+    assertThat(Backoff.spacedMillis(none, 0, new Random())).isEqualTo(1);
   }
 
   @Test
   void jitterStaysBetweenHalfAndFullDelay() {
     for (int i = 0; i < 1_000; i++) {
-      assertThat(Backoff.spacedMillis(POLICY, 1)).isBetween(50L, 100L);
+      assertThat(Backoff.spacedMillis(POLICY, 1, new Random())).isBetween(50L, 100L);
     }
   }
 }
