@@ -1,7 +1,5 @@
 package io.varve.client.projections;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -57,20 +55,18 @@ final class FaultyDataSource {
   }
 
   DataSource dataSource() {
-    return (DataSource)
-        Proxy.newProxyInstance(
-            FaultyDataSource.class.getClassLoader(),
-            new Class<?>[] {DataSource.class},
-            (proxy, method, arguments) -> {
-              if (!method.getName().equals("getConnection")) {
-                return call(real, method, arguments);
-              }
-              Fault fault = fault("getConnection");
-              if (fault != Fault.NONE) {
-                throw broken("getConnection");
-              }
-              return connection(real.getConnection());
-            });
+    return Proxies.of(
+        DataSource.class,
+        (method, arguments) -> {
+          if (!method.getName().equals("getConnection")) {
+            return method.invoke(real, arguments);
+          }
+          Fault fault = fault("getConnection");
+          if (fault != Fault.NONE) {
+            throw broken("getConnection");
+          }
+          return connection(real.getConnection());
+        });
   }
 
   private Fault fault(String step) {
@@ -88,32 +84,30 @@ final class FaultyDataSource {
   }
 
   private <T> T faulty(Class<T> type, T delegate, Connection connection, AtomicBoolean dead) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            FaultyDataSource.class.getClassLoader(),
-            new Class<?>[] {type},
-            (proxy, method, arguments) -> {
-              String name = method.getName();
-              if (name.equals("close")) {
-                return call(delegate, method, arguments);
-              }
-              if (dead.get()) {
-                throw new SQLException("the connection is broken", "08003");
-              }
-              Fault fault = STEPS.contains(name) ? fault(name) : Fault.NONE;
-              if (fault == Fault.BEFORE) {
-                kill(connection, dead);
-                throw broken(name);
-              }
-              Object result = call(delegate, method, arguments);
-              if (fault == Fault.AFTER) {
-                kill(connection, dead);
-                throw broken(name);
-              }
-              return result instanceof PreparedStatement statement
-                  ? faulty(PreparedStatement.class, statement, connection, dead)
-                  : result;
-            }));
+    return Proxies.of(
+        type,
+        (method, arguments) -> {
+          String name = method.getName();
+          if (name.equals("close")) {
+            return method.invoke(delegate, arguments);
+          }
+          if (dead.get()) {
+            throw new SQLException("the connection is broken", "08003");
+          }
+          Fault fault = STEPS.contains(name) ? fault(name) : Fault.NONE;
+          if (fault == Fault.BEFORE) {
+            kill(connection, dead);
+            throw broken(name);
+          }
+          Object result = method.invoke(delegate, arguments);
+          if (fault == Fault.AFTER) {
+            kill(connection, dead);
+            throw broken(name);
+          }
+          return result instanceof PreparedStatement statement
+              ? faulty(PreparedStatement.class, statement, connection, dead)
+              : result;
+        });
   }
 
   private static void kill(Connection connection, AtomicBoolean dead) throws SQLException {
@@ -122,14 +116,5 @@ final class FaultyDataSource {
       connection.rollback();
     }
     connection.close();
-  }
-
-  private static Object call(Object delegate, java.lang.reflect.Method method, Object[] arguments)
-      throws Throwable {
-    try {
-      return method.invoke(delegate, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
   }
 }

@@ -93,9 +93,15 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
 
   @Test
   void dataSourceStaysInAutoCommitModeAfterOpen() throws Exception {
-    JdbcCheckpointStore store = database.store();
-    store.open("q", 1, 1, false, LOG);
     try (Connection connection = database.dataSource().getConnection()) {
+      // A pool of one connection that, unlike most pools, does not reset it.
+      Connection pooled =
+          Proxies.of(
+              Connection.class,
+              (method, arguments) ->
+                  method.getName().equals("close") ? null : method.invoke(connection, arguments));
+      DataSource pool = Proxies.of(DataSource.class, (getConnection, none) -> pooled);
+      JdbcCheckpointStore.of(pool).open("q", 1, 1, false, LOG);
       assertThat(connection.getAutoCommit()).isTrue();
     }
   }
