@@ -2,7 +2,6 @@ package io.varve.client.projections;
 
 import io.varve.client.LogDescription;
 import io.varve.client.projections.LocalProgress.Local;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -253,29 +252,14 @@ final class LogScheduler {
         head - position);
   }
 
-  // ---- the end ----
-
-  /** Sleeps for the given time; returns false as soon as the runner has ended. */
-  synchronized boolean pause(Duration time) throws InterruptedException {
-    return !clock.await(this, time.toNanos(), () -> ended != null);
-  }
-
-  synchronized boolean hasEnded() {
-    return ended != null;
-  }
-
-  /** Fails the waiters; returns false if the runner had already ended. */
-  boolean end(RuntimeException why) {
+  /** Hands out no more turns, and fails the waiters. */
+  void end(RuntimeException why) {
     List<String> awaited;
     synchronized (this) {
-      if (ended != null) {
-        return false;
-      }
       ended = why;
       awaited = List.copyOf(waiters.keySet());
       notifyAll();
     }
     awaited.forEach(this::completeWaiters);
-    return true;
   }
 }

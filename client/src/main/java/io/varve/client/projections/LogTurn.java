@@ -35,24 +35,22 @@ final class LogTurn<T> {
 
   LogTurn(
       VarveClient client,
-      Clock clock,
       String log,
       LogProjection<T> opened,
       LogScheduler scheduler,
-      Counters totals,
-      StartupRetries retries,
+      Supervisor supervisor,
       Runnable reopen) {
     this.log = log;
     this.opened = opened;
     this.scheduler = scheduler;
-    this.clock = clock;
+    this.clock = supervisor.clock;
     this.beganNanos = clock.nanoTime();
     this.renewedNanos = beganNanos;
-    this.counters = new Counters(Optional.of(totals));
+    this.counters = new Counters(Optional.of(supervisor.counters));
     this.worker =
         new PartitionWorker<>(
             new WorkerContext<>(
-                client, clock, opened.projection(), progress, counters, retries, reopen),
+                client, supervisor, opened.projection(), progress, counters, reopen),
             0,
             0);
   }

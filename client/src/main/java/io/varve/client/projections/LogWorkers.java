@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -30,32 +29,20 @@ final class LogWorkers<T> {
 
   private final String id = UUID.randomUUID().toString();
   final LogScheduler scheduler;
-  final CompletableFuture<Void> done = new CompletableFuture<>();
+  final Supervisor supervisor;
 
-  private final StartupRetries retries = new StartupRetries();
   private final VarveClient client;
-  private final Clock clock;
   private final String prefix;
   private final String name;
   private final Function<String, Projection<T>> projections;
   private final LogWatch watch;
-  private final WorkerThreads threads;
-  private final Counters counters = new Counters(Optional.empty());
   private final Map<String, LogTurn<T>> turns = new ConcurrentHashMap<>();
-
-  /** Guarded by this. */
-  private Optional<Gauges> gauges = Optional.empty();
-
-  private interface Loop {
-    void run() throws InterruptedException;
-  }
 
   LogWorkers(
       VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
     this.client = client;
-    this.clock = clock;
     this.scheduler = new LogScheduler(id, clock);
-    this.threads = new WorkerThreads(clock);
+    this.supervisor = new Supervisor(clock);
     this.prefix = prefix;
     this.name = "varve-logs-" + prefix;
     this.projections = projections;
@@ -64,7 +51,7 @@ final class LogWorkers<T> {
 
   void start(int atATime) {
     FailedProjections.started(client, name, name, 0);
-    ExitWarning.until(done, "the projection of the logs " + prefix + "*");
+    ExitWarning.until(supervisor.done, "the projection of the logs " + prefix + "*");
     start("watch", this::follow);
     start("poll", this::poll);
     for (int i = 0; i < atATime; i++) {
@@ -72,21 +59,17 @@ final class LogWorkers<T> {
     }
   }
 
-  private void start(String role, Loop loop) {
-    threads.start(
-        name + role,
-        () -> {
-          try {
-            loop.run();
-          } catch (InterruptedException | RuntimeException | Error e) {
-            RuntimeException failure = unchecked(e);
-            if (end(failure)) {
-              Warnings.error(LOG, "the projections of the logs {}* failed permanently", prefix, e);
-              FailedProjections.failed(client, name, e);
-              done.completeExceptionally(failure);
-            }
-          }
-        });
+  private void start(String role, Supervisor.Loop loop) {
+    supervisor.start(name + role, () -> supervisor.run(loop, this::failAll));
+  }
+
+  private void failAll(Throwable why) {
+    RuntimeException failure = unchecked(why);
+    if (end(failure)) {
+      Warnings.error(LOG, "the projections of the logs {}* failed permanently", prefix, why);
+      FailedProjections.failed(client, name, why);
+      supervisor.done.completeExceptionally(failure);
+    }
   }
 
   private static RuntimeException unchecked(Throwable failure) {
@@ -96,7 +79,7 @@ final class LogWorkers<T> {
   }
 
   ProjectionMetrics metrics() {
-    return scheduler.metrics(counters);
+    return scheduler.metrics(supervisor.counters);
   }
 
   void wake(String log) {
@@ -106,22 +89,22 @@ final class LogWorkers<T> {
 
   void close() {
     boolean first = end(new ProjectionException("the runner was closed"));
-    if (!threads.isCurrent()) {
-      threads.join();
+    if (!supervisor.isWorkerThread()) {
+      supervisor.join();
     }
     if (first) {
-      done.complete(null);
+      supervisor.done.complete(null);
     }
   }
 
   private boolean end(RuntimeException why) {
-    boolean first = scheduler.end(why);
+    boolean first = supervisor.stop();
+    if (first) {
+      scheduler.end(why);
+    }
     watch.close();
     turns.values().forEach(turn -> turn.worker.stop());
-    synchronized (this) {
-      gauges.ifPresent(Gauges::unregister);
-      gauges = Optional.empty();
-    }
+    supervisor.unregisterGauges();
     return first;
   }
 
@@ -139,8 +122,8 @@ final class LogWorkers<T> {
   }
 
   private void poll() throws InterruptedException {
-    LogPoller poller = new LogPoller(scheduler, clock);
-    while (scheduler.pause(poller.interval())) {
+    LogPoller poller = new LogPoller(scheduler, supervisor.clock);
+    while (supervisor.pause(poller.interval())) {
       turns.values().forEach(this::supervise);
       poller.poll();
     }
@@ -155,7 +138,7 @@ final class LogWorkers<T> {
     } catch (ProjectionException stuck) {
       turns.remove(turn.log);
       turn.worker.stop();
-      threads.abandon(turn.thread);
+      supervisor.abandon(turn.thread);
       fail(turn.log, Optional.of(turn.projection()), stuck);
       start("replacement", this::work);
     }
@@ -211,7 +194,7 @@ final class LogWorkers<T> {
         return;
       }
       scheduler.opened(log, Optional.empty());
-      boolean unused = scheduler.pause(RETRY_DELAY);
+      supervisor.pause(RETRY_DELAY);
     }
   }
 
@@ -243,11 +226,11 @@ final class LogWorkers<T> {
     }
     scheduler.opened(log, Optional.of(opened));
     FailedProjections.started(client, log, projection.name(), projection.generation());
-    synchronized (this) {
-      if (gauges.isEmpty() && !scheduler.hasEnded()) {
-        gauges = Optional.of(new Gauges(projection, opened.pattern().orElse(prefix + "*")));
-        gauges.get().register(this::metrics);
-        projection.checkFilter(client.log(log), done);
+    Gauges gauges = new Gauges(projection, opened.pattern().orElse(prefix + "*"));
+    // The lock keeps this from clearing what a concurrent shutdown reports.
+    synchronized (supervisor) {
+      if (supervisor.registerGauges(gauges, this::metrics)) {
+        projection.checkFilter(client.log(log), supervisor.done);
         FailedProjections.started(
             client, "", opened.pattern().orElse(name), projection.generation());
       }
@@ -264,7 +247,7 @@ final class LogWorkers<T> {
     if (opened.database().get().switchedTo(pattern) > generation && end(retired)) {
       LOG.info("{}", retired.getMessage());
       FailedProjections.replaced(client, opened.projection().store(), pattern, generation);
-      done.completeExceptionally(retired);
+      supervisor.done.completeExceptionally(retired);
     }
   }
 
@@ -291,18 +274,10 @@ final class LogWorkers<T> {
 
   private void run(String log, LogProjection<T> opened, Optional<Checkpoint> claimed) {
     LogTurn<T> turn =
-        new LogTurn<>(
-            client.log(log),
-            clock,
-            log,
-            opened,
-            scheduler,
-            counters,
-            retries,
-            () -> open(log, opened));
+        new LogTurn<>(client.log(log), log, opened, scheduler, supervisor, () -> open(log, opened));
     turns.put(log, turn);
     try {
-      Optional<Throwable> failure = scheduler.hasEnded() ? Optional.empty() : turn.run(claimed);
+      Optional<Throwable> failure = supervisor.isStopping() ? Optional.empty() : turn.run(claimed);
       if (failure.isPresent()) {
         throw unchecked(failure.get());
       }
@@ -312,7 +287,7 @@ final class LogWorkers<T> {
   }
 
   private void fail(String log, Optional<Projection<T>> projection, RuntimeException why) {
-    if (scheduler.hasEnded()) {
+    if (supervisor.isStopping()) {
       return;
     }
     int live = projection.map(Projection::liveGeneration).orElse(0);

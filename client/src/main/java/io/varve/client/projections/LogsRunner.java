@@ -92,7 +92,7 @@ public final class LogsRunner<T> implements AutoCloseable {
    * watching the logs fails.
    */
   public CompletableFuture<Void> done() {
-    return workers.done.copy();
+    return workers.supervisor.done.copy();
   }
 
   /**

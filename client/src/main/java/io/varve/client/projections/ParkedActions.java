@@ -57,7 +57,7 @@ final class ParkedActions<T> {
       HandlerCalls<T> handler,
       StopSignal stop) {
     this.clock = context.clock();
-    this.retries = context.retries();
+    this.retries = context.supervisor().retries;
     this.client = context.client();
     this.projection = context.projection();
     this.partition = partition;

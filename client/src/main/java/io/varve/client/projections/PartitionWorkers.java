@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 final class PartitionWorkers<T> implements Leases.Holder {
   private final WorkerContext<T> context;
   private final Consumer<Optional<Throwable>> ended;
-  private final WorkerThreads threads;
 
   // Guarded by this.
   private final Map<Integer, PartitionWorker<T>> workers = new HashMap<>();
@@ -29,7 +28,6 @@ final class PartitionWorkers<T> implements Leases.Holder {
   PartitionWorkers(WorkerContext<T> context, Consumer<Optional<Throwable>> ended) {
     this.context = context;
     this.ended = ended;
-    this.threads = new WorkerThreads(context.clock());
   }
 
   /** Starts a partition's worker; the token 0 stands for the store's next one. */
@@ -39,9 +37,11 @@ final class PartitionWorkers<T> implements Leases.Holder {
     end(partition);
     PartitionWorker<T> worker = new PartitionWorker<>(context, partition, token);
     workers.put(partition, worker);
-    threads.start(
-        "varve-projection-" + context.projection() + "/" + partition,
-        () -> ended(partition, worker, worker.run()));
+    context
+        .supervisor()
+        .start(
+            "varve-projection-" + context.projection() + "/" + partition,
+            () -> ended(partition, worker, worker.run()));
   }
 
   @Override
@@ -62,11 +62,6 @@ final class PartitionWorkers<T> implements Leases.Holder {
   /** Interrupts handlers that take too long; see {@link HandlerCalls#watch}. */
   synchronized void watch() {
     workers.values().forEach(PartitionWorker::watch);
-  }
-
-  /** Whether the caller is a worker thread, that is, a handler. */
-  boolean isCurrentThread() {
-    return threads.isCurrent();
   }
 
   /** Returns the partitions that were fenced since the last call. */
@@ -90,6 +85,6 @@ final class PartitionWorkers<T> implements Leases.Holder {
     synchronized (this) {
       workers.values().forEach(PartitionWorker::stop);
     }
-    threads.join();
+    context.supervisor().join();
   }
 }

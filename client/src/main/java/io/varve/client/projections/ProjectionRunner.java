@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,12 +55,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final Projection<T> projection;
   private final CheckpointStore<T> store;
   private final LocalProgress progress = new LocalProgress(this::progressed);
-  private final Counters counters = new Counters(Optional.empty());
-  private final StartupRetries retries = new StartupRetries();
   private final Waiters waiters = new Waiters(progress::awaited);
-  private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private final Supervisor supervisor;
   private final Thread thread;
-  private final Gauges gauges;
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
   private final UUID logIdentity;
@@ -70,10 +68,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   /** Set by a worker of a shared projection that has left an event to a newer instance. */
   private volatile Optional<NewerEventException> deferral = Optional.empty();
 
-  // Guarded by this.
-  private boolean signalled;
-  private boolean closing;
-  private Optional<RuntimeException> failure = Optional.empty();
+  private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
 
   private ProjectionRunner(
       VarveClient client, Projection<T> projection, UUID logIdentity, Clock clock) {
@@ -82,11 +77,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     this.clock = clock;
     this.projection = projection;
     this.store = projection.store();
-    this.gauges = new Gauges(projection, projection.name());
+    this.supervisor = new Supervisor(clock);
     this.workers =
         new PartitionWorkers<>(
             new WorkerContext<>(
-                client, clock, projection, progress, counters, retries, this::reopen),
+                client, supervisor, projection, progress, supervisor.counters, this::reopen),
             this::ended);
     this.overall = new OverallProgress(projection, progress, WAITED_FOR, clock);
     this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
@@ -113,11 +108,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         new ProjectionRunner<>(client, projection, head.logIdentity(), clock);
     runner.open();
     runner.progress.head(head.position());
-    runner.gauges.register(runner::metrics);
+    runner.supervisor.registerGauges(new Gauges(projection, projection.name()), runner::metrics);
     FailedProjections.started(client, "", projection.name(), projection.generation());
     runner.thread.start();
-    ExitWarning.until(runner.done, "the projection " + projection);
-    projection.checkFilter(client, runner.done);
+    ExitWarning.until(runner.supervisor.done, "the projection " + projection);
+    projection.checkFilter(client, runner.supervisor.done);
     return runner;
   }
 
@@ -184,7 +179,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * exceptionally after a failure.
    */
   public CompletableFuture<Void> done() {
-    return done.copy();
+    return supervisor.done.copy();
   }
 
   // ---- waiting ----
@@ -203,7 +198,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    */
   public CompletableFuture<Applied> await(long position) {
     CompletableFuture<Applied> future = waiters.add(position);
-    signal();
+    supervisor.signal();
     return future;
   }
 
@@ -320,15 +315,15 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /** A failed runner never catches up, and waiting for it would stall the live generation. */
-  private synchronized void refuseIfFailed() {
-    if (failure.isPresent()) {
+  private void refuseIfFailed() {
+    if (failure.get() != null) {
       throw failure.get();
     }
   }
 
   /** Returns a snapshot of this runner's metrics. */
   public ProjectionMetrics metrics() {
-    return progress.metrics(counters);
+    return progress.metrics(supervisor.counters);
   }
 
   /**
@@ -338,19 +333,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    */
   @Override
   public void close() {
-    synchronized (this) {
-      closing = true;
-      notifyAll();
-    }
-    if (Thread.currentThread() == thread || workers.isCurrentThread()) {
+    supervisor.stop();
+    if (Thread.currentThread() == thread || supervisor.isWorkerThread()) {
       return;
     }
     try {
       clock.join(
           thread,
-          WorkerThreads.CLOSE_TIMEOUT
-              .plus(WorkerThreads.INTERRUPT_TIMEOUT.multipliedBy(2))
-              .toNanos());
+          Supervisor.CLOSE_TIMEOUT.plus(Supervisor.INTERRUPT_TIMEOUT.multipliedBy(2)).toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -368,7 +358,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     } else if (why.isPresent() && !(why.get() instanceof FencedException && projection.shared())) {
       fail(why.get());
     }
-    signal();
+    supervisor.signal();
   }
 
   private void fail(Throwable why) {
@@ -392,64 +382,54 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       }
       FailedProjections.failed(client, "", projection, live, told);
     }
-    synchronized (this) {
-      if (failure.isEmpty()) {
-        failure = Optional.of(told);
-      }
-      closing = true;
-      notifyAll();
-    }
+    failure.compareAndSet(null, told);
+    supervisor.stop();
     waiters.fail(told);
   }
 
   private void progressed() {
     if (progress.awaited() > 0) {
-      signal();
+      supervisor.signal();
     }
-  }
-
-  private synchronized void signal() {
-    signalled = true;
-    notifyAll();
   }
 
   private void run() {
     try {
-      if (leases.isEmpty()) {
-        workers.acquired(0, 0);
-      }
-      long headNanos = clock.nanoTime();
-      long ticked = clock.nanoTime() - TimeUnit.HOURS.toNanos(1);
-      while (!isClosing()) {
-        long now = clock.nanoTime();
-        if (leases.isPresent() && now - ticked >= leases.get().interval().toNanos()) {
-          ticked = now;
-          tick(leases.get());
-        }
-        if (now - headNanos >= IDLE.toNanos()) {
-          headNanos = now;
-          askForHead();
-        }
-        workers.watch();
-        complete();
-        sleep();
-        if (deferral.isPresent()) {
-          standBy(deferral.get());
-        }
-      }
-    } catch (Throwable e) {
-      if (!isClosing()) {
-        fail(e);
-      }
+      supervisor.run(this::coordinate, this::fail);
     } finally {
       end();
+    }
+  }
+
+  private void coordinate() throws InterruptedException {
+    if (leases.isEmpty()) {
+      workers.acquired(0, 0);
+    }
+    long headNanos = clock.nanoTime();
+    long ticked = clock.nanoTime() - TimeUnit.HOURS.toNanos(1);
+    while (!supervisor.isStopping()) {
+      long now = clock.nanoTime();
+      if (leases.isPresent() && now - ticked >= leases.get().interval().toNanos()) {
+        ticked = now;
+        tick(leases.get());
+      }
+      if (now - headNanos >= IDLE.toNanos()) {
+        headNanos = now;
+        askForHead();
+      }
+      workers.watch();
+      complete();
+      sleep();
+      if (deferral.isPresent()) {
+        standBy(deferral.get());
+      }
     }
   }
 
   /** Leaves all partitions to other runners until they have passed an event, and serves waiters. */
   private void standBy(NewerEventException newer) throws InterruptedException {
     workers.stopAll();
-    if (isClosing()) {
+    if (supervisor.isStopping()) {
       return;
     }
     Warnings.warn(
@@ -457,7 +437,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     FailedProjections.failed(client, "", projection, projection.generation(), newer);
     leases.orElseThrow().close();
     long checkedNanos = clock.nanoTime();
-    while (!isClosing()) {
+    while (!supervisor.isStopping()) {
       // Once per lease period, since each return moves partitions.
       if (clock.nanoTime() - checkedNanos >= projection.lease().toNanos()) {
         checkedNanos = clock.nanoTime();
@@ -475,10 +455,6 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       complete();
       sleep();
     }
-  }
-
-  private synchronized boolean isClosing() {
-    return closing;
   }
 
   private void tick(Leases of) throws InterruptedException {
@@ -505,26 +481,23 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     }
     // A source that is about to be retried is not reported as parked. Shared partitions may never
     // come here.
-    boolean retrying = !projection.shared() && !retries.haveEnded();
+    boolean retrying = !projection.shared() && !supervisor.retries.haveEnded();
     overall
         .now()
         .filter(now -> !retrying || now.parked().isEmpty())
         .ifPresent(now -> waiters.reached(now.position(), now.parked()));
   }
 
-  private synchronized void sleep() throws InterruptedException {
+  private void sleep() throws InterruptedException {
     Duration longest = waiters.prune() ? IDLE : WAITED_FOR;
     if (leases.isPresent() && leases.get().interval().compareTo(longest) < 0) {
       longest = leases.get().interval();
     }
-    clock.await(this, longest.toNanos(), () -> signalled || closing);
-    signalled = false;
+    supervisor.pause(longest);
   }
 
   private void end() {
-    synchronized (this) {
-      closing = true;
-    }
+    supervisor.stop();
     workers.stopAll();
     try {
       if (leases.isPresent()) {
@@ -533,19 +506,16 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     } catch (InterruptedException | RuntimeException e) {
       LOG.debug("could not release the leases; they will expire", e);
     }
-    gauges.unregister();
-    Optional<RuntimeException> why;
-    synchronized (this) {
-      why = failure;
-    }
+    supervisor.unregisterGauges();
+    Optional<RuntimeException> why = Optional.ofNullable(failure.get());
     waiters.fail(
         why.orElseGet(
             () ->
                 new ProjectionException("the runner of projection " + projection + " has ended")));
     if (why.isPresent()) {
-      done.completeExceptionally(why.get());
+      supervisor.done.completeExceptionally(why.get());
     } else {
-      done.complete(null);
+      supervisor.done.complete(null);
     }
   }
 }

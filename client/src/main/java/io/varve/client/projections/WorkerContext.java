@@ -10,9 +10,12 @@ import io.varve.client.VarveClient;
  */
 record WorkerContext<T>(
     VarveClient client,
-    Clock clock,
+    Supervisor supervisor,
     Projection<T> projection,
     LocalProgress progress,
     Counters counters,
-    StartupRetries retries,
-    Runnable reopen) {}
+    Runnable reopen) {
+  Clock clock() {
+    return supervisor.clock;
+  }
+}
