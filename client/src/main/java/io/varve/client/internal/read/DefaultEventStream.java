@@ -6,23 +6,17 @@ import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.internal.transport.NodeWatch;
-import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** A blocking iterator over a read. */
-final class DefaultEventStream implements EventStream {
+final class DefaultEventStream extends SingleUseIterable<Event> implements EventStream {
 
   private final ReadCall call;
   private final BlockingItems items;
   private final long deadlineNanos;
   private final Consumer<AutoCloseable> whenClosed;
 
-  private boolean taken;
   private volatile boolean closed;
 
   /**
@@ -33,6 +27,7 @@ final class DefaultEventStream implements EventStream {
    */
   DefaultEventStream(
       ReadCall call, BlockingItems items, long deadlineNanos, Consumer<AutoCloseable> whenClosed) {
+    super("read");
     this.call = call;
     this.items = items;
     this.deadlineNanos = deadlineNanos;
@@ -40,34 +35,7 @@ final class DefaultEventStream implements EventStream {
   }
 
   @Override
-  public Iterator<Event> iterator() {
-    if (taken) {
-      throw new IllegalStateException("a read can be consumed only once");
-    }
-    taken = true;
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return more();
-      }
-
-      @Override
-      public Event next() {
-        return take();
-      }
-    };
-  }
-
-  @Override
-  public Stream<Event> stream() {
-    return StreamSupport.stream(
-            Spliterators.spliteratorUnknownSize(
-                iterator(), Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.DISTINCT),
-            false)
-        .onClose(this::close);
-  }
-
-  private boolean more() {
+  boolean more() {
     try {
       return awaitMore();
     } catch (VarveException failed) {
@@ -115,7 +83,8 @@ final class DefaultEventStream implements EventStream {
         cause);
   }
 
-  private Event take() {
+  @Override
+  Event take() {
     if (!more()) {
       throw new NoSuchElementException();
     }

@@ -3,14 +3,14 @@ package io.varve.client.internal.read;
 import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionStream;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A blocking iterator over a subscription. */
-final class DefaultSubscriptionStream implements SubscriptionStream {
+final class DefaultSubscriptionStream extends SingleUseIterable<SubscriptionItem>
+    implements SubscriptionStream {
 
   /** The length of one wait, which is repeated indefinitely. */
   private static final long FOREVER = TimeUnit.DAYS.toNanos(365);
@@ -19,36 +19,18 @@ final class DefaultSubscriptionStream implements SubscriptionStream {
   private final BlockingItems items;
   private final Consumer<AutoCloseable> whenClosed;
 
-  private boolean taken;
   private volatile boolean closed;
 
   DefaultSubscriptionStream(
       SubscribeCall call, BlockingItems items, Consumer<AutoCloseable> whenClosed) {
+    super("subscription");
     this.call = call;
     this.items = items;
     this.whenClosed = whenClosed;
   }
 
   @Override
-  public Iterator<SubscriptionItem> iterator() {
-    if (taken) {
-      throw new IllegalStateException("a subscription can be consumed only once");
-    }
-    taken = true;
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return more();
-      }
-
-      @Override
-      public SubscriptionItem next() {
-        return take();
-      }
-    };
-  }
-
-  private boolean more() {
+  boolean more() {
     while (!closed) {
       if (items.await(FOREVER)) {
         return !closed;
@@ -60,7 +42,8 @@ final class DefaultSubscriptionStream implements SubscriptionStream {
     return false;
   }
 
-  private SubscriptionItem take() {
+  @Override
+  SubscriptionItem take() {
     if (!more()) {
       throw new NoSuchElementException("the subscription was closed");
     }

@@ -12,19 +12,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.PriorityQueue;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * Reads a filter that has too many items for one request: splits it, reads each part up to the same
  * head, and merges the results by position.
  */
-final class MergedEventStream implements EventStream {
+final class MergedEventStream extends SingleUseIterable<Event> implements EventStream {
 
   private final ReadOptions options;
   private final CompletableFuture<Long> head;
@@ -39,7 +35,6 @@ final class MergedEventStream implements EventStream {
   // Consumer thread only.
   private final PriorityQueue<Next> next;
   private final List<Part> toAdvance = new ArrayList<>();
-  private boolean taken;
   private boolean opened;
   private boolean over;
   private long left;
@@ -63,6 +58,7 @@ final class MergedEventStream implements EventStream {
       BiFunction<ReadOptions, Long, EventStream> opener,
       Runnable requireMayWait,
       Consumer<AutoCloseable> whenClosed) {
+    super("read");
     this.options = options;
     this.head = head;
     this.opener = opener;
@@ -74,34 +70,7 @@ final class MergedEventStream implements EventStream {
   }
 
   @Override
-  public Iterator<Event> iterator() {
-    if (taken) {
-      throw new IllegalStateException("a read can be consumed only once");
-    }
-    taken = true;
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return more();
-      }
-
-      @Override
-      public Event next() {
-        return take();
-      }
-    };
-  }
-
-  @Override
-  public Stream<Event> stream() {
-    return StreamSupport.stream(
-            Spliterators.spliteratorUnknownSize(
-                iterator(), Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.DISTINCT),
-            false)
-        .onClose(this::close);
-  }
-
-  private boolean more() {
+  boolean more() {
     requireOpen();
     if (over) {
       return false;
@@ -146,7 +115,8 @@ final class MergedEventStream implements EventStream {
     }
   }
 
-  private Event take() {
+  @Override
+  Event take() {
     if (!more()) {
       throw new NoSuchElementException();
     }
