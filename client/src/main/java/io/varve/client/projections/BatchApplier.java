@@ -64,7 +64,7 @@ final class BatchApplier<T> {
     boolean singly = false;
     while (from < events.size()) {
       int end = fitting(singly ? events.subList(0, from + 1) : events, from);
-      if (stop.isGiven()) {
+      if (stop.isRequested()) {
         return;
       }
       long to = end == events.size() ? batch.upTo() : events.get(end - 1).position();
@@ -114,7 +114,7 @@ final class BatchApplier<T> {
         }
         end++;
       }
-      if (end > from || stop.isGiven()) {
+      if (end > from || stop.isRequested()) {
         partition.blocked(false);
         return end;
       }
@@ -181,7 +181,7 @@ final class BatchApplier<T> {
     HandlerFailure failure = first;
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     Backoff backoff = new Backoff(projection.retry(), clock::random);
-    for (int tries = 1; !stop.isGiven(); tries++) {
+    for (int tries = 1; !stop.isRequested(); tries++) {
       long counted =
           projection.blocksAtParkingLimit() ? partition.parkedSources() : partition.failedSources();
       boolean capacity =
@@ -210,7 +210,7 @@ final class BatchApplier<T> {
                 Printable.line(String.valueOf(failure.getCause())));
       }
       stop.pause(backoff.nextSpaced());
-      if (stop.isGiven()) {
+      if (stop.isRequested()) {
         return false;
       }
       counters.retried.increment();

@@ -21,10 +21,10 @@ final class Causes {
    * Transient SQL states: connection lost, transaction rolled back (deadlock), insufficient
    * resources, shutdown, standby not yet promoted, lock not available.
    */
-  private static final List<String> PASSING = List.of("08", "40", "53", "57", "25006", "55P03");
+  private static final List<String> TRANSIENT = List.of("08", "40", "53", "57", "25006", "55P03");
 
   /** MySQL's lock wait timeout and read-only errors, which have the generic state HY000. */
-  private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1205, 1290, 1836);
+  private static final Set<Integer> TRANSIENT_IN_MYSQL = Set.of(1205, 1290, 1836);
 
   private Causes() {}
 
@@ -34,14 +34,14 @@ final class Causes {
   }
 
   /** Whether the database was unavailable or busy, so that a retry may succeed. */
-  static boolean isPassing(Throwable failure) {
+  static boolean isTransient(Throwable failure) {
     return chain(failure)
         .anyMatch(
             cause ->
                 cause instanceof SQLTransientException
                     || cause instanceof SQLRecoverableException
                     || cause instanceof SQLNonTransientConnectionException
-                    || PASSING.stream().anyMatch(state(cause)::startsWith));
+                    || TRANSIENT.stream().anyMatch(state(cause)::startsWith));
   }
 
   /** Whether a statement timed out. */
@@ -53,7 +53,7 @@ final class Causes {
   /** Whether the database returned a non-transient error or a statement timeout. */
   static boolean isRefusal(Throwable failure) {
     return chain(failure).anyMatch(cause -> !state(cause).isEmpty())
-        && (isTimeout(failure) || !isPassing(failure));
+        && (isTimeout(failure) || !isTransient(failure));
   }
 
   private static String state(Throwable failure) {
@@ -69,7 +69,9 @@ final class Causes {
       };
     }
     String state = Objects.requireNonNullElse(sql.getSQLState(), "");
-    return state.equals("HY000") && PASSING_IN_MYSQL.contains(sql.getErrorCode()) ? "40001" : state;
+    return state.equals("HY000") && TRANSIENT_IN_MYSQL.contains(sql.getErrorCode())
+        ? "40001"
+        : state;
   }
 
   private static Stream<Throwable> chain(Throwable failure) {

@@ -66,7 +66,7 @@ enum FailureAction {
 
   /** Classifies a log or store failure: {@link #RETRY} from the checkpoint, or {@link #STOP}. */
   static FailureAction ofLogOrStore(RuntimeException failure) {
-    boolean lasts =
+    boolean permanent =
         failure instanceof LogIdentityMismatchException
             || failure instanceof OutOfRangeException
             || failure instanceof EventsGoneException
@@ -77,6 +77,6 @@ enum FailureAction {
             || failure instanceof UnauthenticatedException
             || failure instanceof UnimplementedException
             || failure instanceof ClientClosedException;
-    return lasts ? STOP : RETRY;
+    return permanent ? STOP : RETRY;
   }
 }

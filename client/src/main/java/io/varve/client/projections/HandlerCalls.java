@@ -96,7 +96,7 @@ final class HandlerCalls<T> {
   /** Ends the call and returns whether {@link #watch} interrupted it. */
   private synchronized boolean end() {
     caller = null;
-    if (!stop.isGiven()) {
+    if (!stop.isRequested()) {
       // An interrupt that the handler leaves behind would fail the commit.
       boolean unused = Thread.interrupted();
     }

@@ -42,6 +42,6 @@ final class HandlerFailure extends Exception {
    * the same statement may time out every time.
    */
   boolean isTransient() {
-    return Causes.isPassing(this) && !Causes.isTimeout(this);
+    return Causes.isTransient(this) && !Causes.isTimeout(this);
   }
 }

@@ -116,7 +116,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
       transactions.runWithWork(
           connection -> {
             JdbcCheckpoints.move(connection, commit);
-            lendWhole(connection, commit, work);
+            lendAndVerify(connection, commit, work);
             for (Change change : commit.changes()) {
               JdbcParkedSources.store(connection, commit.partition(), change);
             }
@@ -124,7 +124,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
           });
     } catch (HandlerFailure failure) {
       try {
-        refuseIfCommittedInPart(commit, failure);
+        failIfPartlyCommitted(commit, failure);
       } catch (CheckpointStoreException e) {
         e.addSuppressed(failure);
         throw e;
@@ -137,14 +137,14 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
    * Runs the work and verifies that the checkpoint update has not been rolled back. If the work
    * swallows an SQL error, PostgreSQL silently turns the commit into a rollback.
    */
-  private static void lendWhole(
+  private static void lendAndVerify(
       Connection connection, CheckpointCommit commit, TransactionalWork<? super Connection> work)
       throws Exception {
     // An unchanged position cannot reveal a rollback, so use a savepoint.
     Savepoint before =
         commit.toPosition() == commit.fromPosition() ? connection.setSavepoint() : null;
     if (JdbcTransactions.lend(connection, work)) {
-      JdbcTransactions.requireWhole(JdbcCheckpoints.isMoved(connection, commit));
+      JdbcTransactions.requireNotRolledBack(JdbcCheckpoints.isMoved(connection, commit));
       if (before != null) {
         connection.releaseSavepoint(before);
       }
@@ -155,7 +155,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
    * Detects a handler that committed despite the guard (DDL does so in many databases) and then
    * failed. Moves the checkpoint back so that no event is skipped, and throws.
    */
-  private void refuseIfCommittedInPart(CheckpointCommit commit, HandlerFailure failure) {
+  private void failIfPartlyCommitted(CheckpointCommit commit, HandlerFailure failure) {
     if (commit.toPosition() > commit.fromPosition()
         && !failure.isTransient()
         && transactions.run(connection -> JdbcCheckpoints.moveBack(connection, commit))) {

@@ -107,15 +107,15 @@ final class JdbcSwitchOver {
     }
     if (connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
       // On this connection, the work's first DDL statement would commit the switch-over.
-      JdbcTransactions.lend(connection, unused -> runApart(work));
+      JdbcTransactions.lend(connection, unused -> runOnSecondConnection(work));
     } else if (JdbcTransactions.lend(connection, work)) {
-      JdbcTransactions.requireWhole(pending(connection, projections, to).isEmpty());
+      JdbcTransactions.requireNotRolledBack(pending(connection, projections, to).isEmpty());
     }
     return true;
   }
 
   /** A marker row shows whether the work rolled back, which a savepoint cannot once DDL has run. */
-  private void runApart(TransactionalWork<? super Connection> work) throws Exception {
+  private void runOnSecondConnection(TransactionalWork<? super Connection> work) throws Exception {
     String marker = "switch-over " + UUID.randomUUID();
     String delete = "DELETE FROM varve_projection WHERE projection = ?";
     AutoCloseable cleanup = () -> transactions.run(other -> update(other, delete, marker));
@@ -124,7 +124,7 @@ final class JdbcSwitchOver {
           other -> {
             JdbcGenerations.insert(other, marker, 0);
             JdbcTransactions.lend(other, work);
-            JdbcTransactions.requireWhole(update(other, delete, marker) == 1);
+            JdbcTransactions.requireNotRolledBack(update(other, delete, marker) == 1);
             return true;
           });
     }

@@ -63,7 +63,7 @@ final class JdbcTransactions {
         } else {
           first.addSuppressed(e);
         }
-        if (Causes.isPassing(e)
+        if (Causes.isTransient(e)
             && Causes.find(e, SQLTransactionRollbackException.class).isEmpty()) {
           break;
         }
@@ -96,7 +96,7 @@ final class JdbcTransactions {
   }
 
   /** Throws if the transaction was rolled back during the application's work. */
-  static void requireWhole(boolean stillThere) throws SQLException {
+  static void requireNotRolledBack(boolean stillThere) throws SQLException {
     if (!stillThere) {
       throw new SQLException(
           "the transaction was rolled back in application code: by a ROLLBACK, or by an error that"

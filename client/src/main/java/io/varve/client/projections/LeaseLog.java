@@ -91,13 +91,13 @@ final class LeaseLog {
   }
 
   private State state(Event event) {
-    Duration said;
+    Duration duration;
     try {
-      said = Duration.ofMillis(Long.parseLong(event.data().toUtf8()));
+      duration = Duration.ofMillis(Long.parseLong(event.data().toUtf8()));
     } catch (NumberFormatException | ArithmeticException e) {
-      said = lease;
+      duration = lease;
     }
-    return new State(event.version(), event.id(), event.type().equals(RELEASED), said);
+    return new State(event.version(), event.id(), event.type().equals(RELEASED), duration);
   }
 
   /**
@@ -129,7 +129,7 @@ final class LeaseLog {
   }
 
   /** Appends this runner's heartbeat. */
-  CompletableFuture<?> live() {
+  CompletableFuture<?> appendHeartbeat() {
     return client.appendAsync(
         AppendRequest.builder()
             .event(event(runners(), RUNNING).key(runner).build())
@@ -138,7 +138,7 @@ final class LeaseLog {
   }
 
   /** Appends a tombstone for a runner's heartbeat. */
-  CompletableFuture<?> gone(String which) {
+  CompletableFuture<?> deleteHeartbeat(String which) {
     return client.appendAsync(
         AppendRequest.builder()
             .event(event(runners(), RUNNING).key(which).tombstone(true).build())
@@ -147,7 +147,7 @@ final class LeaseLog {
   }
 
   /** Reads each runner's latest heartbeat, at most {@link LatestOptions#MAX_PAGE_SIZE}. */
-  CompletableFuture<List<Event>> living() {
+  CompletableFuture<List<Event>> readHeartbeats() {
     return client
         .readLatestPageAsync(
             LatestOptions.builder(runners())

@@ -57,7 +57,7 @@ final class Leases {
 
   private record Seen(LeaseLog.State state, long sinceNanos) {}
 
-  private record Life(long version, long sinceNanos) {}
+  private record Heartbeat(long version, long sinceNanos) {}
 
   private final LeaseLog log;
   private final Holder holder;
@@ -67,10 +67,10 @@ final class Leases {
   private final long leaseNanos;
   private final Map<Integer, Held> held = new HashMap<>();
   private final Map<Integer, Seen> seen = new HashMap<>();
-  private final Map<String, Life> lives = new LinkedHashMap<>();
+  private final Map<String, Heartbeat> heartbeats = new LinkedHashMap<>();
   private final Set<String> failing = new HashSet<>();
-  private long saidLiveNanos;
-  private boolean saidLive;
+  private long heartbeatNanos;
+  private boolean heartbeatSent;
 
   Leases(LeaseLog log, Projection<?> projection, String runner, Holder holder, Clock clock) {
     this.log = log;
@@ -90,14 +90,14 @@ final class Leases {
 
   /** Renews held leases, releases those above the fair share, and takes free ones. */
   void tick() throws InterruptedException {
-    Optional<CompletableFuture<?>> sign = sendHeartbeat();
+    Optional<CompletableFuture<?>> heartbeat = sendHeartbeat();
     renew();
-    if (sign.isPresent()) {
-      saidLive = value("sending a heartbeat", sign.get()).isPresent();
+    if (heartbeat.isPresent()) {
+      heartbeatSent = value("sending a heartbeat", heartbeat.get()).isPresent();
     }
     int share = share();
     observe();
-    giveBack(share);
+    releaseSurplus(share);
     take(share);
   }
 
@@ -110,7 +110,7 @@ final class Leases {
             last.add(log.append(partition, LeaseLog.RELEASED, lease.version));
           }
         });
-    last.add(log.gone(runner));
+    last.add(log.deleteHeartbeat(runner));
     for (CompletableFuture<?> append : last) {
       // If the release fails, the lease expires.
       Optional<?> unused = value("releasing a lease", append);
@@ -129,11 +129,11 @@ final class Leases {
   /** Sends a heartbeat if due. The caller awaits it after the renewals, so as not to delay them. */
   private Optional<CompletableFuture<?>> sendHeartbeat() {
     long now = clock.nanoTime();
-    if (saidLive && now - saidLiveNanos <= leaseNanos / 3) {
+    if (heartbeatSent && now - heartbeatNanos <= leaseNanos / 3) {
       return Optional.empty();
     }
-    saidLiveNanos = now;
-    return Optional.of(log.live());
+    heartbeatNanos = now;
+    return Optional.of(log.appendHeartbeat());
   }
 
   private void renew() throws InterruptedException {
@@ -148,10 +148,10 @@ final class Leases {
     for (Map.Entry<Integer, CompletableFuture<Optional<Long>>> renewal : renewals.entrySet()) {
       int partition = renewal.getKey();
       Held lease = held.get(partition);
-      Optional<Optional<Long>> answer = value("renewing a lease", renewal.getValue());
-      if (answer.isPresent()) {
-        if (answer.get().isPresent()) {
-          lease.version = answer.get().get();
+      Optional<Optional<Long>> response = value("renewing a lease", renewal.getValue());
+      if (response.isPresent()) {
+        if (response.get().isPresent()) {
+          lease.version = response.get().get();
           lease.renewedNanos = now;
         } else {
           confirm(partition, lease, now);
@@ -166,7 +166,7 @@ final class Leases {
   }
 
   /** Reads the lease's holder after a renewal that was rejected or has an unknown outcome. */
-  private void confirm(int partition, Held lease, long askedNanos) throws InterruptedException {
+  private void confirm(int partition, Held lease, long sentNanos) throws InterruptedException {
     Optional<LeaseLog.State> state =
         value("reading a lease", log.read(partition, ReadConsistency.linearizable()));
     if (state.isEmpty()) {
@@ -175,7 +175,7 @@ final class Leases {
     if (state.get().runner().equals(runner) && !state.get().released()) {
       if (state.get().version() > lease.version) {
         lease.version = state.get().version();
-        lease.renewedNanos = askedNanos;
+        lease.renewedNanos = sentNanos;
       }
     } else {
       drop(partition, "runner " + state.get().runner() + " has it");
@@ -190,31 +190,32 @@ final class Leases {
 
   /** Returns this runner's fair number of partitions, given the live runners it knows of. */
   private int share() throws InterruptedException {
-    Optional<List<Event>> living = value("reading heartbeats", log.living());
+    Optional<List<Event>> latest = value("reading heartbeats", log.readHeartbeats());
     long now = clock.nanoTime();
-    if (living.isPresent()) {
+    if (latest.isPresent()) {
       Set<String> named = new HashSet<>();
-      for (Event event : living.get()) {
+      for (Event event : latest.get()) {
         named.add(event.key());
-        Life life = lives.get(event.key());
-        if (life == null || life.version() < event.version()) {
-          lives.put(event.key(), new Life(event.version(), now));
+        Heartbeat heartbeat = heartbeats.get(event.key());
+        if (heartbeat == null || heartbeat.version() < event.version()) {
+          heartbeats.put(event.key(), new Heartbeat(event.version(), now));
         }
       }
-      lives.keySet().retainAll(named);
+      heartbeats.keySet().retainAll(named);
     }
     int others = 0;
-    for (Map.Entry<String, Life> life : new LinkedHashMap<>(lives).entrySet()) {
-      if (life.getKey().equals(runner)) {
+    for (Map.Entry<String, Heartbeat> heartbeat : new LinkedHashMap<>(heartbeats).entrySet()) {
+      if (heartbeat.getKey().equals(runner)) {
         continue;
       }
-      long silent = now - life.getValue().sinceNanos();
+      long silent = now - heartbeat.getValue().sinceNanos();
       if (silent <= leaseNanos) {
         others++;
       } else if (silent > 10 * leaseNanos) {
         // Delete the dead runner's key. If the runner resumes, its next heartbeat restores it.
-        lives.remove(life.getKey());
-        Optional<?> unused = value("removing a dead runner", log.gone(life.getKey()));
+        heartbeats.remove(heartbeat.getKey());
+        Optional<?> unused =
+            value("removing a dead runner", log.deleteHeartbeat(heartbeat.getKey()));
       }
     }
     return (partitions + others) / (others + 1);
@@ -246,7 +247,7 @@ final class Leases {
         || silent > Math.max(leaseNanos, lease.state().lease().toNanos());
   }
 
-  private void giveBack(int share) throws InterruptedException {
+  private void releaseSurplus(int share) throws InterruptedException {
     long keeping = held.values().stream().filter(lease -> !lease.releasing).count();
     for (Map.Entry<Integer, Held> entry : held.entrySet()) {
       if (keeping <= share) {
@@ -262,9 +263,9 @@ final class Leases {
     for (Integer partition : List.copyOf(held.keySet())) {
       Held lease = held.get(partition);
       if (lease.releasing && !holder.runs(partition)) {
-        Optional<Optional<Long>> answer =
+        Optional<Optional<Long>> response =
             value("releasing a lease", log.append(partition, LeaseLog.RELEASED, lease.version));
-        if (answer.isPresent()) {
+        if (response.isPresent()) {
           lost(partition);
         }
       }
@@ -282,11 +283,11 @@ final class Leases {
         continue;
       }
       long now = clock.nanoTime();
-      Optional<Optional<Long>> answer =
+      Optional<Optional<Long>> response =
           value("taking a lease", log.append(partition, LeaseLog.TAKEN, lease.state().version()));
-      if (answer.isPresent() && answer.get().isPresent()) {
+      if (response.isPresent() && response.get().isPresent()) {
         Held mine = new Held();
-        mine.version = answer.get().get();
+        mine.version = response.get().get();
         mine.renewedNanos = now;
         held.put(partition, mine);
         seen.remove(partition);
@@ -294,8 +295,8 @@ final class Leases {
         LOG.info("took the lease {} with token {}", log.source(partition), mine.version);
         holder.acquired(partition, mine.version);
       }
-      // An attempt with an unknown outcome may have landed. The lease then appears held but is not
-      // renewed, so it expires.
+      // An attempt with an unknown outcome may have committed. The lease then appears held but is
+      // not renewed, so it expires.
     }
   }
 

@@ -187,7 +187,7 @@ final class LogWorkers<T> {
           || (e instanceof FencedException && (shared || scheduler.firstFence(log)))) {
         // The watch and the lease decide whose log it is: a former owner can claim late.
         LOG.info("the projection of log {} is being handed over: {}", log, e.getMessage());
-      } else if (isPassing(e) || (created.isEmpty() && Causes.isPassing(e))) {
+      } else if (isTransient(e) || (created.isEmpty() && Causes.isTransient(e))) {
         LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
       } else {
         fail(log, created, e);
@@ -198,10 +198,10 @@ final class LogWorkers<T> {
     }
   }
 
-  private static boolean isPassing(RuntimeException e) {
+  private static boolean isTransient(RuntimeException e) {
     return e instanceof VarveException
         ? FailureAction.ofLogOrStore(e) != FailureAction.STOP
-        : e instanceof CheckpointStoreException && Causes.isPassing(e);
+        : e instanceof CheckpointStoreException && Causes.isTransient(e);
   }
 
   /** Also without work: it detects a restore, or two logs that share a name. */

@@ -24,9 +24,9 @@ final class OwnedPartition<T> {
   private static final Logger LOG = LoggerFactory.getLogger(OwnedPartition.class);
 
   /** If no event is applied, the checkpoint is still stored after this distance or time. */
-  private static final long PASSIVE_POSITIONS = 10_000;
+  private static final long IDLE_CHECKPOINT_POSITIONS = 10_000;
 
-  private static final long PASSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long IDLE_CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How often an idle checkpoint is compared with the store. */
   static final Duration VERIFY_INTERVAL = Duration.ofSeconds(5);
@@ -175,7 +175,7 @@ final class OwnedPartition<T> {
   void reached(long to) {
     position = to;
     report();
-    if (position - stored >= PASSIVE_POSITIONS || isStoredLongAgo()) {
+    if (position - stored >= IDLE_CHECKPOINT_POSITIONS || isCheckpointDue()) {
       storePosition();
     }
   }
@@ -195,8 +195,8 @@ final class OwnedPartition<T> {
   }
 
   /** Whether nothing was stored for a second. */
-  boolean isStoredLongAgo() {
-    return clock.nanoTime() - storedNanos > PASSIVE_NANOS;
+  boolean isCheckpointDue() {
+    return clock.nanoTime() - storedNanos > IDLE_CHECKPOINT_NANOS;
   }
 
   // ---- parked sources, as stored ----

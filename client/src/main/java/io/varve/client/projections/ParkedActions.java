@@ -44,8 +44,8 @@ final class ParkedActions<T> {
   private final StartupRetries retries;
   private final StopSignal stop;
   private final Clock clock;
-  private volatile boolean asked;
-  private long askedNanos;
+  private volatile boolean woken;
+  private long polledNanos;
   private long lookedAheadNanos;
 
   /** By source, the last notice that was applied ahead of the position. */
@@ -69,7 +69,7 @@ final class ParkedActions<T> {
 
   /** Makes the next {@link #perform} poll the store. Callable from any thread. */
   void wake() {
-    asked = true;
+    woken = true;
   }
 
   /** Resumes the parked sources on a runner's first claim, since a restart often brings the fix. */
@@ -139,11 +139,11 @@ final class ParkedActions<T> {
   /** Performs the requested actions, if woken or if a poll is due. */
   void perform() throws Exception {
     if (partition.parkedSources() == 0
-        || !(asked || clock.nanoTime() - askedNanos > INTERVAL_NANOS)) {
+        || !(woken || clock.nanoTime() - polledNanos > INTERVAL_NANOS)) {
       return;
     }
-    asked = false;
-    askedNanos = clock.nanoTime();
+    woken = false;
+    polledNanos = clock.nanoTime();
     for (ParkedSource source : partition.verify()) {
       if (projection.skips(source.source())) {
         // Earlier releases passed timer records to every unfiltered handler.
@@ -214,7 +214,7 @@ final class ParkedActions<T> {
     partition.commit(new Park(rest, ParkedAction.SKIP_EVENT));
     partition.park(rest);
     counters.skipped.add(skipped);
-    asked = true;
+    woken = true;
   }
 
   private void release(ParkedSource source) throws Exception {
@@ -257,7 +257,7 @@ final class ParkedActions<T> {
         continue;
       }
       Optional<Throwable> failure = replay(event, left);
-      if (stop.isGiven()) {
+      if (stop.isRequested()) {
         return;
       }
       if (failure.isPresent()) {
@@ -271,7 +271,7 @@ final class ParkedActions<T> {
       release(left);
       counters.skipped.add(skipping ? left.events() : 0);
     } else {
-      asked = true;
+      woken = true;
     }
   }
 
@@ -315,7 +315,7 @@ final class ParkedActions<T> {
           return Optional.of(cause == null ? failure : cause);
         }
         stop.pause(backoff.nextSpaced());
-        if (stop.isGiven()) {
+        if (stop.isRequested()) {
           return Optional.empty();
         }
         counters.retried.increment();

@@ -71,7 +71,7 @@ final class PartitionFeed implements AutoCloseable {
   private Optional<SubscriptionItem> poll() {
     long before = clock.nanoTime();
     Optional<SubscriptionItem> item = items.poll(POLL);
-    if (item.isEmpty() && clock.nanoTime() - before < POLL.toNanos() / 2 && !stop.isGiven()) {
+    if (item.isEmpty() && clock.nanoTime() - before < POLL.toNanos() / 2 && !stop.isRequested()) {
       // An early return means that closing the client has ended the subscription.
       progress.head(client.head(ReadConsistency.local()).position());
       stop.pause(POLL);
@@ -120,7 +120,7 @@ final class PartitionFeed implements AutoCloseable {
    * Returns the head if no event after {@code position} matches the filter, otherwise {@code
    * position}. A subscription reports skipped ranges only when the head advances.
    */
-  long skipWhatDoesNotMatch(long position) {
+  long skipNonMatching(long position) {
     ReadOptions options =
         ReadOptions.builder()
             .filter(projection.subscriptionFilter().orElseThrow())

@@ -41,7 +41,7 @@ final class PartitionWorker<T> {
   private final Backoff restarts;
 
   /** How many of those restarts were not caused by an unavailable log or store. */
-  private int fruitless;
+  private int storeErrors;
 
   private long commitsAtRestart;
   private boolean claimed;
@@ -67,7 +67,7 @@ final class PartitionWorker<T> {
 
   /** Asks the worker to stop after the current commit. Does not block. */
   void stop() {
-    stop.give();
+    stop.request();
   }
 
   /** See {@link HandlerCalls#watch}. */
@@ -94,7 +94,7 @@ final class PartitionWorker<T> {
    */
   Optional<Throwable> run() {
     try {
-      while (!stop.isGiven()) {
+      while (!stop.isRequested()) {
         try {
           session();
         } catch (CheckpointStoreException | UnknownGenerationException | VarveException e) {
@@ -107,7 +107,7 @@ final class PartitionWorker<T> {
       LOG.info("{} was fenced: {}", partition, e.getMessage());
       return Optional.of(e);
     } catch (Throwable e) {
-      return stop.isGiven() ? Optional.empty() : Optional.of(e);
+      return stop.isRequested() ? Optional.empty() : Optional.of(e);
     } finally {
       partition.end();
     }
@@ -118,19 +118,19 @@ final class PartitionWorker<T> {
     if (FailureAction.ofLogOrStore(e) == FailureAction.STOP) {
       throw e;
     }
-    if (stop.isGiven()) {
+    if (stop.isRequested()) {
       return;
     }
     counters.storeFailures.increment();
     if (partition.commits() > commitsAtRestart) {
       commitsAtRestart = partition.commits();
-      wentWell();
+      resetRestarts();
     }
-    boolean away = e instanceof VarveException || (!claimed && Causes.isPassing(e));
-    if (!away && ++fruitless >= projection.storeAttempts()) {
+    boolean unavailable = e instanceof VarveException || (!claimed && Causes.isTransient(e));
+    if (!unavailable && ++storeErrors >= projection.storeAttempts()) {
       throw new ProjectionException(
           "%s has restarted from its checkpoint %d times without progress (storeAttempts): %s"
-              .formatted(partition, fruitless, e.getMessage()),
+              .formatted(partition, storeErrors, e.getMessage()),
           e);
     }
     Duration delay = restarts.nextSpaced();
@@ -140,9 +140,9 @@ final class PartitionWorker<T> {
     stop.pause(delay);
   }
 
-  private void wentWell() {
+  private void resetRestarts() {
     restarts.reset();
-    fruitless = 0;
+    storeErrors = 0;
   }
 
   /** Claims the partition and consumes one subscription until stopped. */
@@ -151,13 +151,13 @@ final class PartitionWorker<T> {
     claim();
     claimed = true;
     parkedActions.retryAtStart();
-    if (stop.isGiven()) {
+    if (stop.isRequested()) {
       return;
     }
     parkedActions.wake();
     try (PartitionFeed feed =
         new PartitionFeed(context, partition.number(), partition.position(), stop)) {
-      while (!stop.isGiven()) {
+      while (!stop.isRequested()) {
         partition.verifyIfDue();
         parkedActions.perform();
         Optional<PartitionFeed.Batch> batch = feed.next(partition.position());
@@ -186,12 +186,12 @@ final class PartitionWorker<T> {
     long position = partition.position();
     if (projection.subscriptionFilter().isPresent()
         && (progress.awaited() > position
-            || (progress.head() > position && partition.isStoredLongAgo()))) {
-      position = feed.skipWhatDoesNotMatch(position);
+            || (progress.head() > position && partition.isCheckpointDue()))) {
+      position = feed.skipNonMatching(position);
     }
     partition.reached(position);
     if (position >= progress.head()) {
-      wentWell();
+      resetRestarts();
     }
   }
 }

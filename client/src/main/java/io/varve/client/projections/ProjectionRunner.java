@@ -47,8 +47,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionRunner.class);
 
-  private static final Duration IDLE = Duration.ofSeconds(1);
-  private static final Duration WAITED_FOR = Duration.ofMillis(100);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration AWAIT_INTERVAL = Duration.ofMillis(100);
 
   private final VarveClient client;
   private final Clock clock;
@@ -83,7 +83,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
             new WorkerContext<>(
                 client, supervisor, projection, progress, supervisor.counters, this::reopen),
             this::ended);
-    this.overall = new OverallProgress(projection, progress, WAITED_FOR, clock);
+    this.overall = new OverallProgress(projection, progress, AWAIT_INTERVAL, clock);
     this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
     this.thread = clock.newThread("varve-projection-" + projection, this::run);
   }
@@ -362,7 +362,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private void fail(Throwable why) {
-    RuntimeException told =
+    RuntimeException reported =
         why instanceof RuntimeException unchecked
             ? unchecked
             : new ProjectionException("projection " + projection + " cannot continue: " + why, why);
@@ -380,11 +380,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       } else {
         Warnings.error(LOG, "projection {} failed permanently", projection, why);
       }
-      FailedProjections.failed(client, "", projection, live, told);
+      FailedProjections.failed(client, "", projection, live, reported);
     }
-    failure.compareAndSet(null, told);
+    failure.compareAndSet(null, reported);
     supervisor.stop();
-    waiters.fail(told);
+    waiters.fail(reported);
   }
 
   private void progressed() {
@@ -413,9 +413,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         ticked = now;
         tick(leases.get());
       }
-      if (now - headNanos >= IDLE.toNanos()) {
+      if (now - headNanos >= IDLE_INTERVAL.toNanos()) {
         headNanos = now;
-        askForHead();
+        refreshHead();
       }
       workers.watch();
       complete();
@@ -451,7 +451,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
           return;
         }
       }
-      askForHead();
+      refreshHead();
       complete();
       sleep();
     }
@@ -467,7 +467,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     of.tick();
   }
 
-  private void askForHead() {
+  private void refreshHead() {
     var unused =
         client
             .headAsync(ReadConsistency.local())
@@ -489,7 +489,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private void sleep() throws InterruptedException {
-    Duration longest = waiters.prune() ? IDLE : WAITED_FOR;
+    Duration longest = waiters.prune() ? IDLE_INTERVAL : AWAIT_INTERVAL;
     if (leases.isPresent() && leases.get().interval().compareTo(longest) < 0) {
       longest = leases.get().interval();
     }

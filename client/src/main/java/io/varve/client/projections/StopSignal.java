@@ -6,20 +6,20 @@ import java.time.Duration;
 final class StopSignal {
 
   private final Clock clock;
-  private volatile boolean given;
+  private volatile boolean requested;
 
   StopSignal(Clock clock) {
     this.clock = clock;
   }
 
   /** Sets the flag permanently. */
-  synchronized void give() {
-    given = true;
+  synchronized void request() {
+    requested = true;
     notifyAll();
   }
 
-  boolean isGiven() {
-    return given;
+  boolean isRequested() {
+    return requested;
   }
 
   /**
@@ -28,7 +28,7 @@ final class StopSignal {
    */
   synchronized void pause(Duration time) {
     try {
-      clock.await(this, Thread.interrupted() ? 0 : time.toNanos(), this::isGiven);
+      clock.await(this, Thread.interrupted() ? 0 : time.toNanos(), this::isRequested);
     } catch (InterruptedException e) {
       // A real stop request sets the flag before interrupting.
     }

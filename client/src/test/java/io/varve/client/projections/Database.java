@@ -89,11 +89,11 @@ final class Database implements AutoCloseable {
   }
 
   /** Returns a handler that records each event in the table. */
-  static TransactionalHandler<Connection> noting(String projection) {
-    return (event, connection) -> note(projection, event, connection);
+  static TransactionalHandler<Connection> recording(String projection) {
+    return (event, connection) -> record(projection, event, connection);
   }
 
-  static void note(String projection, Event event, Connection connection) throws SQLException {
+  static void record(String projection, Event event, Connection connection) throws SQLException {
     try (PreparedStatement insert =
         connection.prepareStatement(
             "INSERT INTO applied (projection, source, version, log_position) VALUES (?, ?, ?, ?)")) {

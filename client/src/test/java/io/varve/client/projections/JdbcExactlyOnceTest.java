@@ -35,7 +35,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
         .filter(filter())
         .retry(QUICK)
         .batchEvents(4)
-        .handler(Database.noting(projection));
+        .handler(Database.recording(projection));
   }
 
   private long fill() {
@@ -116,7 +116,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                 .filter(filter())
                 .retry(QUICK)
                 .batchEvents(4)
-                .handler(Database.noting(projection))
+                .handler(Database.recording(projection))
                 .build())) {
       runner.await(last, TIMEOUT);
       assertThat(runner.parked()).as("nothing is wrong with any event").isEmpty();
@@ -155,7 +155,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
             projection(name, database.store())
                 .handler(
                     (event, connection) -> {
-                      Database.note(name, event, connection);
+                      Database.record(name, event, connection);
                       if (calls.incrementAndGet() % 3 == 0) {
                         throw new IllegalStateException("after it wrote");
                       }
@@ -232,7 +232,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                       if (event.source().endsWith("/s3")) {
                         throw new IllegalStateException("never");
                       }
-                      Database.note(name, event, connection);
+                      Database.record(name, event, connection);
                     })
                 .build());
     assertThat(runner.await(append("s0"), TIMEOUT).parked()).containsExactly(name + "/s3");

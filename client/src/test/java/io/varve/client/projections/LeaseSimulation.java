@@ -270,7 +270,7 @@ final class LeaseSimulation {
   private void handle(int runner, String log, Event event, Connection connection)
       throws SQLException {
     record("runner " + runner + " handles position " + event.position() + " of " + log);
-    Database.note(log, event, connection);
+    Database.record(log, event, connection);
     if (random.nextDouble() < handlerFailureRate) {
       throw new IllegalStateException("simulated");
     }

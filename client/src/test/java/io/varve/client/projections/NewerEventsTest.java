@@ -61,13 +61,13 @@ class NewerEventsTest extends ProjectionTestBase {
 
   private TypedHandlers<Connection> older() {
     return TypedHandlers.<Connection>builder(OLDER)
-        .on(SeatSold.class, (sold, event, connection) -> Database.note(name, event, connection))
+        .on(SeatSold.class, (sold, event, connection) -> Database.record(name, event, connection))
         .build();
   }
 
   private TypedHandlers<Connection> newer() {
     return TypedHandlers.<Connection>builder(NEWER)
-        .on(SeatSoldAt.class, (sold, event, connection) -> Database.note(name, event, connection))
+        .on(SeatSoldAt.class, (sold, event, connection) -> Database.record(name, event, connection))
         .build();
   }
 

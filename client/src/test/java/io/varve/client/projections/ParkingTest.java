@@ -43,7 +43,7 @@ class ParkingTest extends ProjectionTestBase {
         .retry(QUICK)
         .handler(
             (event, connection) -> {
-              Database.note(name, event, connection);
+              Database.record(name, event, connection);
               if (bad.contains(event.position())) {
                 attempts.incrementAndGet();
                 throw new IllegalStateException("bad\0 event at " + event.position());
@@ -286,7 +286,7 @@ class ParkingTest extends ProjectionTestBase {
             projection()
                 .handler(
                     (event, connection) -> {
-                      Database.note(name, event, connection);
+                      Database.record(name, event, connection);
                       if (unavailable.get()) {
                         attempts.incrementAndGet();
                         throw new SQLException("the server is shutting down", "57P01");

@@ -134,7 +134,7 @@ class PostgresFailuresTest extends ProjectionTestBase {
                 .batchEvents(1 + random.nextInt(20))
                 .handler(
                     (event, connection) -> {
-                      Database.note(name, event, connection);
+                      Database.record(name, event, connection);
                       Misdeed fault =
                           always.getOrDefault(event.position(), once.remove(event.position()));
                       if (fault != null) {

@@ -34,7 +34,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
         .filter(filter())
         .retry(QUICK)
         .batchEvents(4)
-        .handler(Database.noting(name));
+        .handler(Database.recording(name));
   }
 
   @Test
@@ -71,7 +71,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
             projection(database.store())
                 .handler(
                     (event, connection) -> {
-                      Database.note(name, event, connection);
+                      Database.record(name, event, connection);
                       if (calls.incrementAndGet() % 5 == 0) {
                         // Violates a constraint: the whole transaction is aborted.
                         connection
@@ -119,7 +119,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
         start(
             projection(database.store())
                 .generation(2)
-                .handler(Database.noting(name + "-2"))
+                .handler(Database.recording(name + "-2"))
                 .build());
     CompletableFuture<Void> writing =
         CompletableFuture.runAsync(

@@ -51,7 +51,7 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
         .storeAttempts(4)
         .handler(
             (event, connection) -> {
-              Database.note(name, event, connection);
+              Database.record(name, event, connection);
               if (event.source().endsWith("/bad")) {
                 forBad.handle(event, connection);
               }
@@ -191,7 +191,7 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
             Projection.builder(name, JdbcCheckpointStore.of(faulty.dataSource()))
                 .filter(filter())
                 .storeAttempts(2)
-                .handler(Database.noting(name))
+                .handler(Database.recording(name))
                 .build());
     unavailable.set(true);
     long last = append("a");
@@ -285,7 +285,8 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
                     TypedHandlers.<Connection>builder(codec)
                         .on(
                             Happened.class,
-                            (happened, event, connection) -> Database.note(name, event, connection))
+                            (happened, event, connection) ->
+                                Database.record(name, event, connection))
                         .build())
                 .build());
     assertThat(runner.await(last, TIMEOUT).parked()).containsOnly(name + "/device", name + "/user");

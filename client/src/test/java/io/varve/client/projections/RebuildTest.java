@@ -31,7 +31,7 @@ class RebuildTest extends ProjectionTestBase {
         .filter(filter())
         .retry(QUICK)
         .generation(generation)
-        .handler(Database.noting(name + "-" + generation))
+        .handler(Database.recording(name + "-" + generation))
         .build();
   }
 
@@ -132,7 +132,7 @@ class RebuildTest extends ProjectionTestBase {
                 .handler(
                     (event, connection) -> {
                       release.await();
-                      Database.note(name + "-2", event, connection);
+                      Database.record(name + "-2", event, connection);
                     })
                 .build());
     assertThatThrownBy(() -> rebuilt.switchOver(Duration.ofMillis(200), connection -> {}))

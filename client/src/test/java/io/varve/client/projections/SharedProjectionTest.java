@@ -77,7 +77,7 @@ class SharedProjectionTest extends ProjectionTestBase {
                   .partitions(PARTITIONS)
                   .lease(LEASE)
                   .batchEvents(5)
-                  .handler(Database.noting(name))
+                  .handler(Database.recording(name))
                   .build());
     }
 
@@ -253,7 +253,7 @@ class SharedProjectionTest extends ProjectionTestBase {
                     .filter(filter())
                     .partitions(1)
                     .lease(Duration.ofMillis(500))
-                    .handler(Database.noting(name))
+                    .handler(Database.recording(name))
                     .build()));
     paused.await(append("a"), TIMEOUT);
     commits.close();
@@ -265,7 +265,7 @@ class SharedProjectionTest extends ProjectionTestBase {
                 .filter(filter())
                 .partitions(1)
                 .lease(Duration.ofMillis(500))
-                .handler(Database.noting(name))
+                .handler(Database.recording(name))
                 .build());
     commits.open();
     other.await(last, TIMEOUT);
