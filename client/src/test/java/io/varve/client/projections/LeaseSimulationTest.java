@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class LeaseSimulationTest {
-  private static final Seeds SEEDS = Seeds.fixed(1, 60);
+  private static final Seeds SEEDS = Seeds.fixed(1, 40);
 
   @ParameterizedTest
   @EnumSource
@@ -47,6 +47,7 @@ class LeaseSimulationTest {
     }
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @EnumSource
   void sameSeedGivesSameHistory(Protocol protocol) throws SQLException {

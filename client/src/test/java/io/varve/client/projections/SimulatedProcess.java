@@ -103,7 +103,6 @@ final class SimulatedProcess {
         (method, arguments) ->
             switch (method.getName()) {
               case "tracing" -> Tracing.none();
-              case "clusters" -> List.of();
               case "log" -> client((String) arguments[0]);
               case "logs" -> Proxies.of(Logs.class, (watch, prefix) -> new Watch());
               case "head" -> call(log::head);
