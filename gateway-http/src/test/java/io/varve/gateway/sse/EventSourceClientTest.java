@@ -8,6 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import io.varve.testing.NodePackages;
+import io.varve.testing.processes.CuttingProxy;
 import io.varve.testkit.EmbeddedVarve;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ class EventSourceClientTest {
         TestGateway other =
             TestGateway.withStreams(
                 () -> varve.clientBuilder().build(), OPEN, StreamOptions.defaults());
-        Forwarder forwarder = new Forwarder(one.port())) {
+        CuttingProxy proxy = new CuttingProxy(0, one.port())) {
       List<String> expected = new ArrayList<>();
       append(varve, expected, 20);
       Path output = directory.resolve("output.txt");
@@ -47,7 +48,7 @@ class EventSourceClientTest {
           new ProcessBuilder(
                   "node",
                   "follow.mjs",
-                  "http://127.0.0.1:" + forwarder.port() + "/v1/stream?source=a&source=b",
+                  "http://" + proxy.address() + "/v1/stream?source=a&source=b",
                   "80")
               .directory(directory.toFile())
               .redirectErrorStream(true)
@@ -56,13 +57,13 @@ class EventSourceClientTest {
       try {
         awaitLines(output, "event ", 20);
         awaitLines(output, "caught-up", 1);
-        forwarder.cut();
+        proxy.cut();
         append(varve, expected, 20);
         awaitLines(output, "event ", 40);
         append(varve, expected, 20);
         awaitLines(output, "event ", 60);
         // Another gateway takes over.
-        forwarder.redirectTo(other.port());
+        proxy.redirectTo(other.port());
         append(varve, expected, 20);
         assertThat(node.waitFor(1, TimeUnit.MINUTES)).as(() -> read(output)).isTrue();
       } finally {

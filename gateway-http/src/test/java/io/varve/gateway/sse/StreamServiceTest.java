@@ -15,6 +15,7 @@ import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.processes.CuttingProxy;
 import io.varve.testkit.EmbeddedVarve;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -302,13 +303,13 @@ class StreamServiceTest {
   void logReplacementResetsEveryStream() {
     append(fresh(), "T");
     try (EmbeddedVarve before = EmbeddedVarve.start();
-        Forwarder forwarder = new Forwarder(port(before))) {
+        CuttingProxy proxy = new CuttingProxy(0, port(before))) {
       before.client().append(NewEvent.builder("a", "Old").build());
       try (TestGateway replaced =
           TestGateway.withStreams(
               () ->
                   VarveClient.builder()
-                      .target("127.0.0.1:" + forwarder.port())
+                      .target(proxy.address())
                       .learnAddresses(false)
                       .deadline(Duration.ofSeconds(60))
                       .build(),
@@ -318,7 +319,7 @@ class StreamServiceTest {
             Http1Sse all = new Http1Sse(replaced.port(), "")) {
           one.next("caught-up");
           all.next("caught-up");
-          forwarder.redirectTo(port(varve));
+          proxy.redirectTo(port(varve));
           String identity = varve.client().logIdentity().orElseThrow().toString();
           for (Http1Sse client : List.of(one, all)) {
             List<SseMessage> said = client.rest();
@@ -339,12 +340,12 @@ class StreamServiceTest {
   void streamOpenedAfterLogReplacementUsesNewLog() {
     append(fresh(), "T");
     try (EmbeddedVarve before = EmbeddedVarve.start();
-        Forwarder forwarder = new Forwarder(port(before));
+        CuttingProxy proxy = new CuttingProxy(0, port(before));
         TestGateway gateway =
             TestGateway.withStreams(
                 () ->
                     VarveClient.builder()
-                        .target("127.0.0.1:" + forwarder.port())
+                        .target(proxy.address())
                         .learnAddresses(false)
                         .deadline(Duration.ofSeconds(60))
                         .build(),
@@ -353,7 +354,7 @@ class StreamServiceTest {
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=a")) {
         client.next("caught-up");
       }
-      forwarder.redirectTo(port(varve));
+      proxy.redirectTo(port(varve));
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=a")) {
         assertThat(client.status()).isEqualTo(200);
         String identity = varve.client().logIdentity().orElseThrow().toString();

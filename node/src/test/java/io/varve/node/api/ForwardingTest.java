@@ -13,7 +13,6 @@ import io.grpc.stub.StreamObserver;
 import io.varve.node.LocalNode;
 import io.varve.node.LocalReplicator.Fate;
 import io.varve.node.Stream;
-import io.varve.node.cluster.SilentProxy;
 import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Destination;
 import io.varve.proto.v1.Append;
@@ -27,6 +26,7 @@ import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaServiceGrpc;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.testing.Eventually;
+import io.varve.testing.processes.CuttingProxy;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -204,13 +204,13 @@ class ForwardingTest {
 
   @Test
   void appendToUnresponsiveLeaderFailsUnknownAfterLeaderChange() throws Exception {
-    try (SilentProxy proxy = new SilentProxy(leader.server.port())) {
+    try (CuttingProxy proxy = new CuttingProxy(0, leader.server.port())) {
       follower.others.put("n2", proxy.address());
       leader.raft.hold();
       send(append("a", "T"));
       Eventually.holds("the hand-over", () -> leader.router.held() == 1);
 
-      assertThat(proxy.silence()).isOne();
+      assertThat(proxy.blackhole()).isOne();
       follower.raft.setLeader(Optional.of("n1"));
 
       Error error = answers.next().getError();

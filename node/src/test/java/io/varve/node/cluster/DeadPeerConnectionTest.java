@@ -21,6 +21,7 @@ import io.varve.proto.peer.v1.Roster;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
+import io.varve.testing.processes.CuttingProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ class DeadPeerConnectionTest {
   @TempDir private Path directory;
 
   /** The proxy at each node's advertised peer address. */
-  private final Map<String, SilentProxy> proxies = new LinkedHashMap<>();
+  private final Map<String, CuttingProxy> proxies = new LinkedHashMap<>();
 
   private TestCluster cluster;
 
@@ -57,7 +58,7 @@ class DeadPeerConnectionTest {
     cluster = TestCluster.raftOnly(directory, 3, tuning);
     List<MemberConfig> members = new ArrayList<>();
     for (MemberConfig member : cluster.config("n1").members()) {
-      SilentProxy proxy = new SilentProxy(HostAndPort.parse(member.peerAddress()).port());
+      CuttingProxy proxy = new CuttingProxy(0, HostAndPort.parse(member.peerAddress()).port());
       proxies.put(member.id(), proxy);
       members.add(new MemberConfig(member.id(), proxy.address(), member.clientAddress()));
     }
@@ -80,7 +81,7 @@ class DeadPeerConnectionTest {
   @AfterEach
   void stop() {
     cluster.close();
-    proxies.values().forEach(SilentProxy::close);
+    proxies.values().forEach(CuttingProxy::close);
     assertThat(cluster.halts()).isEmpty();
   }
 
@@ -89,7 +90,8 @@ class DeadPeerConnectionTest {
     start(TestCluster.STEADY);
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.awaitHead(follower, cluster.append("a", 10).lastPosition());
-    proxies.get(follower).setDown(true);
+    proxies.get(follower).refuse();
+    proxies.get(follower).cut();
     cluster.node(follower).raft().orElseThrow().closeLogFile();
 
     cluster.append("missed", 10);
@@ -103,7 +105,7 @@ class DeadPeerConnectionTest {
           return leader.snapshotIndex() > closed;
         });
     Eventually.holds("the log to be deleted", () -> leader.deleteLogUpTo(closed).isEmpty());
-    proxies.get(follower).setDown(false);
+    proxies.get(follower).forward();
     Eventually.holds(
         "the installation", () -> cluster.node(follower).snapshotStatus().installed() > 0);
 
@@ -121,7 +123,7 @@ class DeadPeerConnectionTest {
     RaftMember following = cluster.node(follower).raft().orElseThrow();
     long term = leading.term();
 
-    proxies.get(follower).muteAnswers();
+    proxies.get(follower).swallowRepliesOfOpenConnections();
     CompletableFuture<?> outcomes = cluster.submit(leader, "a");
     Eventually.holds(
         "the follower to have the entry", () -> following.lastIndex() == leading.lastIndex());
@@ -140,7 +142,7 @@ class DeadPeerConnectionTest {
     String follower = cluster.othersThan(leader).get(0);
     cluster.awaitHead(follower, cluster.append("a", 500_000).lastPosition());
 
-    proxies.get(follower).silenceAllButTheBusiest();
+    proxies.get(follower).blackholeAllButTheBusiest();
 
     // Only a heartbeat can confirm the leadership for a read of an idle log.
     cluster.stop(cluster.othersThan(leader).get(1));
@@ -155,7 +157,7 @@ class DeadPeerConnectionTest {
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.awaitHead(follower, cluster.append("a", 100).lastPosition());
 
-    assertThat(proxies.get(follower).silence()).isPositive();
+    assertThat(proxies.get(follower).blackhole()).isPositive();
 
     cluster.awaitHead(follower, cluster.append("a", 100).lastPosition());
   }
@@ -166,10 +168,11 @@ class DeadPeerConnectionTest {
     String leader = cluster.awaitLeader();
     for (String follower : cluster.othersThan(leader)) {
       // The leader's two, and the other follower's.
-      Eventually.holds("all connections to " + follower, () -> proxies.get(follower).alive() >= 3);
+      Eventually.holds(
+          "all connections to " + follower, () -> proxies.get(follower).liveConnections() >= 3);
     }
 
-    proxies.values().forEach(SilentProxy::silence);
+    proxies.values().forEach(CuttingProxy::blackhole);
     cluster.stop(leader);
 
     assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
@@ -206,11 +209,11 @@ class DeadPeerConnectionTest {
                 })
             .build()
             .start();
-    try (SilentProxy proxy = new SilentProxy(server.getPort());
+    try (CuttingProxy proxy = new CuttingProxy(0, server.getPort());
         Peers peers = peers(new MemberConfig(peer, "unused:1", proxy.address()))) {
       Eventually.holds("an answer", () -> peers.probe(Duration.ofSeconds(5)).containsKey(peer));
 
-      assertThat(proxy.silence()).isOne();
+      assertThat(proxy.blackhole()).isOne();
       assertThat(peers.probe(Duration.ofMillis(500))).isEmpty();
 
       // The dead connection is not reused.

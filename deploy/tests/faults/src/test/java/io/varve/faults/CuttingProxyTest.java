@@ -78,6 +78,19 @@ class CuttingProxyTest {
   }
 
   @Test
+  void blackholeDropsRequestsOfOpenConnectionsOnly() {
+    assertThat(through.head(LIMIT)).isZero();
+    assertThat(proxy.blackhole()).isOne();
+
+    assertThat(through.append(Caller.append("a", "s", 0, 0), Duration.ofMillis(300)))
+        .isInstanceOf(Attempt.Unknown.class);
+    try (NodeConnection fresh = new NodeConnection(proxy.port())) {
+      assertThat(fresh.head(LIMIT)).isZero();
+    }
+    assertThat(proxy.cutConnections()).isZero();
+  }
+
+  @Test
   void refusesNewConnections() {
     proxy.refuse();
     assertThat(through.append(Caller.append("a", "s", 0, 0), LIMIT))

@@ -8,6 +8,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +17,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A loopback TCP proxy that injects faults in front of a node's port. For example, it can forward
+ * A loopback TCP proxy that injects faults in front of a server's port. For example, it can forward
  * requests, discard the replies and then reset the connections. It works on raw bytes, so clients
  * see what they would on a broken network.
  *
@@ -33,7 +35,6 @@ public final class CuttingProxy implements AutoCloseable {
   }
 
   private final ServerSocket listener;
-  private final int targetPort;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private final AtomicLong connections = new AtomicLong();
   private final AtomicLong cutConnections = new AtomicLong();
@@ -44,6 +45,7 @@ public final class CuttingProxy implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition modeChanged = lock.newCondition();
   private long requestBytesUntilCut = NO_CUT_ORDERED; // guarded by lock
+  private volatile int targetPort;
   private volatile Mode mode = Mode.FORWARD;
   private volatile boolean closed;
 
@@ -67,6 +69,15 @@ public final class CuttingProxy implements AutoCloseable {
 
   public int port() {
     return listener.getLocalPort();
+  }
+
+  public String address() {
+    return "127.0.0.1:" + port();
+  }
+
+  /** Connections that are open and not blackholed. */
+  public long liveConnections() {
+    return links.stream().filter(link -> !link.blackholed).count();
   }
 
   /** Connections accepted so far. */
@@ -97,6 +108,33 @@ public final class CuttingProxy implements AutoCloseable {
   /** Starts discarding replies but forwards requests. Affected connections end with a reset. */
   public void swallowReplies() {
     enter(Mode.SWALLOW_REPLIES);
+  }
+
+  /** Like {@link #swallowReplies}, but new connections are not affected. */
+  public void swallowRepliesOfOpenConnections() {
+    links.forEach(link -> link.lostReplies = true);
+  }
+
+  /**
+   * Makes the open connections drop all data and never close, as when a peer loses power, and
+   * returns their number. New connections are not affected.
+   */
+  public long blackhole() {
+    long live = liveConnections();
+    links.forEach(link -> link.blackholed = true);
+    return live;
+  }
+
+  /** Like {@link #blackhole}, but spares the connection whose client has sent the most. */
+  public void blackholeAllButTheBusiest() {
+    Link busiest = Collections.max(links, Comparator.comparingLong(link -> link.sentBytes.get()));
+    links.stream().filter(link -> !link.equals(busiest)).forEach(link -> link.blackholed = true);
+  }
+
+  /** Resets every open connection, and forwards new ones to another loopback port. */
+  public void redirectTo(int port) {
+    targetPort = port;
+    cut();
   }
 
   /** Stops forwarding in both directions, without closing connections. */
@@ -247,7 +285,9 @@ public final class CuttingProxy implements AutoCloseable {
   private final class Link {
     private final Socket client;
     private final Socket server;
+    private final AtomicLong sentBytes = new AtomicLong();
     private volatile boolean lostReplies;
+    private volatile boolean blackholed;
 
     private Link(Socket client, Socket server) {
       this.client = client;
@@ -261,10 +301,14 @@ public final class CuttingProxy implements AutoCloseable {
         OutputStream out = server.getOutputStream();
         int count;
         while ((count = in.read(buffer)) >= 0) {
+          if (blackholed) {
+            continue;
+          }
           gate(this);
           int granted = grant(count);
           out.write(buffer, 0, granted);
           requestBytes.addAndGet(granted);
+          sentBytes.addAndGet(granted);
           if (granted < count) {
             CuttingProxy.this.cut();
             return;
@@ -286,6 +330,9 @@ public final class CuttingProxy implements AutoCloseable {
         OutputStream out = client.getOutputStream();
         int count;
         while ((count = in.read(buffer)) >= 0) {
+          if (blackholed) {
+            continue;
+          }
           if (gate(this) == Mode.SWALLOW_REPLIES || lostReplies) {
             lostReplies = true;
             swallowedBytes.addAndGet(count);
@@ -313,7 +360,7 @@ public final class CuttingProxy implements AutoCloseable {
     }
 
     private void close() {
-      if (links.remove(this)) {
+      if (!blackholed && links.remove(this)) {
         closeQuietly(client);
         closeQuietly(server);
         wakeStalled();
