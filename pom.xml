@@ -25,6 +25,7 @@
     <module>deploy/testkit</module>
     <module>gateway-http</module>
     <module>deploy/backup</module>
+    <module>deploy/demo</module>
     <module>deploy/cli</module>
     <module>deploy/tests/faults</module>
     <module>deploy/netty</module>
@@ -197,6 +198,11 @@
       <dependency>
         <groupId>io.varve</groupId>
         <artifactId>varve-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
+        <artifactId>varve-demo</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -989,7 +995,8 @@
                     <!-- These only bring others. -->
                     <artifact>::pom</artifact>
                     <artifact>:*spring-boot-starter*</artifact>
-                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy and the tests' Browser. -->
+                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy, and the tests' Browser and GatewaySite. -->
+                    <artifact>:varve-testkit</artifact>
                     <artifact>:selenium-chrome-driver</artifact>
                     <artifact>:mariadb-java-client</artifact>
                     <artifact>:postgresql</artifact>

@@ -68,6 +68,10 @@
         </dependency>
         <dependency>
           <groupId>io.varve</groupId>
+          <artifactId>varve-demo</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.varve</groupId>
           <artifactId>varve-cli</artifactId>
         </dependency>
       </dependencies>

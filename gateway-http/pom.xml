@@ -12,7 +12,7 @@
 
   <artifactId>varve-gateway-http</artifactId>
   <name>Varve: gateway</name>
-  <description>HTTP and Server-Sent Events for local-first clients; the canvas; the console.</description>
+  <description>HTTP and Server-Sent Events for local-first clients; the console.</description>
 
   <dependencies>
     <dependency>
@@ -171,7 +171,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The field example's test needs both a browser and the command line. -->
+      <!-- The tests of the canvas and of the field example use Browser. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -2,7 +2,7 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.cli.demo.DemoPorts;
+import io.varve.demo.DemoPorts;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;

@@ -1,6 +1,6 @@
 package io.varve.cli;
 
-import io.varve.cli.demo.DemoPorts;
+import io.varve.demo.DemoPorts;
 import io.varve.testing.Ports;
 
 /** Ports for nodes that a command starts. */

@@ -45,6 +45,7 @@ class ModuleDirectionsTest {
   private static final String NODE_RAFT = "io.varve.node.raft..";
   private static final String CLIENT = "io.varve.client..";
   private static final String GATEWAY = "io.varve.gateway..";
+  private static final String DEMO = "io.varve.demo..";
   private static final String CLI = "io.varve.cli..";
 
   private static final String RATIS = "org.apache.ratis..";
@@ -97,7 +98,8 @@ class ModuleDirectionsTest {
 
   @Test
   void classesOfEveryModuleAreImported() {
-    for (String module : List.of(PROTO, CORE, CORE_RATIS, NODE, NODE_RAFT, CLIENT, GATEWAY, CLI)) {
+    for (String module :
+        List.of(PROTO, CORE, CORE_RATIS, NODE, NODE_RAFT, CLIENT, GATEWAY, DEMO, CLI)) {
       assertThat(production.that(resideInAPackage(module))).as(module).isNotEmpty();
     }
   }
@@ -134,7 +136,7 @@ class ModuleDirectionsTest {
           .resideInAPackage(PROTO)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(CORE, NODE, CLIENT, GATEWAY, CLI)
+          .resideInAnyPackage(CORE, NODE, CLIENT, GATEWAY, DEMO, CLI)
           .as("proto depends on no other module");
 
   private static final ArchRule CORE_SEES_ONLY_PROTO =
@@ -143,7 +145,7 @@ class ModuleDirectionsTest {
           .resideInAPackage(CORE)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(NODE, CLIENT, GATEWAY, CLI)
+          .resideInAnyPackage(NODE, CLIENT, GATEWAY, DEMO, CLI)
           .as("statemachine depends on proto only");
 
   private static final ArchRule NODE_SEES_NO_CLIENT =
@@ -152,7 +154,7 @@ class ModuleDirectionsTest {
           .resideInAPackage(NODE)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(CLIENT, GATEWAY, CLI)
+          .resideInAnyPackage(CLIENT, GATEWAY, DEMO, CLI)
           .as("node depends on proto and statemachine only");
 
   private static final ArchRule CLIENT_SEES_ONLY_PROTO =
@@ -161,7 +163,7 @@ class ModuleDirectionsTest {
           .resideInAPackage(CLIENT)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(CORE, NODE, GATEWAY, CLI)
+          .resideInAnyPackage(CORE, NODE, GATEWAY, DEMO, CLI)
           .as("client depends on proto only");
 
   private static final ArchRule GATEWAY_SEES_ONLY_CLIENT =
@@ -171,7 +173,7 @@ class ModuleDirectionsTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              CORE, NODE, PROTO, CLI, "io.varve.client.internal..", "io.varve.testkit..")
+              CORE, NODE, PROTO, DEMO, CLI, "io.varve.client.internal..", "io.varve.testkit..")
           .as("the gateway sees the client's public packages only");
 
   private static final ArchRule CORE_SEES_NO_RATIS =
@@ -203,7 +205,7 @@ class ModuleDirectionsTest {
   private static final ArchRule NODE_SEES_NO_ROCKSDB =
       noClasses()
           .that()
-          .resideInAnyPackage(NODE, CLI)
+          .resideInAnyPackage(NODE, DEMO, CLI)
           .should()
           .dependOnClassesThat()
           .resideInAPackage(ROCKSDB)
@@ -221,11 +223,11 @@ class ModuleDirectionsTest {
   private static final ArchRule CLI_SEES_NO_RATIS =
       noClasses()
           .that()
-          .resideInAPackage(CLI)
+          .resideInAnyPackage(DEMO, CLI)
           .should()
           .dependOnClassesThat()
           .resideInAPackage(RATIS)
-          .as("the command line does not know Ratis");
+          .as("the demo and the command line do not know Ratis");
 
   private static final ArchRule CORE_IS_PURE =
       classes()

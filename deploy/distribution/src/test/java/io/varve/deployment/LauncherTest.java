@@ -82,7 +82,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"backup", "cli", "distribution"})
+  @ValueSource(strings = {"backup", "cli", "demo", "distribution"})
   void buildsWhenAModuleBelowDeployIsNewer(String module) throws Exception {
     assertThat(run("head").exit).isZero();
     Path pom = Files.createDirectories(tree.resolve("deploy").resolve(module)).resolve("pom.xml");

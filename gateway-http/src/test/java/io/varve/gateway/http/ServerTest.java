@@ -125,7 +125,7 @@ class ServerTest extends RouteTest {
         "/v1/source?source=a%0d%0aSet-Cookie:%20a=b",
         "/v1/events?filter=%0d%0aSet-Cookie:%20a=b",
         "/v1/%0d%0aSet-Cookie:%20a=b",
-        "/canvas%0d%0aSet-Cookie:%20a=b",
+        "/console%0d%0aSet-Cookie:%20a=b",
       })
   void requestCannotInjectResponseHeader(String target) throws IOException {
     String answer = rawGet(target, "Origin: https://x%0d%0aSet-Cookie: a=b");
@@ -138,9 +138,9 @@ class ServerTest extends RouteTest {
   void pathTraversalIsRejected() throws IOException {
     for (String target :
         new String[] {
-          "/canvas/../../problem/Problem.class",
+          "/console/../../problem/Problem.class",
           "/%2e%2e/openapi.json",
-          "/canvas/%2e%2e%2f%2e%2e%2fGateway.class",
+          "/console/%2e%2e%2f%2e%2e%2fGateway.class",
           "//openapi.json/..",
           "/test-pages/..%5c..%5cx",
           "/.hidden",

@@ -25,30 +25,30 @@ import java.util.Optional;
  * A real node and a gateway that can restart at the same address. Clients self-register and can use
  * the canvas's sources, but can paint only canvases whose name starts with {@code t-}.
  */
-final class GatewaySite implements AutoCloseable {
+public final class GatewaySite implements AutoCloseable {
   private final EmbeddedVarve varve = EmbeddedVarve.start();
   private final Path signingKeys;
   private final int port = Ports.reserve();
   private Optional<Gateway> gateway = Optional.empty();
 
-  GatewaySite(Path directory) {
+  public GatewaySite(Path directory) {
     signingKeys = directory.resolve("signing-keys.json");
     start();
   }
 
   /** Returns a localhost URI, which browsers treat as a secure context. */
-  URI uri() {
+  public URI uri() {
     return URI.create("http://localhost:" + port);
   }
 
   /** Stops the gateway and waits for its shutdown. */
-  void stop() {
+  public void stop() {
     gateway.ifPresent(Gateway::close);
     gateway = Optional.empty();
   }
 
   /** Starts a new gateway at the same address, unless one is running. */
-  void start() {
+  public void start() {
     start(Duration.ofMinutes(15));
   }
 
@@ -74,7 +74,7 @@ final class GatewaySite implements AutoCloseable {
   }
 
   /** Reads a source's events directly from the node. */
-  List<Event> events(String source) {
+  public List<Event> events(String source) {
     List<Event> events = new ArrayList<>();
     try (EventStream stream = varve.client().read(ReadOptions.ofSource(source))) {
       stream.forEach(events::add);

@@ -1,7 +1,7 @@
 package io.varve.cli.command;
 
-import io.varve.cli.demo.DemoPorts;
 import io.varve.cli.gateway.GatewayCallException;
+import io.varve.demo.DemoPorts;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package io.varve.cli.command;
 
-import io.varve.cli.demo.DemoPorts;
 import io.varve.client.TlsOptions;
 import io.varve.client.VarveClient;
 import io.varve.config.DurationText;
+import io.varve.demo.DemoPorts;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.tools.OrderedAppends;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.HttpStatus;
 import io.varve.cli.ReservedPorts;
+import io.varve.demo.DemoPorts;
 import io.varve.testing.Checkout;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
@@ -46,7 +47,7 @@ class TheatreTest {
 
   @BeforeEach
   void start() throws Exception {
-    NodePackages.install(Checkout.file("gateway-http/src/test/node/firefox"), browsers);
+    NodePackages.install(Checkout.file("deploy/demo/src/test/node/firefox"), browsers);
     demo =
         cli.start(
             "demo",

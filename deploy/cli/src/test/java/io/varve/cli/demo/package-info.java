@@ -1,4 +1,4 @@
-/** Tests of the package of the same name. */
+/** Browser tests of example applications that the command line runs. */
 @NullMarked
 package io.varve.cli.demo;
 

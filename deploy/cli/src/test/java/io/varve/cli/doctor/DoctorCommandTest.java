@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
 import io.varve.cli.ReservedPorts;
 import io.varve.cli.SharedCluster;
-import io.varve.cli.demo.DemoPorts;
+import io.varve.demo.DemoPorts;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.IdentityOptions;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.ReservedPorts;
-import io.varve.cli.demo.DemoPorts;
+import io.varve.demo.DemoPorts;
 import io.varve.gateway.Gateway;
 import io.varve.testing.Checkout;
 import io.varve.testing.Elections;

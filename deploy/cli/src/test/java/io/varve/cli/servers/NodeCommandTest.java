@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.cli.Cli;
 import io.varve.cli.HttpStatus;
 import io.varve.cli.ReservedPorts;
-import io.varve.cli.demo.DemoPorts;
+import io.varve.demo.DemoPorts;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import java.io.IOException;

@@ -1,8 +1,0 @@
-/**
- * The demo: three nodes in one process, sample histories, and a script that shows and checks
- * Varve's guarantees.
- */
-@NullMarked
-package io.varve.cli.demo;
-
-import org.jspecify.annotations.NullMarked;
