@@ -96,7 +96,7 @@ import io.varve.cli.transfer.ImportCommand;
 import io.varve.cli.verify.InspectCommand;
 import io.varve.cli.verify.VerifyCommand;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -106,57 +106,23 @@ import picocli.CommandLine.Model.CommandSpec;
  * than most commands run, and loads server classes.
  */
 final class Subcommands {
-  /** In the order that the help lists them. */
-  private static final List<Class<?>> ALL =
-      List.of(
-          DemoCommand.class,
-          NodeCommand.class,
-          GatewayCommand.class,
-          AppendCommand.class,
-          ReadCommand.class,
-          TailCommand.class,
-          SourceCommand.class,
-          HeadCommand.class,
-          LatestCommand.class,
-          LogCommand.class,
-          GroupCommand.class,
-          TimerCommand.class,
-          ShareCommand.class,
-          SchemaCommand.class,
-          IndexCommand.class,
-          EraseCommand.class,
-          RuleCommand.class,
-          TrimCommand.class,
-          ImportCommand.class,
-          ExportCommand.class,
-          VerifyCommand.class,
-          InspectCommand.class,
-          DoctorCommand.class,
-          BackupCommand.class,
-          RestoreCommand.class,
-          CertsCommand.class,
-          AccessCommand.class,
-          ClusterCommand.class,
-          TokenCommand.class,
-          BenchCommand.class,
-          CompletionCommand.class);
-
   private Subcommands() {}
 
   /** Adds the command in the first argument, or else all, with help-only stubs for unnamed ones. */
   static void addTo(
       CommandLine line, List<String> arguments, GlobalOptions globals, Console console) {
-    if (!arguments.isEmpty() && !arguments.contains("completion")) {
-      Object first = build(arguments.get(0), globals, console);
-      if (first != null) {
-        line.addSubcommand(first);
+    List<Entry> table = table(globals, console);
+    boolean completion = arguments.contains("completion");
+    for (Entry entry : table) {
+      if (!completion && arguments.indexOf(entry.command().name()) == 0) {
+        line.addSubcommand(entry.factory().get());
         return;
       }
     }
-    for (Class<?> type : ALL) {
-      Command command = type.getAnnotation(Command.class);
-      if (arguments.contains(command.name()) || arguments.contains("completion")) {
-        line.addSubcommand(build(command.name(), globals, console));
+    for (Entry entry : table) {
+      Command command = entry.command();
+      if (completion || arguments.contains(command.name())) {
+        line.addSubcommand(entry.factory().get());
       } else {
         CommandSpec listed = CommandSpec.create().name(command.name());
         listed.usageMessage().description(command.description());
@@ -165,118 +131,147 @@ final class Subcommands {
     }
   }
 
-  /** Null if there is no such command. */
-  private static @Nullable Object build(String name, GlobalOptions globals, Console console) {
-    return switch (name) {
-      case "demo" -> new DemoCommand(globals, console);
-      case "node" -> new NodeCommand(console);
-      case "gateway" -> new GatewayCommand(console);
-      case "append" -> new AppendCommand(globals, console);
-      case "read" -> new ReadCommand(globals, console);
-      case "tail" -> new TailCommand(globals, console);
-      case "source" -> new SourceCommand(globals, console);
-      case "head" -> new HeadCommand(globals, console);
-      case "latest" -> new LatestCommand(globals, console);
-      case "log" ->
-          new CommandLine(new LogCommand())
-              .addSubcommand(new LogCreateCommand(globals, console))
-              .addSubcommand(new LogListCommand(globals, console))
-              .addSubcommand(new LogDescribeCommand(globals, console))
-              .addSubcommand(new LogLimitCommand(globals, console))
-              .addSubcommand(new LogRestoreCommand(globals, console))
-              .addSubcommand(new LogMoveCommand(globals, console))
-              .addSubcommand(new LogDropCommand(globals, console));
-      case "group" ->
-          new CommandLine(new GroupCommand())
-              .addSubcommand(new GroupCreateCommand(globals, console))
-              .addSubcommand(new GroupUpdateCommand(globals, console))
-              .addSubcommand(new GroupListCommand(globals, console))
-              .addSubcommand(new GroupDescribeCommand(globals, console))
-              .addSubcommand(new GroupConsumeCommand(globals, console))
-              .addSubcommand(new GroupForwardCommand(globals, console))
-              .addSubcommand(new GroupResumeCommand(globals, console))
-              .addSubcommand(new GroupSkipCommand(globals, console))
-              .addSubcommand(new GroupRewindCommand(globals, console))
-              .addSubcommand(new GroupDeleteCommand(globals, console));
-      case "schema" ->
-          new CommandLine(new SchemaCommand())
-              .addSubcommand(new SchemaAddCommand(globals, console))
-              .addSubcommand(new SchemaListCommand(globals, console))
-              .addSubcommand(new SchemaCheckCommand(globals, console))
-              .addSubcommand(new SchemaModeCommand(globals, console));
-      case "index" ->
-          new CommandLine(new IndexCommand())
-              .addSubcommand(new IndexCreateCommand(globals, console))
-              .addSubcommand(new IndexListCommand(globals, console))
-              .addSubcommand(new IndexDropCommand(globals, console));
-      case "erase" ->
-          new CommandLine(new EraseCommand(globals, console))
-              .addSubcommand(new EraseStatusCommand(globals, console));
-      case "timer" ->
-          new CommandLine(new TimerCommand())
-              .addSubcommand(new TimerSetCommand(globals, console))
-              .addSubcommand(new TimerCancelCommand(globals, console))
-              .addSubcommand(new TimerListCommand(globals, console))
-              .addSubcommand(new TimerImportCommand(globals, console))
-              .addSubcommand(new TimerPauseCommand(globals, console))
-              .addSubcommand(new TimerResumeCommand(globals, console));
-      case "share" ->
-          new CommandLine(new ShareCommand())
-              .addSubcommand(new ShareAddCommand(globals, console))
-              .addSubcommand(new ShareRemoveCommand(globals, console))
-              .addSubcommand(new ShareListCommand(globals, console));
-      case "rule" ->
-          new CommandLine(new RuleCommand())
-              .addSubcommand(new RuleSetCommand(globals, console))
-              .addSubcommand(new RuleListCommand(globals, console))
-              .addSubcommand(new RuleRemoveCommand(globals, console));
-      case "trim" -> new TrimCommand(globals, console);
-      case "import" -> new ImportCommand(globals, console);
-      case "export" -> new ExportCommand(globals, console);
-      case "verify" -> new VerifyCommand(globals, console);
-      case "inspect" -> new InspectCommand(globals, console);
-      case "doctor" -> new DoctorCommand(globals, console);
-      case "backup" ->
-          new CommandLine(new BackupCommand(globals, console))
-              .addSubcommand(new BackupListCommand(globals, console))
-              .addSubcommand(new BackupVerifyCommand(globals, console))
-              .addSubcommand(new BackupDeleteCommand(globals, console))
-              .addSubcommand(new BackupKeygenCommand(globals, console));
-      case "restore" -> new RestoreCommand(globals, console);
-      case "certs" -> new CertsCommand(globals, console);
-      case "access" ->
-          new CommandLine(new AccessCommand())
-              .addSubcommand(new AccessCreateCommand(globals, console))
-              .addSubcommand(new AccessListCommand(globals, console))
-              .addSubcommand(new AccessRevokeCommand(globals, console));
-      case "cluster" ->
-          new CommandLine(new ClusterCommand())
-              .addSubcommand(new ClusterDescribeCommand(globals, console))
-              .addSubcommand(new ClusterAddCommand(globals, console))
-              .addSubcommand(new ClusterRemoveCommand(globals, console))
-              .addSubcommand(new ClusterReplaceCommand(globals, console))
-              .addSubcommand(new ClusterPromoteCommand(globals, console))
-              .addSubcommand(new ClusterTransferLeaderCommand(globals, console))
-              .addSubcommand(new ClusterActivateCommand(globals, console));
-      case "token" ->
-          new CommandLine(new TokenCommand())
-              .addSubcommand(new TokenGetCommand(globals, console))
-              .addSubcommand(new TokenKeygenCommand(globals, console))
-              .addSubcommand(new TokenRegisterCommand(globals, console))
-              .addSubcommand(new TokenGrantCommand(globals, console))
-              .addSubcommand(new TokenRevokeCommand(globals, console))
-              .addSubcommand(new TokenListCommand(globals, console));
-      case "bench" ->
-          new CommandLine(new BenchCommand())
-              .addSubcommand(new BenchAppendCommand(globals, console))
-              .addSubcommand(new BenchReadCommand(globals, console))
-              .addSubcommand(new BenchCommandCommand(globals, console))
-              .addSubcommand(new BenchSubscribeCommand(globals, console))
-              .addSubcommand(new BenchDrainCommand(globals, console))
-              .addSubcommand(new BenchGatewayCommand(globals, console));
-      case "completion" -> new CompletionCommand(console);
+  /** Every command, in the order that the help lists them. */
+  private static List<Entry> table(GlobalOptions globals, Console console) {
+    return List.of(
+        new Entry(DemoCommand.class, () -> new DemoCommand(globals, console)),
+        new Entry(NodeCommand.class, () -> new NodeCommand(console)),
+        new Entry(GatewayCommand.class, () -> new GatewayCommand(console)),
+        new Entry(AppendCommand.class, () -> new AppendCommand(globals, console)),
+        new Entry(ReadCommand.class, () -> new ReadCommand(globals, console)),
+        new Entry(TailCommand.class, () -> new TailCommand(globals, console)),
+        new Entry(SourceCommand.class, () -> new SourceCommand(globals, console)),
+        new Entry(HeadCommand.class, () -> new HeadCommand(globals, console)),
+        new Entry(LatestCommand.class, () -> new LatestCommand(globals, console)),
+        new Entry(
+            LogCommand.class,
+            () ->
+                new CommandLine(new LogCommand())
+                    .addSubcommand(new LogCreateCommand(globals, console))
+                    .addSubcommand(new LogListCommand(globals, console))
+                    .addSubcommand(new LogDescribeCommand(globals, console))
+                    .addSubcommand(new LogLimitCommand(globals, console))
+                    .addSubcommand(new LogRestoreCommand(globals, console))
+                    .addSubcommand(new LogMoveCommand(globals, console))
+                    .addSubcommand(new LogDropCommand(globals, console))),
+        new Entry(
+            GroupCommand.class,
+            () ->
+                new CommandLine(new GroupCommand())
+                    .addSubcommand(new GroupCreateCommand(globals, console))
+                    .addSubcommand(new GroupUpdateCommand(globals, console))
+                    .addSubcommand(new GroupListCommand(globals, console))
+                    .addSubcommand(new GroupDescribeCommand(globals, console))
+                    .addSubcommand(new GroupConsumeCommand(globals, console))
+                    .addSubcommand(new GroupForwardCommand(globals, console))
+                    .addSubcommand(new GroupResumeCommand(globals, console))
+                    .addSubcommand(new GroupSkipCommand(globals, console))
+                    .addSubcommand(new GroupRewindCommand(globals, console))
+                    .addSubcommand(new GroupDeleteCommand(globals, console))),
+        new Entry(
+            TimerCommand.class,
+            () ->
+                new CommandLine(new TimerCommand())
+                    .addSubcommand(new TimerSetCommand(globals, console))
+                    .addSubcommand(new TimerCancelCommand(globals, console))
+                    .addSubcommand(new TimerListCommand(globals, console))
+                    .addSubcommand(new TimerImportCommand(globals, console))
+                    .addSubcommand(new TimerPauseCommand(globals, console))
+                    .addSubcommand(new TimerResumeCommand(globals, console))),
+        new Entry(
+            ShareCommand.class,
+            () ->
+                new CommandLine(new ShareCommand())
+                    .addSubcommand(new ShareAddCommand(globals, console))
+                    .addSubcommand(new ShareRemoveCommand(globals, console))
+                    .addSubcommand(new ShareListCommand(globals, console))),
+        new Entry(
+            SchemaCommand.class,
+            () ->
+                new CommandLine(new SchemaCommand())
+                    .addSubcommand(new SchemaAddCommand(globals, console))
+                    .addSubcommand(new SchemaListCommand(globals, console))
+                    .addSubcommand(new SchemaCheckCommand(globals, console))
+                    .addSubcommand(new SchemaModeCommand(globals, console))),
+        new Entry(
+            IndexCommand.class,
+            () ->
+                new CommandLine(new IndexCommand())
+                    .addSubcommand(new IndexCreateCommand(globals, console))
+                    .addSubcommand(new IndexListCommand(globals, console))
+                    .addSubcommand(new IndexDropCommand(globals, console))),
+        new Entry(
+            EraseCommand.class,
+            () ->
+                new CommandLine(new EraseCommand(globals, console))
+                    .addSubcommand(new EraseStatusCommand(globals, console))),
+        new Entry(
+            RuleCommand.class,
+            () ->
+                new CommandLine(new RuleCommand())
+                    .addSubcommand(new RuleSetCommand(globals, console))
+                    .addSubcommand(new RuleListCommand(globals, console))
+                    .addSubcommand(new RuleRemoveCommand(globals, console))),
+        new Entry(TrimCommand.class, () -> new TrimCommand(globals, console)),
+        new Entry(ImportCommand.class, () -> new ImportCommand(globals, console)),
+        new Entry(ExportCommand.class, () -> new ExportCommand(globals, console)),
+        new Entry(VerifyCommand.class, () -> new VerifyCommand(globals, console)),
+        new Entry(InspectCommand.class, () -> new InspectCommand(globals, console)),
+        new Entry(DoctorCommand.class, () -> new DoctorCommand(globals, console)),
+        new Entry(
+            BackupCommand.class,
+            () ->
+                new CommandLine(new BackupCommand(globals, console))
+                    .addSubcommand(new BackupListCommand(globals, console))
+                    .addSubcommand(new BackupVerifyCommand(globals, console))
+                    .addSubcommand(new BackupDeleteCommand(globals, console))
+                    .addSubcommand(new BackupKeygenCommand(globals, console))),
+        new Entry(RestoreCommand.class, () -> new RestoreCommand(globals, console)),
+        new Entry(CertsCommand.class, () -> new CertsCommand(globals, console)),
+        new Entry(
+            AccessCommand.class,
+            () ->
+                new CommandLine(new AccessCommand())
+                    .addSubcommand(new AccessCreateCommand(globals, console))
+                    .addSubcommand(new AccessListCommand(globals, console))
+                    .addSubcommand(new AccessRevokeCommand(globals, console))),
+        new Entry(
+            ClusterCommand.class,
+            () ->
+                new CommandLine(new ClusterCommand())
+                    .addSubcommand(new ClusterDescribeCommand(globals, console))
+                    .addSubcommand(new ClusterAddCommand(globals, console))
+                    .addSubcommand(new ClusterRemoveCommand(globals, console))
+                    .addSubcommand(new ClusterReplaceCommand(globals, console))
+                    .addSubcommand(new ClusterPromoteCommand(globals, console))
+                    .addSubcommand(new ClusterTransferLeaderCommand(globals, console))
+                    .addSubcommand(new ClusterActivateCommand(globals, console))),
+        new Entry(
+            TokenCommand.class,
+            () ->
+                new CommandLine(new TokenCommand())
+                    .addSubcommand(new TokenGetCommand(globals, console))
+                    .addSubcommand(new TokenKeygenCommand(globals, console))
+                    .addSubcommand(new TokenRegisterCommand(globals, console))
+                    .addSubcommand(new TokenGrantCommand(globals, console))
+                    .addSubcommand(new TokenRevokeCommand(globals, console))
+                    .addSubcommand(new TokenListCommand(globals, console))),
+        new Entry(
+            BenchCommand.class,
+            () ->
+                new CommandLine(new BenchCommand())
+                    .addSubcommand(new BenchAppendCommand(globals, console))
+                    .addSubcommand(new BenchReadCommand(globals, console))
+                    .addSubcommand(new BenchCommandCommand(globals, console))
+                    .addSubcommand(new BenchSubscribeCommand(globals, console))
+                    .addSubcommand(new BenchDrainCommand(globals, console))
+                    .addSubcommand(new BenchGatewayCommand(globals, console))),
+        new Entry(CompletionCommand.class, () -> new CompletionCommand(console)));
+  }
 
-      default -> null;
-    };
+  private record Entry(Class<?> type, Supplier<Object> factory) {
+    Command command() {
+      return type.getAnnotation(Command.class);
+    }
   }
 }

@@ -9,46 +9,28 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that these commands have examples in their help, and that the examples parse. */
+/** Checks that commands have examples in their help, and that the examples parse. */
 class HelpExamplesTest {
+  private static final List<String> WITHOUT_EXAMPLES =
+      List.of(
+          "demo",
+          "node",
+          "gateway",
+          "completion",
+          "bench append",
+          "bench read",
+          "bench command",
+          "bench subscribe",
+          "bench drain");
+
+  static List<String> commands() {
+    return CommandNames.all().stream().filter(name -> !WITHOUT_EXAMPLES.contains(name)).toList();
+  }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "append",
-        "read",
-        "tail",
-        "source",
-        "head",
-        "latest",
-        "import",
-        "export",
-        "verify",
-        "restore",
-        "cluster describe",
-        "cluster add",
-        "cluster remove",
-        "cluster replace",
-        "cluster promote",
-        "cluster transfer-leader",
-        "group forward",
-        "index create",
-        "index list",
-        "index drop",
-        "certs",
-        "access create",
-        "access list",
-        "access revoke",
-        "token get",
-        "token keygen",
-        "token register",
-        "token grant",
-        "token revoke",
-        "token list",
-        "bench gateway"
-      })
+  @MethodSource("commands")
   void helpExamplesParse(String command) throws Exception {
     List<String> examples =
         new Cli()
@@ -60,8 +42,8 @@ class HelpExamplesTest {
     for (String example : examples) {
       List<String> words = new ArrayList<>(words(example.split(" [|>#] | >|  #", 2)[0]));
       assertThat(words.remove(0)).isEqualTo("varve");
-      // With --help, the arguments are parsed but the command does not run.
-      words.add("--help");
+      // With --help before any "--", the arguments are parsed but the command does not run.
+      words.add(words.contains("--") ? words.indexOf("--") : words.size(), "--help");
       Cli.Result result = new Cli().run(words.toArray(String[]::new));
       assertThat(result.exit()).as(example + "\n" + result.err()).isZero();
     }
