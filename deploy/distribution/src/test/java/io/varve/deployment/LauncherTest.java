@@ -38,7 +38,10 @@ class LauncherTest {
   @BeforeEach
   void layOut() throws IOException {
     tree = Files.createDirectories(directory.resolve("a source tree"));
-    Files.copy(Checkout.file("varve"), tree.resolve("varve"));
+    Files.createDirectory(tree.resolve("deploy"));
+    for (String script : List.of("varve", "deploy/build-if-stale.sh")) {
+      Files.copy(Checkout.file(script), tree.resolve(script));
+    }
     Files.writeString(tree.resolve("pom.xml"), "<project/>");
     Files.createDirectories(tree.resolve("node/src/main/java"));
     Files.writeString(tree.resolve("node/pom.xml"), "<project/>");
