@@ -100,9 +100,9 @@ public final class VarveNode implements AutoCloseable {
     metrics = operations.metrics();
     cluster = open(ClusterNode.start(config.cluster(), halt, metrics, config.pipeline().clock()));
     validator = new AppendValidator(config.limits());
-    gates = new LogGates(cluster.reader(), cluster.logs(), validator, cluster::ready);
+    gates = new LogGates(cluster.logs(), validator, cluster::ready);
     schemas = new SchemaCatalog(cluster.reader());
-    leader = new LeaderContext(cluster, cluster.reader(), cluster.logs(), cluster.clock());
+    leader = new LeaderContext(cluster, cluster.logs(), cluster.clock());
 
     open(startScrub()).measure(metrics);
     rules = new RuleChanges(leader);
@@ -201,8 +201,7 @@ public final class VarveNode implements AutoCloseable {
   }
 
   private LogReads newReads() {
-    return new LogReads(
-        cluster.reader(), cluster.logs(), cluster, validator, gates::logIdentity, config.reads());
+    return new LogReads(cluster.logs(), cluster, validator, gates::logIdentity, config.reads());
   }
 
   private void registerMetrics() {

@@ -99,7 +99,7 @@ public final class LocalNode implements AutoCloseable {
     Bounds bounds = change.apply(Bounds.defaults());
     raft = new LocalReplicator(directory, bounds.dedupWindow());
     AppendValidator validator = new AppendValidator(bounds.limits());
-    LogGates gate = new LogGates(raft.reader(), raft.logs(), validator, ready::get);
+    LogGates gate = new LogGates(raft.logs(), validator, ready::get);
     SchemaCatalog schemas = new SchemaCatalog(raft.reader());
     pipeline =
         AppendPipeline.start(raft, new SchemaGuard(schemas, metrics), bounds.pipeline(), metrics);
@@ -113,15 +113,12 @@ public final class LocalNode implements AutoCloseable {
             LocalNode::connect,
             bounds.routing(),
             RoutingClock.system());
-    reads =
-        new LogReads(
-            raft.reader(), raft.logs(), raft, validator, gate::logIdentity, bounds.reads());
+    reads = new LogReads(raft.logs(), raft, validator, gate::logIdentity, bounds.reads());
     reads.measure(metrics);
     router.measure(metrics);
     raft.onHeadMoved(reads::headMoved);
     health = HealthMonitor.start(ready::get, Duration.ofMillis(5));
-    LeaderContext leader =
-        new LeaderContext(raft, raft.reader(), raft.logs(), InstantSource.system());
+    LeaderContext leader = new LeaderContext(raft, raft.logs(), InstantSource.system());
     groups = GroupManager.start(leader, Scheduler.SYSTEM, metrics);
     raft.onHeadMoved(groups::headMoved);
     var cluster =

@@ -198,9 +198,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
 
   @Override
   public Optional<LogReader> readerOf(String log) {
-    return log.isEmpty()
-        ? Optional.of(reader())
-        : logs().find(log).filter(found -> !found.dropped()).map(logs()::reader);
+    return logs().readable(log);
   }
 
   /** Activates the newest format level. */

@@ -33,6 +33,16 @@ public final class LogNames {
     return name.isEmpty() || name.equals(DEFAULT);
   }
 
+  /** The name of the log that a request, command or stored key selects. */
+  public static String decode(String name) {
+    return name.isEmpty() ? DEFAULT : name;
+  }
+
+  /** A name as commands and stored keys spell it: empty for the default log. */
+  public static String encode(String name) {
+    return name.equals(DEFAULT) ? "" : name;
+  }
+
   /** Whether an entry is a prefix rather than an exact name. The empty prefix matches all logs. */
   public static boolean isPrefix(String named) {
     return named.isEmpty() || ".-_".indexOf(named.charAt(named.length() - 1)) >= 0;
@@ -40,7 +50,7 @@ public final class LogNames {
 
   /** Whether any entry matches the log; an empty log name means the default log. */
   public static boolean include(List<String> named, String log) {
-    String wanted = log.isEmpty() ? DEFAULT : log;
+    String wanted = decode(log);
     for (String one : named) {
       if (isPrefix(one) ? wanted.startsWith(one) : wanted.equals(one)) {
         return true;

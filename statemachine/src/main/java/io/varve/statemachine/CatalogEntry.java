@@ -5,9 +5,9 @@ import io.varve.proto.v1.MoveState;
 import io.varve.sources.LogNames;
 
 /**
- * The catalog entry of a non-default log.
+ * The catalog entry of a log.
  *
- * @param number the log's number in keys, from 1 in order of creation
+ * @param number the log's number in keys, in order of creation
  * @param createdMicros the creation time, in microseconds since 1970
  * @param dropped whether the log was dropped; its name stays reserved
  * @param move what this cluster has of the log, unless it was dropped
@@ -18,7 +18,7 @@ public record CatalogEntry(
   public static final LogMove NEVER_MOVED =
       LogMove.newBuilder().setState(MoveState.MOVE_STATE_OPEN).build();
 
-  /** Stands for the default log, which is not in the catalog. */
+  /** The default log's entry, which never changes and is not stored. */
   public static final CatalogEntry DEFAULT =
       new CatalogEntry(LogNames.DEFAULT, 0, 0, false, NEVER_MOVED);
 
@@ -27,6 +27,10 @@ public record CatalogEntry(
 
   public CatalogEntry with(LogMove next) {
     return new CatalogEntry(name, number, createdMicros, dropped, next);
+  }
+
+  public boolean isDefault() {
+    return name.equals(LogNames.DEFAULT);
   }
 
   /** Whether the log takes changes. */

@@ -7,13 +7,21 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A store's non-default logs, as this node has applied them. A log that is not being read takes no
- * memory here. Thread-safe.
+ * A store's logs, as this node has applied them. A log that is not being read takes no memory here.
+ * Thread-safe.
  */
 public interface LogCatalog {
 
-  /** Finds a log by name, even if it was dropped. */
+  /** Finds a log by name, even if it was dropped. The empty name selects the default log. */
   Optional<CatalogEntry> find(String name);
+
+  /** The reader of a log that this cluster serves, which may be a system log. */
+  default Optional<LogReader> readable(String name) {
+    return find(name).filter(CatalogEntry::isReadable).map(this::reader);
+  }
+
+  /** The reader of the default log, which also holds the cluster's system records. */
+  LogReader defaultLog();
 
   /**
    * Lists logs in name order, except system logs.
@@ -28,7 +36,12 @@ public interface LogCatalog {
     return list(prefix, after, max, CatalogEntry::isReadable);
   }
 
-  /** The number of readable logs, except system logs. */
+  /** Lists all readable logs. */
+  default List<CatalogEntry> all() {
+    return list("", "", Integer.MAX_VALUE);
+  }
+
+  /** The number of readable logs, except system logs and the default log. */
   long count();
 
   /** About how many bytes a log's events take, in the store's files and memory. */

@@ -34,7 +34,7 @@ public final class StoredGroups {
 
   /** The group that delivered a reaction's event; empty if it is deleted or in another cluster. */
   public static Optional<Group> of(Reaction reaction, LogCatalog logs) {
-    String log = LogNames.isDefault(reaction.getLog()) ? LogNames.DEFAULT : reaction.getLog();
+    String log = LogNames.decode(reaction.getLog());
     return logs.find(LogNames.GROUPS)
         .map(logs::reader)
         .flatMap(

@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -209,9 +208,8 @@ public final class EmbeddedVarve implements AutoCloseable {
     LogCatalog logs = node.cluster().logs();
     await(
         () ->
-            Stream.concat(
-                    Stream.of(node.cluster().reader()),
-                    logs.list("", "", Integer.MAX_VALUE).stream().map(logs::reader))
+            logs.all().stream()
+                .map(logs::reader)
                 .filter(log -> !log.timersPaused())
                 .flatMap(log -> log.timerState().stream())
                 .allMatch(timers -> timers.next().dueMicros() > micros));

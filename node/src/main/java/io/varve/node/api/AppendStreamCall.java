@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
+import io.varve.node.routing.Destination;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.wire.Errors;
 import io.varve.proto.features.Feature;
@@ -130,7 +131,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
     Optional<Error> denied = caller.flatMap(known -> known.check(log, sent));
     LogGates.Admitted admitted =
         denied.isPresent()
-            ? new LogGates.Admitted(LogGates.unknown(log), denied)
+            ? new LogGates.Admitted(Destination.UNDISCLOSED, denied)
             : gates.admit(log, identity, sent, fromGateway);
     if (admitted.refusal().isPresent()) {
       session.refuse(admitted.destination(), admitted.refusal().get());

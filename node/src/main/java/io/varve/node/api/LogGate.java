@@ -11,6 +11,7 @@ import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.FieldFilters;
+import io.varve.sources.LogNames;
 import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
@@ -31,11 +32,6 @@ final class LogGate {
   private final RestoreHistory lineage;
   private volatile ByteString identity = ByteString.EMPTY;
 
-  /**
-   * The gate of a log.
-   *
-   * @param name empty = the default log
-   */
   LogGate(String name, LogReader reader, AppendValidator validator, ActiveLevel activeLevel) {
     this.activeLevel = activeLevel;
     this.name = name;
@@ -55,7 +51,7 @@ final class LogGate {
   }
 
   Destination destination() {
-    return name.isEmpty() ? Destination.DEFAULT : new Destination(name, logIdentity());
+    return LogNames.isDefault(name) ? Destination.DEFAULT : new Destination(name, logIdentity());
   }
 
   /**
@@ -167,7 +163,7 @@ final class LogGate {
         return Optional.of(
             Errors.invalid(field, field + " is " + type + ", which only Varve itself writes"));
       }
-      if (!log.isEmpty() && SystemSource.hasRecords(source)) {
+      if (!LogNames.isDefault(log) && SystemSource.hasRecords(source)) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             Errors.of(

@@ -12,7 +12,6 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.Optional;
@@ -49,13 +48,15 @@ public final class LogGates {
           .expireAfterAccess(Duration.ofMinutes(1))
           .build();
 
-  public LogGates(
-      LogReader defaultLog, LogCatalog logs, AppendValidator validator, BooleanSupplier caughtUp) {
-    this.level = new ActiveLevel(defaultLog, caughtUp);
+  public LogGates(LogCatalog logs, AppendValidator validator, BooleanSupplier caughtUp) {
+    this.level = new ActiveLevel(logs.defaultLog(), caughtUp);
     this.logs = logs;
     this.validator = validator;
     this.defaultLog =
-        new Known(new LogGate("", defaultLog, validator, level), CatalogEntry.DEFAULT, 0);
+        new Known(
+            new LogGate(LogNames.DEFAULT, logs.defaultLog(), validator, level),
+            CatalogEntry.DEFAULT,
+            0);
   }
 
   /** The default log's identity; empty while this node does not know it. */
@@ -125,7 +126,6 @@ public final class LogGates {
    * @param fromGateway whether the caller may use gateway-only operations
    */
   Admitted admit(String name, ByteString expectedIdentity, Append append, boolean fromGateway) {
-    Destination unknown = unknown(name);
     try {
       Optional<Known> known = find(name);
       if (known.isPresent()) {
@@ -140,26 +140,21 @@ public final class LogGates {
       if (!canExist(name)
           || level.whyInactive(Capability.LOGS).isPresent()
           || logs.find(name).filter(log -> log.dropped() || log.hasMoved()).isPresent()) {
-        return new Admitted(unknown, Optional.of(notReadable(name)));
+        return new Admitted(Destination.UNDISCLOSED, Optional.of(notReadable(name)));
       }
       if (!expectedIdentity.isEmpty()) {
         return new Admitted(
-            unknown,
+            Destination.UNDISCLOSED,
             Optional.of(
                 Errors.of(
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "this node cannot check log_identity: it does not know the log")));
       }
-      return new Admitted(unknown, defaultGate().checkContent(name, append, fromGateway));
+      return new Admitted(
+          new Destination(name, ByteString.EMPTY),
+          defaultGate().checkContent(name, append, fromGateway));
     } catch (RuntimeException e) {
-      return new Admitted(unknown, Optional.of(Errors.of(e)));
+      return new Admitted(Destination.UNDISCLOSED, Optional.of(Errors.of(e)));
     }
-  }
-
-  /**
-   * Returns a destination without a log identity, so the response reveals nothing about the log.
-   */
-  static Destination unknown(String name) {
-    return new Destination(name.isEmpty() ? LogNames.DEFAULT : name, ByteString.EMPTY);
   }
 }

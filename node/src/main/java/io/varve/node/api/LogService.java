@@ -50,6 +50,7 @@ import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.proto.v1.WatchLogsRequest;
 import io.varve.proto.v1.WatchLogsResponse;
+import io.varve.sources.LogNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -164,7 +165,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   public void listLogs(ListLogsRequest request, StreamObserver<ListLogsResponse> responses) {
     List<String> visible = CallContext.visibleLogs().ofToken();
     answer(
-        "",
+        LogNames.DEFAULT,
         gate -> gate.checkRead(ByteString.EMPTY),
         deadline -> reads.logs(request, visible, deadline),
         responses);
@@ -174,7 +175,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   public void watchLogs(WatchLogsRequest request, StreamObserver<WatchLogsResponse> responses) {
     List<String> visible = CallContext.visibleLogs().ofToken();
     stream(
-        "",
+        LogNames.DEFAULT,
         ByteString.EMPTY,
         (sink, deadline) -> reads.watch(request, visible, sink, deadline),
         responses);
@@ -248,7 +249,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   public void checkRevocation(
       CheckRevocationRequest request, StreamObserver<CheckRevocationResponse> responses) {
     answer(
-        "",
+        LogNames.DEFAULT,
         gate -> gate.checkRead(ByteString.EMPTY),
         deadline -> reads.checkRevocation(request, deadline),
         responses);

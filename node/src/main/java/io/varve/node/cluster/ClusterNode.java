@@ -51,7 +51,6 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.AppendOutcome;
-import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogClosedException;
@@ -382,7 +381,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return store.reader();
   }
 
-  /** Gives access to the non-default logs. */
+  /** Gives access to all logs. */
   public LogCatalog logs() {
     return store.logs();
   }
@@ -802,8 +801,6 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
 
   @Override
   public Optional<LogReader> readerOf(String log) {
-    return log.isEmpty()
-        ? Optional.of(reader())
-        : logs().find(log).filter(CatalogEntry::isReadable).map(logs()::reader);
+    return logs().readable(log);
   }
 }

@@ -91,9 +91,7 @@ final class BacklogMetrics implements AutoCloseable {
     try {
       shown =
           leader.leads()
-              ? GroupRecords.of(leader.defaultLog(), leader.logs())
-                  .map(this::look)
-                  .orElse(List.of())
+              ? GroupRecords.of(leader.logs()).map(this::look).orElse(List.of())
               : List.of();
     } catch (ErrorException | StoreException e) {
       LOG.debug("group metrics were not updated", e);

@@ -23,7 +23,7 @@ final class BlockedNotices {
 
   /** The groups' names. Call after the erasure. */
   static Stream<String> groups(GroupRecords records, EraseRequest erasure) {
-    String name = LogNames.isDefault(erasure.getLog()) ? LogNames.DEFAULT : erasure.getLog();
+    String name = LogNames.decode(erasure.getLog());
     Optional<LogReader> log = records.log(name);
     if (log.isEmpty()) {
       return Stream.empty();

@@ -1,6 +1,5 @@
 package io.varve.node.groups;
 
-import com.google.common.collect.Sets;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
@@ -10,7 +9,6 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
-import io.varve.sources.LogNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -48,7 +46,6 @@ final class Coordinator {
   private long lastNanos;
   private long seenIndex;
   private long seenMoveEpoch;
-  private long seenDefaultChanges;
 
   /**
    * Creates a coordinator without running groups.
@@ -102,7 +99,7 @@ final class Coordinator {
   }
 
   private void requireHere(ConsumerSession worker) {
-    worker.reach.only().filter(log -> !LogNames.isDefault(log)).ifPresent(leader::requireHere);
+    worker.reach.only().ifPresent(leader::requireHere);
   }
 
   /** Sends the consumers of single logs after those that have moved. */
@@ -161,8 +158,7 @@ final class Coordinator {
   Optional<Group> find(GroupKey key) {
     leader.requireLead();
     leader.requireLevel(Capability.GROUPS);
-    return GroupRecords.of(leader.defaultLog(), leader.logs())
-        .flatMap(records -> records.find(key));
+    return GroupRecords.of(leader.logs()).flatMap(records -> records.find(key));
   }
 
   /** Returns the writer of the groups log, which must exist. */
@@ -170,7 +166,7 @@ final class Coordinator {
     GroupJournal begun = journal;
     if (begun == null) {
       leader.requireLead();
-      GroupRecords records = GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow();
+      GroupRecords records = GroupRecords.of(leader.logs()).orElseThrow();
       begun = new GroupJournal(leader, records);
       journal = begun;
       // A former leader may have stopped partway through a deletion.
@@ -253,19 +249,8 @@ final class Coordinator {
   /** The logs changed since the last round; empty if unknown. */
   private Optional<Set<String>> moved() {
     long index = leader.defaultLog().appliedIndex();
-    // An expiry does not move the head.
-    long changes = leader.defaultLog().head() + leader.defaultLog().gone().expired();
-    Optional<Set<String>> moved =
-        leader
-            .logs()
-            .changedAfter(seenIndex)
-            .map(
-                names ->
-                    changes == seenDefaultChanges
-                        ? names
-                        : Sets.union(names, Set.of(LogNames.DEFAULT)));
+    Optional<Set<String>> moved = leader.logs().changedAfter(seenIndex);
     seenIndex = index;
-    seenDefaultChanges = changes;
     return moved;
   }
 }

@@ -66,8 +66,7 @@ final class GroupChanges {
     if (existing.isPresent()) {
       return createExisting(key, existing.get(), wanted, request);
     }
-    if (!key.isPrefix()
-        && LeaderContext.find(key.logs(), leader.defaultLog(), leader.logs()).isEmpty()) {
+    if (!key.isPrefix() && leader.logs().readable(key.logs()).isEmpty()) {
       throw new ErrorException(Errors.noLog(key.logs()));
     }
     leader.requireCapacity();

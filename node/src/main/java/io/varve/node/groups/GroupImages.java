@@ -8,7 +8,6 @@ import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Group;
 import io.varve.sources.GroupFilters;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredGroups;
 import java.util.Comparator;
 import java.util.List;
@@ -20,8 +19,8 @@ public final class GroupImages {
   private GroupImages() {}
 
   /** The prefix groups that deliver a log of this name. */
-  public static List<Group> prefixGroups(LogReader defaultLog, LogCatalog logs, String log) {
-    return GroupRecords.of(defaultLog, logs)
+  public static List<Group> prefixGroups(LogCatalog logs, String log) {
+    return GroupRecords.of(logs)
         .map(records -> records.ofPrefixesOf(log).toList())
         .orElse(List.of());
   }
@@ -32,9 +31,8 @@ public final class GroupImages {
    * @param as the log's name in the image
    * @param after the {@link #key} of the previous group, or empty
    */
-  public static Optional<ImageGroup> next(
-      LogReader defaultLog, LogCatalog logs, String log, String as, String after) {
-    return GroupRecords.of(defaultLog, logs)
+  public static Optional<ImageGroup> next(LogCatalog logs, String log, String as, String after) {
+    return GroupRecords.of(logs)
         .flatMap(
             records ->
                 groups(records, log, as)
@@ -44,9 +42,8 @@ public final class GroupImages {
   }
 
   /** The names of the groups whose progress a copy of a log keeps, among these prefix groups. */
-  public static List<String> names(
-      LogReader defaultLog, LogCatalog logs, String log, List<Group> prefixGroups) {
-    return GroupRecords.of(defaultLog, logs).stream()
+  public static List<String> names(LogCatalog logs, String log, List<Group> prefixGroups) {
+    return GroupRecords.of(logs).stream()
         .flatMap(records -> groups(records, log, log))
         .filter(
             group ->
@@ -57,8 +54,8 @@ public final class GroupImages {
   }
 
   /** Whether a group's progress in a log has former filters, which older releases would ignore. */
-  public static boolean hasFormerFilters(LogReader defaultLog, LogCatalog logs, String log) {
-    return GroupRecords.of(defaultLog, logs).stream()
+  public static boolean hasFormerFilters(LogCatalog logs, String log) {
+    return GroupRecords.of(logs).stream()
         .flatMap(
             records ->
                 groups(records, log, log)

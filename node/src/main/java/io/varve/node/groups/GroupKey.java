@@ -15,10 +15,7 @@ import io.varve.statemachine.StoredGroups;
 record GroupKey(String logs, boolean isPrefix, String name) {
   static GroupKey of(GroupName name) {
     return name.getLogPrefix().isEmpty()
-        ? new GroupKey(
-            LogNames.isDefault(name.getLog()) ? LogNames.DEFAULT : name.getLog(),
-            false,
-            name.getName())
+        ? new GroupKey(LogNames.decode(name.getLog()), false, name.getName())
         : new GroupKey(name.getLogPrefix(), true, name.getName());
   }
 

@@ -203,7 +203,7 @@ public final class GroupManager implements AutoCloseable {
         ? response
         : response.toBuilder()
             .addAllBlockedGroups(
-                GroupRecords.of(leader.defaultLog(), leader.logs()).stream()
+                GroupRecords.of(leader.logs()).stream()
                     .flatMap(records -> BlockedNotices.groups(records, request))
                     .limit(MAX_LISTED)
                     .toList())
@@ -234,8 +234,7 @@ public final class GroupManager implements AutoCloseable {
     GroupTarget reach = GroupTarget.of(request.getGroup(), mayUse);
     leader.requireLead();
 
-    GroupRecords records =
-        GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow(reach.key()::notFound);
+    GroupRecords records = GroupRecords.of(leader.logs()).orElseThrow(reach.key()::notFound);
     Group group = records.find(reach.key()).orElseThrow(reach.key()::notFound);
     if (reach.only().isPresent() && records.log(reach.only().get()).isEmpty()) {
       throw new ErrorException(Errors.noLog(reach.only().get()));
@@ -278,7 +277,7 @@ public final class GroupManager implements AutoCloseable {
   public ListGroupsResponse list(ListGroupsRequest request, List<String> visible) {
     leader.catchUp();
     ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
-    Optional<GroupRecords> records = GroupRecords.of(leader.defaultLog(), leader.logs());
+    Optional<GroupRecords> records = GroupRecords.of(leader.logs());
     // The page token must be a visible group's key: any other would leak another tenant's names.
     for (Optional<String> after = Optional.of(request.getAfter());
         records.isPresent() && after.isPresent(); ) {

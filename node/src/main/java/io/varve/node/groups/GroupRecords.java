@@ -4,7 +4,6 @@ import static io.varve.statemachine.StoredGroups.DEFINITIONS;
 import static io.varve.statemachine.StoredGroups.PROGRESS;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.ErrorException;
@@ -103,19 +102,16 @@ public final class GroupRecords {
   }
 
   private final LogReader own;
-  private final LogReader defaultLog;
   private final LogCatalog logs;
 
-  private GroupRecords(LogReader own, LogReader defaultLog, LogCatalog logs) {
+  private GroupRecords(LogReader own, LogCatalog logs) {
     this.own = own;
-    this.defaultLog = defaultLog;
     this.logs = logs;
   }
 
   /** Empty until the cluster's first group is made. */
-  static Optional<GroupRecords> of(LogReader defaultLog, LogCatalog logs) {
-    return logs.find(LogNames.GROUPS)
-        .map(own -> new GroupRecords(logs.reader(own), defaultLog, logs));
+  static Optional<GroupRecords> of(LogCatalog logs) {
+    return logs.find(LogNames.GROUPS).map(own -> new GroupRecords(logs.reader(own), logs));
   }
 
   LogReader own() {
@@ -156,11 +152,11 @@ public final class GroupRecords {
 
   /** Returns a log's reader; empty for an unknown, dropped or system log. */
   Optional<LogReader> log(String name) {
-    return LeaderContext.find(name, defaultLog, logs).filter(any -> !LogNames.isSystem(name));
+    return logs.readable(name).filter(any -> !LogNames.isSystem(name));
   }
 
   Optional<CatalogEntry> entry(String log) {
-    return LogNames.isDefault(log) ? Optional.of(CatalogEntry.DEFAULT) : logs.find(log);
+    return logs.find(log);
   }
 
   long moveEpoch() {
@@ -181,13 +177,12 @@ public final class GroupRecords {
       return reach.only().filter(reach::includes).stream();
     }
     String prefix = reach.key().logs();
-    Stream<String> further =
-        Stream.iterate(
-                logs.list(prefix, "", PAGE),
-                page -> !page.isEmpty(),
-                page -> logs.list(prefix, page.get(page.size() - 1).name(), PAGE))
-            .flatMap(page -> page.stream().map(CatalogEntry::name));
-    return Stream.concat(Stream.of(LogNames.DEFAULT), further).filter(reach::includes);
+    return Stream.iterate(
+            logs.list(prefix, "", PAGE),
+            page -> !page.isEmpty(),
+            page -> logs.list(prefix, page.get(page.size() - 1).name(), PAGE))
+        .flatMap(page -> page.stream().map(CatalogEntry::name))
+        .filter(reach::includes);
   }
 
   /** The highest delivery number reserved so far. */

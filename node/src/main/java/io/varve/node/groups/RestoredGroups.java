@@ -30,7 +30,7 @@ public final class RestoredGroups {
    */
   public static void cutBack(
       StoreCore core, Map<String, Long> heads, Consumer<Command.Builder> apply) {
-    GroupRecords.of(core.reader(), core.logs())
+    GroupRecords.of(core.logs())
         .ifPresent(
             records ->
                 records
@@ -84,6 +84,6 @@ public final class RestoredGroups {
 
   /** Removes group progress for logs that the restore dropped again. */
   public static void forgetDropped(StoreCore core, Consumer<Command.Builder> apply) {
-    GroupRecords.of(core.reader(), core.logs()).ifPresent(records -> records.removeOrphans(apply));
+    GroupRecords.of(core.logs()).ifPresent(records -> records.removeOrphans(apply));
   }
 }

@@ -38,10 +38,9 @@ public final class LeaderContext {
   private final LogCatalog logs;
   private final InstantSource clock;
 
-  public LeaderContext(
-      Replicator raft, LogReader defaultLog, LogCatalog logs, InstantSource clock) {
+  public LeaderContext(Replicator raft, LogCatalog logs, InstantSource clock) {
     this.raft = raft;
-    this.defaultLog = defaultLog;
+    this.defaultLog = logs.defaultLog();
     this.logs = logs;
     this.clock = clock;
   }
@@ -156,14 +155,7 @@ public final class LeaderContext {
 
   /** Looks up a log, excluding system logs. */
   public Optional<LogReader> readable(String name) {
-    return find(name, defaultLog, logs).filter(any -> !LogNames.isSystem(name));
-  }
-
-  /** Looks up a log, including system logs. */
-  public static Optional<LogReader> find(String name, LogReader defaultLog, LogCatalog logs) {
-    return LogNames.isDefault(name)
-        ? Optional.of(defaultLog)
-        : logs.find(name).filter(CatalogEntry::isReadable).map(logs::reader);
+    return logs.readable(name).filter(any -> !LogNames.isSystem(name));
   }
 
   /**

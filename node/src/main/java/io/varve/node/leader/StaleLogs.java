@@ -1,6 +1,5 @@
 package io.varve.node.leader;
 
-import io.varve.sources.LogNames;
 import io.varve.statemachine.LogCatalog;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -23,7 +22,7 @@ public final class StaleLogs {
   }
 
   /**
-   * Passes the default log and every stale log to {@code read}.
+   * Passes every stale log to {@code read}.
    *
    * @param changed empty if any log may have changed
    * @param known the logs that the job tracks, which may no longer exist
@@ -32,11 +31,9 @@ public final class StaleLogs {
     changed.ifPresentOrElse(stale::addAll, () -> allStale = true);
     if (allStale) {
       stale.addAll(known);
-      logs.list("", "", Integer.MAX_VALUE).forEach(log -> stale.add(log.name()));
+      logs.all().forEach(log -> stale.add(log.name()));
       allStale = false;
     }
-    read.accept(LogNames.DEFAULT);
-    stale.removeIf(LogNames::isDefault);
     for (Iterator<String> names = stale.iterator(); names.hasNext(); names.remove()) {
       read.accept(names.next());
     }

@@ -35,12 +35,12 @@ public interface Replicator {
     return QuotaOverride.NONE;
   }
 
-  /** The approximate size of a non-default log's events; 0 for an unknown log. */
+  /** The approximate size of a log's events; 0 for an unknown log. */
   default long bytesOf(String log) {
     return 0;
   }
 
-  /** The local reader of a log, if it exists; "" names the default log. */
+  /** The local reader of a log, if it exists. */
   default Optional<LogReader> readerOf(String log) {
     return Optional.empty();
   }

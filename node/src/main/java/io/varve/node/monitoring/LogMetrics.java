@@ -53,7 +53,7 @@ public final class LogMetrics {
         Stream.concat(
                 largest.stream().flatMap(one -> logs.find(one.log().name()).stream()),
                 next.stream())
-            .filter(CatalogEntry::isReadable)
+            .filter(log -> log.isReadable() && !log.isDefault())
             .distinct()
             .map(log -> new Sized(log, logs.bytes(log)))
             .sorted(Comparator.comparingLong(Sized::bytes).reversed())

@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * @param as the log's name at the target
  */
-public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry log, String as) {
+public record ImageReader(LogCatalog logs, CatalogEntry log, String as) {
   static final int ERASURES = LogImage.SECTIONS;
   static final int GROUPS = ERASURES + 1 + LogSettingRecords.SOURCES.size();
   private static final int CHUNK_BYTES = 1 << 20;
@@ -96,7 +96,8 @@ public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry lo
     long first = from.getKey().isEmpty() ? 1 : Long.parseLong(from.getKey().toStringUtf8());
     int bytes = 0;
     try (EventCursor events =
-        defaultLog.source(SystemSource.ERASURES.source(), first, LogReader.Direction.FORWARD)) {
+        logs.defaultLog()
+            .source(SystemSource.ERASURES.source(), first, LogReader.Direction.FORWARD)) {
       for (Optional<StoredEvent> next = events.next(); next.isPresent(); next = events.next()) {
         if (bytes >= CHUNK_BYTES || next.get().version() - first >= RECORDS_PER_CHUNK) {
           to.setKey(ByteString.copyFromUtf8(Long.toString(next.get().version())));
@@ -123,7 +124,8 @@ public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry lo
     ImageRecords.Builder records = ImageRecords.newBuilder();
     int bytes = 0;
     for (Iterator<StoredEvent> events =
-            LogSettingRecords.of(defaultLog, source, log.name(), from.getKey().toStringUtf8())
+            LogSettingRecords.of(
+                    logs.defaultLog(), source, log.name(), from.getKey().toStringUtf8())
                 .iterator();
         events.hasNext() && to.getKey().isEmpty(); ) {
       StoredEvent event = events.next();
@@ -141,7 +143,7 @@ public record ImageReader(LogReader defaultLog, LogCatalog logs, CatalogEntry lo
 
   private ByteString group(ImageProgress from, ImageProgress.Builder to) {
     Optional<ImageGroup> group =
-        GroupImages.next(defaultLog, logs, log.name(), as, from.getKey().toStringUtf8());
+        GroupImages.next(logs, log.name(), as, from.getKey().toStringUtf8());
     group.ifPresent(image -> to.setKey(ByteString.copyFromUtf8(GroupImages.key(image.getGroup()))));
     return group.map(ImageGroup::toByteString).orElse(ByteString.EMPTY);
   }

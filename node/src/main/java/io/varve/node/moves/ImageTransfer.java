@@ -57,9 +57,7 @@ public final class ImageTransfer {
     }
     ImageChunk chunk;
     try {
-      chunk =
-          new ImageReader(leader.defaultLog(), leader.logs(), log, log.name())
-              .read(request.getFrom());
+      chunk = new ImageReader(leader.logs(), log, log.name()).read(request.getFrom());
     } catch (IndexOutOfBoundsException | NumberFormatException e) {
       throw Fields.invalid("from.key", "is not a key of this section");
     }

@@ -1,6 +1,5 @@
 package io.varve.node.moves;
 
-import com.google.common.collect.Iterables;
 import io.varve.metrics.MetricType;
 import io.varve.metrics.Metrics;
 import io.varve.metrics.Samples;
@@ -150,9 +149,8 @@ public final class MoveStatus {
           .setHasIndexes(used.contains(Capability.INDEXES))
           .setTimersPaused(used.contains(Capability.PAUSED_TIMERS))
           .setHasTimers(used.contains(Capability.TIMERS))
-          .addAllPrefixGroups(GroupImages.prefixGroups(leader.defaultLog(), leader.logs(), name))
-          .setHasFormerFilters(
-              GroupImages.hasFormerFilters(leader.defaultLog(), leader.logs(), name))
+          .addAllPrefixGroups(GroupImages.prefixGroups(leader.logs(), name))
+          .setHasFormerFilters(GroupImages.hasFormerFilters(leader.logs(), name))
           .addAllPrefixSchemas(schemas.inherited(name));
       if (log.filter(CatalogEntry::isReadable).isPresent()) {
         addLinks(name, response.getContextBuilder());
@@ -166,8 +164,7 @@ public final class MoveStatus {
     LogCatalog logs = leader.logs();
     Set<String> linked = new TreeSet<>();
     Set<String> groups = new TreeSet<>();
-    for (CatalogEntry holder :
-        Iterables.concat(List.of(CatalogEntry.DEFAULT), logs.list("", "", Integer.MAX_VALUE))) {
+    for (CatalogEntry holder : logs.all()) {
       for (Reaction mark : logs.readImage(holder, LogImage::reactions)) {
         boolean heldHere = holder.name().equals(name);
         if (heldHere != mark.getLog().equals(name)

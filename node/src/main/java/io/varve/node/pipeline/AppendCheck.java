@@ -46,7 +46,6 @@ public interface AppendCheck {
   /**
    * Returns the reason to reject an append, if any. The verdict does not depend on the budget.
    *
-   * @param log empty for the default log
    * @param fromEvent the events before this index are ignored
    */
   Optional<AppendRejection> check(String log, Append append, int fromEvent, Budget budget)

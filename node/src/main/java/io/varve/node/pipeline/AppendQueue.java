@@ -1,6 +1,7 @@
 package io.varve.node.pipeline;
 
 import com.google.common.collect.Iterators;
+import io.varve.sources.LogNames;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -141,7 +142,7 @@ final class AppendQueue {
   }
 
   private void count(PendingAppend append, long weight) {
-    if (!append.log().isEmpty()) {
+    if (!LogNames.isDefault(append.log())) {
       shares.merge(append.log(), weight, (held, more) -> held + more == 0 ? null : held + more);
     }
   }

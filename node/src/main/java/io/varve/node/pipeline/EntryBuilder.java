@@ -7,6 +7,7 @@ import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
+import io.varve.sources.LogNames;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,14 +89,14 @@ final class EntryBuilder {
         }
         taken.add(append);
         batch.addAppends(erased.redact(append.log(), append.append()));
-        bytes += append.bytes() + append.log().length();
+        bytes += append.bytes() + LogNames.encode(append.log()).length();
       }
     }
     if (taken.isEmpty()) {
       return Optional.empty();
     }
-    if (taken.stream().anyMatch(one -> !one.log().isEmpty())) {
-      taken.forEach(one -> batch.addLogs(one.log()));
+    if (taken.stream().anyMatch(one -> !LogNames.isDefault(one.log()))) {
+      taken.forEach(one -> batch.addLogs(LogNames.encode(one.log())));
     }
     return Optional.of(new InFlightEntry(taken, stamp(batch), (int) bytes, now, earliestDeadline));
   }

@@ -5,6 +5,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogGoneException;
@@ -43,7 +44,7 @@ final class ErasedRetries {
     try {
       long now =
           replicator
-              .readerOf("")
+              .readerOf(LogNames.DEFAULT)
               .map(log -> log.version(SystemSource.ERASURES.source()))
               .orElse(0L);
       if (now != erasures || newestGone.size() > MAX_CACHED_LOGS) {

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
+import io.varve.sources.LogNames;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ final class LogQuotas {
    * @param exemptFromSize whether only the rate limit applies
    */
   Optional<NotAppended> admit(String log, boolean exemptFromSize) {
-    if (log.isEmpty()) {
+    if (LogNames.isDefault(log)) {
       return Optional.empty();
     }
     Use use = uses.getUnchecked(log);

@@ -1,6 +1,7 @@
 package io.varve.node.pipeline;
 
 import io.varve.proto.v1.Append;
+import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -72,9 +73,9 @@ public abstract class PendingAppend {
    */
   protected void afterDecisions() {}
 
-  /** The name of the target log; empty for the default log. */
+  /** The name of the target log. */
   protected String log() {
-    return "";
+    return LogNames.DEFAULT;
   }
 
   /** Whether another append is certain to be submitted at once, and will wake the pipeline. */

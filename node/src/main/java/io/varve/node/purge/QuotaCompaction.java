@@ -81,7 +81,7 @@ final class QuotaCompaction {
 
   private boolean isNearQuota(CatalogEntry log) {
     long quota = defaultQuota.with(cluster.quotaOf(log.name())).bytes();
-    return quota > 0 && cluster.logs().bytes(log) > quota * QUOTA_SHARE;
+    return !log.isDefault() && quota > 0 && cluster.logs().bytes(log) > quota * QUOTA_SHARE;
   }
 
   private boolean isDue(CatalogEntry log, RemovalTotals gone) {

@@ -6,7 +6,6 @@ import io.varve.files.PrivateFiles;
 import io.varve.node.config.DataLayout;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.SyncedMark;
-import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
@@ -181,8 +180,8 @@ public final class Salvage {
   }
 
   private static Map<String, Long> heads(StoreCore core) {
-    Map<String, Long> heads = new HashMap<>(Map.of(LogNames.DEFAULT, core.reader().head()));
-    for (CatalogEntry log : core.logs().list("", "", Integer.MAX_VALUE)) {
+    Map<String, Long> heads = new HashMap<>();
+    for (CatalogEntry log : core.logs().all()) {
       heads.put(log.name(), core.logs().reader(log).head());
     }
     return heads;

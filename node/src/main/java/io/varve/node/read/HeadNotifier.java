@@ -16,11 +16,10 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class HeadNotifier {
-  private final LogReader defaultLog;
   private final LogCatalog logs;
   private final SerialTask notifier;
 
-  /** By log name, "" for the default log. Logs without listeners have no entry. */
+  /** By log name. Logs without listeners have no entry. */
   private final Map<String, Set<Runnable>> listeners = new ConcurrentHashMap<>();
 
   private final Set<Consumer<Optional<Set<String>>>> watchers = ConcurrentHashMap.newKeySet();
@@ -29,8 +28,7 @@ final class HeadNotifier {
   /** The Raft index of the last notification. Confined to the notifier. */
   private long told;
 
-  HeadNotifier(LogReader defaultLog, LogCatalog logs, Executor workers) {
-    this.defaultLog = defaultLog;
+  HeadNotifier(LogCatalog logs, Executor workers) {
     this.logs = logs;
     this.notifier =
         new SerialTask(workers) {
@@ -106,8 +104,8 @@ final class HeadNotifier {
   }
 
   /**
-   * Reports the changed non-default logs (empty if unknown) after entries are applied. Returns an
-   * unregister action.
+   * Reports the changed logs (empty if unknown) after entries are applied. Returns an unregister
+   * action.
    */
   Runnable followAll(Consumer<Optional<Set<String>>> watcher) {
     watchers.add(watcher);
@@ -115,10 +113,9 @@ final class HeadNotifier {
   }
 
   private void tell() {
-    long applied = defaultLog.appliedIndex();
+    long applied = logs.defaultLog().appliedIndex();
     Optional<Set<String>> changed = logs.changedAfter(told);
     told = applied;
-    tell("");
     changed.orElse(listeners.keySet()).forEach(this::tell);
     watchers.forEach(watcher -> watcher.accept(changed));
   }

@@ -16,16 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Lists the logs visible to a caller. */
 final class LogLists {
 
-  private final LogReader defaultLog;
   private final LogCatalog logs;
 
-  LogLists(LogReader defaultLog, LogCatalog logs) {
-    this.defaultLog = defaultLog;
+  LogLists(LogCatalog logs) {
     this.logs = logs;
   }
 
@@ -55,19 +52,14 @@ final class LogLists {
     for (String one : visible) {
       if (one.startsWith(asked) || asked.startsWith(one)) {
         String prefix = one.length() > asked.length() ? one : asked;
-        Stream.concat(
-                Stream.of(CatalogEntry.DEFAULT),
-                logs
-                    .list(
-                        prefix,
-                        request.getAfterLog(),
-                        LogNames.isPrefix(one) ? max + 1 : 1,
-                        log -> log.isReadable() || log.hasMoved())
-                    .stream())
-            .filter(
-                log ->
-                    log.name().startsWith(prefix)
-                        && log.name().compareTo(request.getAfterLog()) > 0)
+
+        logs
+            .list(
+                prefix,
+                request.getAfterLog(),
+                LogNames.isPrefix(one) ? max + 1 : 1,
+                log -> log.isReadable() || log.hasMoved())
+            .stream()
             .filter(log -> LogNames.isPrefix(one) || log.name().equals(one))
             .forEach(log -> found.put(log.name(), log));
       }
@@ -80,9 +72,7 @@ final class LogLists {
 
   /** Describes a log; empty if it is unknown or dropped. */
   Optional<LogInfo> info(String name) {
-    return LogNames.isDefault(name)
-        ? info(CatalogEntry.DEFAULT)
-        : logs.find(name).filter(log -> !LogNames.isSystem(name)).flatMap(this::info);
+    return logs.find(name).filter(log -> !LogNames.isSystem(name)).flatMap(this::info);
   }
 
   boolean isDropped(String name) {
@@ -92,8 +82,8 @@ final class LogLists {
   /** Empty if the log was dropped concurrently. */
   private Optional<LogInfo> info(CatalogEntry log) {
     LogInfo.Builder info = LogInfo.newBuilder().setName(log.name()).setBytes(logs.bytes(log));
-    LogReader reader = log.number() == 0 ? defaultLog : logs.reader(log);
-    if (log.number() != 0) {
+    LogReader reader = logs.reader(log);
+    if (!log.isDefault()) {
       info.setCreated(Timestamps.ofMicros(log.createdMicros()));
     }
     try {

@@ -99,27 +99,26 @@ public final class LogReads implements AutoCloseable {
   /**
    * Creates the read service.
    *
-   * @param reader the default log's reader
    * @param logIdentity the default log's identity, not empty
    */
   public LogReads(
-      LogReader reader,
       LogCatalog logs,
       Replicator replicator,
       AppendValidator validator,
       Supplier<ByteString> logIdentity,
       ReadLimits options) {
+    LogReader reader = logs.defaultLog();
     this.logs = logs;
     this.replicator = replicator;
     this.validator = validator;
     this.options = options;
     this.workers = newWorkers(options.workers());
-    this.tail = new HeadNotifier(reader, logs, workers);
+    this.tail = new HeadNotifier(logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
     this.histories = new HistoryCache(options.historyCacheBytes());
-    this.defaultLog = serve("", 0, reader, logIdentity, window);
+    this.defaultLog = serve(LogNames.DEFAULT, 0, reader, logIdentity, window);
     this.selections = new Selections(validator);
-    this.lists = new LogLists(reader, logs);
+    this.lists = new LogLists(logs);
     this.shares = new ShareReads(reader, validator);
     this.batches = new BatchReads(this::served, selections, histories, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, window);
@@ -209,7 +208,8 @@ public final class LogReads implements AutoCloseable {
 
   /** Completes when everything that was acknowledged before is applied here. */
   public CompletableFuture<Void> caughtUp(long deadlineNanos) {
-    return answer("", log -> log.freshness().linearizable(deadlineNanos), log -> null);
+    return answer(
+        LogNames.DEFAULT, log -> log.freshness().linearizable(deadlineNanos), log -> null);
   }
 
   /**
@@ -220,7 +220,7 @@ public final class LogReads implements AutoCloseable {
   public CompletableFuture<ListLogsResponse> logs(
       ListLogsRequest request, List<String> visible, long deadlineNanos) {
     return answer(
-        "",
+        LogNames.DEFAULT,
         log -> {
           LogLists.check(request);
           return log.freshness().linearizable(deadlineNanos);
@@ -324,7 +324,7 @@ public final class LogReads implements AutoCloseable {
   public CompletableFuture<CheckRevocationResponse> checkRevocation(
       CheckRevocationRequest request, long deadlineNanos) {
     return answer(
-        "",
+        LogNames.DEFAULT,
         log -> {
           ShareReads.validateCaller(request.getHoldersList());
           return log.freshness().linearizable(deadlineNanos);
@@ -387,7 +387,7 @@ public final class LogReads implements AutoCloseable {
       return CompletableFuture.completedFuture(ReadBatchResponse.getDefaultInstance());
     }
     return answer(
-        "",
+        LogNames.DEFAULT,
         log -> log.freshness().reached(BatchReads.consistency(request), deadlineNanos),
         log -> {
           ReadBatchResponse response = batches.answer(request, isKnown);

@@ -24,7 +24,6 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
   private static final int MAX_UNTOLD = 16_384;
   private static final int MAX_PER_MESSAGE = 1_000;
 
-  private final LogReader defaultLog;
   private final LogLists lists;
   private final ListLogsRequest firstPage;
   private final List<String> visible;
@@ -34,7 +33,6 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
 
   // Confined to the current worker.
   private Optional<ListLogsRequest> nextPage;
-  private long toldDefaultHead;
 
   LogWatchStream(
       Executor workers,
@@ -45,7 +43,6 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
       ListLogsRequest firstPage,
       List<String> visible) {
     super(workers, defaultLog, sink, whenOver);
-    this.defaultLog = defaultLog;
     this.lists = lists;
     this.firstPage = firstPage;
     this.visible = visible;
@@ -59,7 +56,7 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
     } else {
       names.get().stream().filter(this::isWatched).forEach(untold::add);
     }
-    if (lostTrack.get() || !untold.isEmpty() || isWatched(LogNames.DEFAULT)) {
+    if (lostTrack.get() || !untold.isEmpty()) {
       schedule();
     }
   }
@@ -108,7 +105,6 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
     if (request.getAfterLog().isEmpty()) {
       lostTrack.set(false);
       untold.clear();
-      toldDefaultHead = defaultLog.head();
     }
     ListLogsResponse page = lists.page(request, visible);
     nextPage =
@@ -127,11 +123,6 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
   }
 
   private WatchLogsResponse.Builder changes() {
-    long head = defaultLog.head();
-    if (head > toldDefaultHead && isWatched(LogNames.DEFAULT)) {
-      toldDefaultHead = head;
-      untold.add(LogNames.DEFAULT);
-    }
     WatchLogsResponse.Builder message = WatchLogsResponse.newBuilder();
     for (String name : untold.stream().limit(MAX_PER_MESSAGE).toList()) {
       untold.remove(name);

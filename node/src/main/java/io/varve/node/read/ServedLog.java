@@ -7,8 +7,7 @@ import java.util.function.Supplier;
 /**
  * The components that serve reads of one log. Created per call, except for the default log.
  *
- * @param name empty for the default log
- * @param number the log's number in the store; 0 for the default log
+ * @param number the log's number in the store
  * @param recent the newest events, for caught-up subscriptions
  */
 record ServedLog(

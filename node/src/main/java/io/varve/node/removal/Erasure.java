@@ -144,7 +144,7 @@ public final class Erasure {
   /** Completes the plan's command, and returns its record. */
   private ErasureRecord complete(
       EraseRequest request, LogReader log, ErasurePlanner.Plan plan, boolean coversExpired) {
-    String name = LogNames.isDefault(request.getLog()) ? LogNames.DEFAULT : request.getLog();
+    String name = LogNames.decode(request.getLog());
     Erase.Builder erase =
         plan.command().setLog(name).setReason(request.getReason()).setBy(request.getBy());
     Map<String, Long> expired = new TreeMap<>();

@@ -73,12 +73,8 @@ public final class LogChanges {
   public CreateLogsResponse create(CreateLogsRequest request) {
     leader.requireLead();
 
-    List<String> names =
-        request.getNamesList().stream()
-            .distinct()
-            .filter(name -> !LogNames.isDefault(name))
-            .toList();
-    List<String> missing = names.stream().filter(name -> alive(name).isEmpty()).toList();
+    List<String> missing =
+        request.getNamesList().stream().distinct().filter(name -> alive(name).isEmpty()).toList();
     if (!missing.isEmpty()) {
       leader.requireCapacity();
       leader.replicate(CommandFactory.create(missing, leader.now()));

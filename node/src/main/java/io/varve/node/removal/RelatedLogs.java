@@ -50,7 +50,7 @@ public final class RelatedLogs {
   /** The names of all readable logs but the default one, which has no copies. */
   public static ListMultimap<UUID, String> byLineage(LogCatalog logs) {
     ListMultimap<UUID, String> names = ArrayListMultimap.create();
-    for (CatalogEntry log : logs.list("", "", Integer.MAX_VALUE)) {
+    for (CatalogEntry log : logs.all()) {
       lineage(logs, log).ifPresent(lineage -> names.put(lineage, log.name()));
     }
     return names;
@@ -59,7 +59,7 @@ public final class RelatedLogs {
   static Optional<UUID> lineage(LogCatalog logs, CatalogEntry log) {
     try {
       return Optional.of(log)
-          .filter(CatalogEntry::isReadable)
+          .filter(entry -> entry.isReadable() && !entry.isDefault())
           .map(logs::reader)
           .map(RestoreRecords::lineage);
     } catch (LogGoneException e) {

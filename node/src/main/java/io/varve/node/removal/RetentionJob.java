@@ -217,7 +217,7 @@ public final class RetentionJob implements AutoCloseable {
   private long sumOver(Set<String> logs, ToLongBiFunction<String, LogReader> action) {
     long sum = 0;
     for (String log : logs) {
-      Optional<LogReader> reader = LeaderContext.find(log, leader.defaultLog(), leader.logs());
+      Optional<LogReader> reader = leader.logs().readable(log);
       try {
         if (reader.isPresent()) {
           sum += action.applyAsLong(log, reader.get());

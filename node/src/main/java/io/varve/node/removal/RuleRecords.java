@@ -82,6 +82,6 @@ final class RuleRecords {
   }
 
   private static String key(String log, String prefix) {
-    return (LogNames.isDefault(log) ? LogNames.DEFAULT : log) + " " + prefix;
+    return LogNames.decode(log) + " " + prefix;
   }
 }

@@ -4,7 +4,6 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.MoveRecord;
 import io.varve.node.records.RestoreRecords;
 import io.varve.node.removal.ErasureRecord;
@@ -54,7 +53,7 @@ final class LogLineages {
 
   /** Looks up a log that is being restored, and has not been dropped again. */
   Optional<LogReader> find(String name) {
-    return LeaderContext.find(name, core.reader(), core.logs()).filter(any -> restored.test(name));
+    return core.logs().readable(name).filter(any -> restored.test(name));
   }
 
   /**

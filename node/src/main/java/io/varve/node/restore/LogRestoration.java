@@ -1,6 +1,5 @@
 package io.varve.node.restore;
 
-import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.restore.Restoration.LaterRecords;
@@ -74,7 +73,7 @@ public final class LogRestoration implements AutoCloseable {
 
   /** The log, unless the backup lacks it or it was dropped again. */
   public Optional<LogReader> log() {
-    return LeaderContext.find(name, store.reader(), store.logs());
+    return store.logs().readable(name);
   }
 
   /** Prepares a copy of the events alone, which must end at the result's position. */

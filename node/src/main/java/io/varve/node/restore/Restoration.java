@@ -7,7 +7,6 @@ import io.varve.node.config.MemberConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.groups.RestoredGroups;
-import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterRecords;
 import io.varve.node.raft.RaftStorageFiles;
@@ -239,11 +238,10 @@ public final class Restoration {
     Map<String, UncutLog> logs = new HashMap<>();
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       if (!core.reader().logIdentity().isEmpty()) {
-        logs.put(LogNames.DEFAULT, UncutLog.of(core.reader()));
+        core.logs()
+            .all()
+            .forEach(log -> logs.put(log.name(), UncutLog.of(core.logs().reader(log))));
       }
-      core.logs()
-          .list("", "", Integer.MAX_VALUE)
-          .forEach(log -> logs.put(log.name(), UncutLog.of(core.logs().reader(log))));
     }
     return logs;
   }
@@ -308,7 +306,7 @@ public final class Restoration {
   }
 
   private static Optional<LogReader> find(StoreCore core, String name) {
-    return LeaderContext.find(name, core.reader(), core.logs());
+    return core.logs().readable(name);
   }
 
   /**

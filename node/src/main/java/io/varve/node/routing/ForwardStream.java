@@ -13,6 +13,7 @@ import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.sources.LogNames;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -109,7 +110,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
     unanswered.add(slot);
     call.sendMessage(
         AppendStreamRequest.newBuilder()
-            .setLog(slot.destination().log())
+            .setLog(LogNames.encode(slot.destination().log()))
             .setLogIdentity(
                 slot.destination().isDefault()
                     ? context.logIdentity().get()

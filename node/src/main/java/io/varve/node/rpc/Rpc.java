@@ -9,7 +9,6 @@ import io.varve.node.wire.ErrorException;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
-import io.varve.sources.LogNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -183,9 +182,7 @@ public final class Rpc<Q, A> {
     node.leader().requireLevel(capability);
     Supplier<A> call = () -> handler.orElseThrow().handle(node, request, logs);
     String log = usedLog.apply(request);
-    return LogNames.isDefault(log)
-        ? call.get()
-        : node.leader().besideMoves(log, changesLog && !dryRun.test(request), call);
+    return node.leader().besideMoves(log, changesLog && !dryRun.test(request), call);
   }
 
   public boolean needsLeader(Q request) {

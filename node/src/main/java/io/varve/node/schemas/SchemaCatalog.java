@@ -8,6 +8,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.proto.v1.SchemaMode;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class SchemaCatalog {
     final LoadingCache<String, SchemaMode> modes =
         CacheBuilder.newBuilder()
             .maximumSize(MAX_MODES)
-            .build(CacheLoader.from(log -> records.mode(SchemaRecords.scopeOfLog(log))));
+            .build(CacheLoader.from(log -> records.mode(LogNames.decode(log))));
 
     /** The positions of a type's schemas, by generation. */
     final LoadingCache<TypeInLog, ListMultimap<Integer, Long>> types =
@@ -91,7 +92,6 @@ public final class SchemaCatalog {
     return seen.number();
   }
 
-  /** Returns a log's mode; "" names the default log. */
   SchemaMode mode(String log) {
     return revision() == 0 ? SchemaMode.SCHEMA_MODE_OFF : get(known().modes, log);
   }
@@ -121,7 +121,7 @@ public final class SchemaCatalog {
 
   /** Returns a schema as it is registered for a log or one of its prefixes, if it is. */
   Optional<CompiledSchema> registered(String log, Offered schema) {
-    return SchemaRecords.including(SchemaRecords.scopeOfLog(log)).stream()
+    return SchemaRecords.including(LogNames.decode(log)).stream()
         .flatMap(scope -> records.findUnchanged(scope, schema).stream())
         .reduce((wider, narrower) -> narrower)
         .map(found -> get(compiled, found.position()));
@@ -140,7 +140,7 @@ public final class SchemaCatalog {
 
   private ListMultimap<Integer, Long> positions(TypeInLog wanted) {
     ImmutableListMultimap.Builder<Integer, Long> positions = ImmutableListMultimap.builder();
-    for (String scope : SchemaRecords.including(SchemaRecords.scopeOfLog(wanted.log()))) {
+    for (String scope : SchemaRecords.including(LogNames.decode(wanted.log()))) {
       records
           .all(scope, wanted.type() + " ")
           .filter(entry -> entry.type().equals(wanted.type()))

@@ -51,11 +51,9 @@ final class SchemaRecords {
   }
 
   static String scope(SchemaScope scope) {
-    return scope.getLogPrefix().isEmpty() ? scopeOfLog(scope.getLog()) : scope.getLogPrefix() + "*";
-  }
-
-  static String scopeOfLog(String log) {
-    return log.isEmpty() ? LogNames.DEFAULT : log;
+    return scope.getLogPrefix().isEmpty()
+        ? LogNames.decode(scope.getLog())
+        : scope.getLogPrefix() + "*";
   }
 
   static SchemaScope message(String scope) {

@@ -1,7 +1,6 @@
 package io.varve.node.timers;
 
 import io.varve.node.leader.StaleLogs;
-import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
@@ -28,7 +27,6 @@ final class TimerAgenda {
     }
   }
 
-  private final LogReader defaultLog;
   private final LogCatalog logs;
   private final Map<String, Entry> entries = new HashMap<>();
 
@@ -48,8 +46,7 @@ final class TimerAgenda {
 
   private long pending;
 
-  TimerAgenda(LogReader defaultLog, LogCatalog logs) {
-    this.defaultLog = defaultLog;
+  TimerAgenda(LogCatalog logs) {
     this.logs = logs;
     this.stale = new StaleLogs(logs);
   }
@@ -59,22 +56,15 @@ final class TimerAgenda {
     stale.refresh(logs.takeTimerChanges(), entries.keySet(), this::read);
   }
 
-  private void read(String name) {
-    if (LogNames.isDefault(name)) {
-      update(name, Optional.of(defaultLog), false);
-    } else {
-      Optional<CatalogEntry> log = logs.find(name).filter(CatalogEntry::isReadable);
-      update(name, log.map(logs::reader), log.filter(CatalogEntry::isSealed).isPresent());
-    }
-  }
-
-  private void update(String log, Optional<LogReader> reader, boolean sealed) {
+  private void read(String log) {
+    Optional<CatalogEntry> entry = logs.find(log).filter(CatalogEntry::isReadable);
+    Optional<LogReader> reader = entry.map(logs::reader);
     if (reader.filter(LogReader::timersPaused).isPresent()) {
       paused.add(log);
     } else {
       paused.remove(log);
     }
-    boolean fires = !sealed && !paused.contains(log);
+    boolean fires = entry.filter(CatalogEntry::isSealed).isEmpty() && !paused.contains(log);
     long recorded = reader.map(LogReader::recordedMicros).orElse(0L);
     maxRecordedMicros = Math.max(maxRecordedMicros, recorded);
     Entry now =

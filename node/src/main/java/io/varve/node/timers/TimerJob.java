@@ -60,7 +60,7 @@ public final class TimerJob implements AutoCloseable {
       Metrics metrics) {
     this.leader = leader;
     this.agreedTime = agreedTime;
-    this.agenda = new TimerAgenda(leader.defaultLog(), leader.logs());
+    this.agenda = new TimerAgenda(leader.logs());
     this.fired =
         metrics.counter("varve_timers_fired_total", "Timers fired while this node was the leader.");
     metrics.gauge("varve_timers_pending", "Pending timers in all logs.", () -> pending);

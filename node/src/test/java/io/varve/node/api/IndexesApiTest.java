@@ -77,8 +77,7 @@ class IndexesApiTest {
 
     IndexJob job =
         new IndexJob(
-            new LeaderContext(
-                node.raft, node.raft.reader(), node.raft.logs(), InstantSource.system()),
+            new LeaderContext(node.raft, node.raft.logs(), InstantSource.system()),
             Scheduler.SYSTEM,
             node.metrics);
     try (job) {

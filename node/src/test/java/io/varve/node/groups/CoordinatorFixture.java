@@ -98,7 +98,7 @@ abstract class CoordinatorFixture {
   }
 
   GroupRecords records() {
-    return GroupRecords.of(world.core.reader(), world.core.logs()).orElseThrow();
+    return GroupRecords.of(world.core.logs()).orElseThrow();
   }
 
   DescribeGroupResponse.Builder describe() {

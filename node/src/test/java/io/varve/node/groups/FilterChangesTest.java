@@ -68,7 +68,7 @@ class FilterChangesTest extends CoordinatorFixture {
   }
 
   private boolean hasFormerFilters() {
-    return GroupImages.hasFormerFilters(world.core.reader(), world.core.logs(), "default");
+    return GroupImages.hasFormerFilters(world.core.logs(), "default");
   }
 
   @Test
@@ -119,7 +119,7 @@ class FilterChangesTest extends CoordinatorFixture {
   }
 
   private ImageGroup image(String log) {
-    return GroupImages.next(world.core.reader(), world.core.logs(), log, log, "").orElseThrow();
+    return GroupImages.next(world.core.logs(), log, log, "").orElseThrow();
   }
 
   @Test

@@ -126,7 +126,7 @@ final class GroupSchedule {
   }
 
   private long waiting() {
-    GroupRecords records = GroupRecords.of(world.core.reader(), world.core.logs()).orElseThrow();
+    GroupRecords records = GroupRecords.of(world.core.logs()).orElseThrow();
     GroupKey key = GroupKey.of(group);
     DescribeGroupResponse.Builder backlog =
         Backlog.of(

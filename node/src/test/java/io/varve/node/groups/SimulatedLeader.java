@@ -81,7 +81,7 @@ final class SimulatedLeader implements Replicator {
     }
 
     LogReader log(String name) {
-      return LeaderContext.find(name, core.reader(), core.logs()).orElseThrow();
+      return core.logs().readable(name).orElseThrow();
     }
 
     AppendOutcome.Appended append(String log, Append.Builder append) {
@@ -183,8 +183,7 @@ final class SimulatedLeader implements Replicator {
   }
 
   SimulatedLeader(World world, Duration maxGap) {
-    LeaderContext leading =
-        new LeaderContext(this, world.core.reader(), world.core.logs(), world::now);
+    LeaderContext leading = new LeaderContext(this, world.core.logs(), world::now);
     this.coordinator = new Coordinator(leading, () -> world.nanos, maxGap.toNanos(), counters);
     this.changes = new GroupChanges(leading, coordinator);
     this.raft = world::apply;

@@ -1,35 +1,45 @@
 package io.varve.node.read;
 
+import com.google.common.reflect.Reflection;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
-/** Counts the cursors opened and the events read through a reader. */
+/** Counts the cursors opened and the events read through the default log's reader. */
 final class CountingReader {
 
   final AtomicLong cursors = new AtomicLong();
   final AtomicLong events = new AtomicLong();
-  final LogReader reader;
+  final LogCatalog logs;
 
-  CountingReader(LogReader counted) {
-    this.reader =
-        (LogReader)
-            Proxy.newProxyInstance(
-                LogReader.class.getClassLoader(),
-                new Class<?>[] {LogReader.class},
-                (proxy, method, arguments) -> {
-                  Object answer;
-                  try {
-                    answer = method.invoke(counted, arguments);
-                  } catch (InvocationTargetException e) {
-                    throw e.getCause();
-                  }
-                  return answer instanceof EventCursor cursor ? new Counted(cursor) : answer;
-                });
+  CountingReader(LogCatalog counted) {
+    LogReader reader =
+        intercept(
+            LogReader.class,
+            counted.defaultLog(),
+            result -> result instanceof EventCursor cursor ? new Counted(cursor) : result);
+    this.logs =
+        intercept(
+            LogCatalog.class,
+            counted,
+            result -> counted.defaultLog().equals(result) ? reader : result);
+  }
+
+  private static <T> T intercept(Class<T> type, T target, UnaryOperator<Object> onResult) {
+    return Reflection.newProxy(
+        type,
+        (proxy, method, arguments) -> {
+          try {
+            return onResult.apply(method.invoke(target, arguments));
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        });
   }
 
   private final class Counted implements EventCursor {

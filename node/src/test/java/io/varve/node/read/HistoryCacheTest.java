@@ -19,6 +19,7 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SmallAnswer;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.validation.AppendLimits;
@@ -53,9 +54,9 @@ class HistoryCacheTest {
   void start() {
     raft = new LocalReplicator(directory, 10);
     raft.activate();
-    store = new CountingReader(raft.reader());
-    cached = open(store.reader, CACHE_BYTES);
-    uncached = open(raft.reader(), 0);
+    store = new CountingReader(raft.logs());
+    cached = open(store.logs, CACHE_BYTES);
+    uncached = open(raft.logs(), 0);
   }
 
   @AfterEach
@@ -65,10 +66,9 @@ class HistoryCacheTest {
     raft.close();
   }
 
-  private LogReads open(LogReader reader, long cacheBytes) {
+  private LogReads open(LogCatalog logs, long cacheBytes) {
     return new LogReads(
-        reader,
-        raft.logs(),
+        logs,
         raft,
         new AppendValidator(AppendLimits.defaults()),
         () -> LocalReplicator.LOG_IDENTITY,

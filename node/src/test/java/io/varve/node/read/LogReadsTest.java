@@ -79,7 +79,6 @@ class LogReadsTest {
   private void open(UnaryOperator<ReadLimits.Builder> change) {
     reads =
         new LogReads(
-            raft.reader(),
             raft.logs(),
             raft,
             new AppendValidator(AppendLimits.defaults()),

@@ -42,11 +42,10 @@ class ManySubscriptionsTest {
   @BeforeEach
   void start() {
     raft = new LocalReplicator(directory, 1_000);
-    counting = new CountingReader(raft.reader());
+    counting = new CountingReader(raft.logs());
     reads =
         new LogReads(
-            counting.reader,
-            raft.logs(),
+            counting.logs,
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,

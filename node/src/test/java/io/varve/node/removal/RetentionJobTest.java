@@ -58,7 +58,7 @@ class RetentionJobTest {
 
   RetentionJobTest(@TempDir Path directory) {
     raft = new LocalReplicator(directory, 1_000);
-    leader = new LeaderContext(raft, raft.reader(), raft.logs(), clock);
+    leader = new LeaderContext(raft, raft.logs(), clock);
     raft.activate();
     Rule.Builder rule = Rule.newBuilder().setPrefix("beat");
     rule.getMaxAgeBuilder().setSeconds(600);

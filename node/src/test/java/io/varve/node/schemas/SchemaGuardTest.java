@@ -63,7 +63,7 @@ class SchemaGuardTest {
   @BeforeEach
   void start() {
     raft = new LocalReplicator(directory, 1_000);
-    leader = new LeaderContext(raft, raft.reader(), raft.logs(), InstantSource.system());
+    leader = new LeaderContext(raft, raft.logs(), InstantSource.system());
     changes = new SchemaChanges(leader);
     catalog = new SchemaCatalog(raft.reader());
     guard = new SchemaGuard(catalog, metrics);

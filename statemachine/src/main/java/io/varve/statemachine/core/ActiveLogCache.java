@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache of the writer's state for non-default logs, with one memory limit for all of them.
- * Writer thread only.
+ * An LRU cache of the writer's state of each log, with one memory limit. The default log is never
+ * evicted. Writer thread only.
  */
 final class ActiveLogCache {
 
@@ -46,25 +46,28 @@ final class ActiveLogCache {
   }
 
   private final StagedStore staged;
+  private final LogCore defaultLog;
   private final LogCatalog catalog;
   private final PlainAppend plain;
   private final Predicate<Reaction> isCauseErased;
   private final long maxWeight;
   private final Map<String, ActiveLog> active = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** The logs that the current entry has used. */
+  /** The cached logs that the current entry has used. Every entry uses the default log. */
   private Map<String, ActiveLog> used = new HashMap<>();
 
   private long weight;
 
   ActiveLogCache(
       StagedStore staged,
+      LogCore defaultLog,
       LogCatalog catalog,
       PlainAppend plain,
       StoreOptions options,
       Predicate<Reaction> isCauseErased) {
     this.isCauseErased = isCauseErased;
     this.staged = staged;
+    this.defaultLog = defaultLog;
     this.catalog = catalog;
     this.plain = plain;
     this.maxWeight = options.nameCacheBytes() / NAME_CACHE_BYTES_PER_WEIGHT;
@@ -89,6 +92,9 @@ final class ActiveLogCache {
 
   /** Loads a log for the current entry; null unless it is open. */
   @Nullable LogCore use(String name) {
+    if (LogNames.isDefault(name)) {
+      return defaultLog;
+    }
     ActiveLog log = active.computeIfAbsent(name, this::wake);
     if (log == null) {
       return null;
@@ -116,6 +122,9 @@ final class ActiveLogCache {
   /** The names of the matching logs that the current entry has used, in a new list. */
   List<String> usedLogs(Predicate<StagedLog> filter) {
     List<String> names = new ArrayList<>();
+    if (filter.test(defaultLog.staged())) {
+      names.add(LogNames.DEFAULT);
+    }
     used.forEach(
         (name, log) -> {
           if (filter.test(log.core.staged())) {

@@ -17,6 +17,7 @@ import io.varve.statemachine.store.read.LogSizes;
 import io.varve.statemachine.store.read.PublishedState;
 import io.varve.statemachine.store.read.SuspendedSearches;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Reads the non-default logs of a {@link StoreCore} directly from its store. */
+/** Reads the logs of a {@link StoreCore} directly from its store. */
 final class CoreLogs implements LogCatalog {
 
   /** The number of entries in the change history. */
@@ -43,13 +45,22 @@ final class CoreLogs implements LogCatalog {
   private final Supplier<PublishedState> published;
   private final SuspendedSearches searches;
 
+  private final LogReader defaultLog;
   private volatile long moveEpoch;
+
+  /** Not in {@link #changes}, which a busy default log would keep too short for slow readers. */
+  private volatile long defaultChangedAt = -1;
 
   // Guarded by this.
   private final Deque<Change> changes = new ArrayDeque<>();
   private long forgottenUpTo;
 
-  CoreLogs(LogStore store, Supplier<PublishedState> published, SuspendedSearches searches) {
+  CoreLogs(
+      LogStore store,
+      Supplier<PublishedState> published,
+      SuspendedSearches searches,
+      LogReader defaultLog) {
+    this.defaultLog = defaultLog;
     this.store = store;
     this.published = published;
     this.searches = searches;
@@ -83,12 +94,20 @@ final class CoreLogs implements LogCatalog {
     }
   }
 
+  /** Like {@link #changed}, for the default log. */
+  void defaultChanged(long index) {
+    defaultChangedAt = index;
+  }
+
   @Override
   public synchronized Optional<Set<String>> changedAfter(long index) {
     if (index < forgottenUpTo) {
       return Optional.empty();
     }
     Set<String> names = new HashSet<>();
+    if (defaultChangedAt > index) {
+      names.add(LogNames.DEFAULT);
+    }
     for (Change change : changes) {
       if (change.index() > index) {
         names.addAll(change.names());
@@ -109,22 +128,30 @@ final class CoreLogs implements LogCatalog {
 
   @Override
   public Optional<CatalogEntry> find(String name) {
-    return store.reading(() -> store.catalog().find(name));
+    return LogNames.isDefault(name)
+        ? Optional.of(CatalogEntry.DEFAULT)
+        : store.reading(() -> store.catalog().find(name));
+  }
+
+  @Override
+  public LogReader defaultLog() {
+    return defaultLog;
   }
 
   @Override
   public List<CatalogEntry> list(
       String prefix, String after, int max, Predicate<CatalogEntry> filter) {
-    return store.reading(
-        () ->
-            store
-                .catalog()
-                .list(
-                    prefix,
-                    after,
-                    max,
-                    filter.and(log -> !LogNames.isSystem(log.name())),
-                    store.scanReads()));
+    Predicate<CatalogEntry> listed = filter.and(log -> !LogNames.isSystem(log.name()));
+    List<CatalogEntry> stored =
+        store.reading(() -> store.catalog().list(prefix, after, max, listed, store.scanReads()));
+    Stream<CatalogEntry> unstored =
+        Stream.of(CatalogEntry.DEFAULT)
+            .filter(log -> log.name().startsWith(prefix) && log.name().compareTo(after) > 0)
+            .filter(filter);
+    return Stream.concat(stored.stream(), unstored)
+        .sorted(Comparator.comparing(CatalogEntry::name))
+        .limit(max)
+        .toList();
   }
 
   @Override
@@ -141,6 +168,9 @@ final class CoreLogs implements LogCatalog {
 
   @Override
   public LogReader reader(CatalogEntry entry) {
+    if (entry.isDefault()) {
+      return defaultLog;
+    }
     LogColumns log = store.log(entry.number());
     Optional<LogSettings> settings = store.reading(log::settings);
     AtomicLong checkedEpoch = new AtomicLong(Long.MIN_VALUE);

@@ -72,7 +72,7 @@ public final class StoreCore implements AutoCloseable {
   private final LogStore store;
   private final StagedStore staged;
   private final LogCore log;
-  private final ActiveLogCache others;
+  private final ActiveLogCache active;
   private final EncodedEvents encoded = new EncodedEvents();
   private final PlainAppend plain = new PlainAppend(encoded);
   private final LogReader reader;
@@ -103,8 +103,8 @@ public final class StoreCore implements AutoCloseable {
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
     SuspendedSearches searches = new SuspendedSearches();
     this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable, searches);
-    this.logs = new CoreLogs(store, this::readable, searches);
-    this.others = new ActiveLogCache(staged, logs, plain, options, this::isCauseErased);
+    this.logs = new CoreLogs(store, this::readable, searches, reader);
+    this.active = new ActiveLogCache(staged, log, logs, plain, options, this::isCauseErased);
   }
 
   /**
@@ -146,10 +146,10 @@ public final class StoreCore implements AutoCloseable {
     }
     failed = true;
     ApplyResult applied = decide(command);
-    List<String> timersChanged = others.usedLogs(of -> of.timers().isChanged());
-    List<String> indexesChanged = others.usedLogs(of -> of.fields().isChanged());
+    List<String> timersChanged = active.usedLogs(of -> of.timers().isChanged());
+    List<String> indexesChanged = active.usedLogs(of -> of.fields().isChanged());
     StoreState state = staged.commit(term, index);
-    Set<String> changed = others.published();
+    Set<String> changed = active.published();
     if (applied instanceof ApplyResult.LogsChanged listed) {
       changed = Set.copyOf(listed.names());
       timersChanged.addAll(changed);
@@ -163,6 +163,9 @@ public final class StoreCore implements AutoCloseable {
     }
     if (!changed.isEmpty()) {
       logs.changed(index, changed);
+    }
+    if (state.head() != published.state().head()) {
+      logs.defaultChanged(index);
     }
     publish(state);
     logs.timerChanges.add(timersChanged);
@@ -198,7 +201,7 @@ public final class StoreCore implements AutoCloseable {
       case DROP_LOG -> {
         requireActive(Capability.LOGS.level());
         String name = command.getDropLog().getName();
-        others.evict(name);
+        active.evict(name);
         boolean dropped = staged.drop(name);
         if (dropped) {
           staged.seedSalts(command.getDropLog().getStamped().getSaltSeed());
@@ -229,18 +232,15 @@ public final class StoreCore implements AutoCloseable {
     staged.seedSalts(batch.saltSeed());
     List<AppendOutcome> outcomes = new ArrayList<>(batch.appends().size());
     for (int i = 0; i < batch.appends().size(); i++) {
-      String name = i < batch.logs().size() ? batch.logs().get(i) : "";
-      outcomes.add(
-          LogNames.isDefault(name)
-              ? log.decide(batch.appends().get(i), batch.recordedMicros())
-              : others.decide(name, batch.appends().get(i), batch.recordedMicros()));
+      String name = i < batch.logs().size() ? batch.logs().get(i) : LogNames.DEFAULT;
+      outcomes.add(active.decide(name, batch.appends().get(i), batch.recordedMicros()));
     }
     return new ApplyResult.Appends(outcomes);
   }
 
   private ApplyResult move(MoveLog step) {
     requireActive(Capability.MOVES.level());
-    others.evict(step.getName());
+    active.evict(step.getName());
     Optional<CatalogEntry> entry = staged.move(step);
     if (entry.isPresent()) {
       long now = step.getStamped().getRecordedMicros();
@@ -265,7 +265,7 @@ public final class StoreCore implements AutoCloseable {
     requireActive(
         (erase.getWholeSourcesCount() > 0 ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE)
             .level());
-    if (others.isMoving(erase.getLog())) {
+    if (active.isMoving(erase.getLog())) {
       return new ApplyResult.Removed();
     }
     staged.seedSalts(erase.getStamped().getSaltSeed());
@@ -282,6 +282,10 @@ public final class StoreCore implements AutoCloseable {
       named(expire.getLog())
           .ifPresent(
               of -> expiredBytes.addAndGet(ExpireOperation.apply(of, expire.getStretchesList())));
+      if (LogNames.isDefault(expire.getLog())) {
+        // An expiry does not move the head.
+        logs.defaultChanged(appliedIndex() + 1);
+      }
     }
     return new ApplyResult.Removed();
   }
@@ -292,7 +296,7 @@ public final class StoreCore implements AutoCloseable {
     FireOperation firing = new FireOperation(command, encoded);
     List<AppendOutcome> fired = new ArrayList<>();
     command.getLogsList().stream()
-        .map(name -> LogNames.isDefault(name) ? LogNames.DEFAULT : name)
+        .map(LogNames::decode)
         .distinct()
         .forEachOrdered(name -> named(name).map(firing::apply).ifPresent(fired::add));
     return new ApplyResult.Appends(fired);
@@ -308,8 +312,7 @@ public final class StoreCore implements AutoCloseable {
   private ApplyResult pause(PauseTimers command) {
     requireActive(Capability.PAUSED_TIMERS.level());
     named(command.getLog()).ifPresent(of -> of.timers().pause(command.getPaused()));
-    return new ApplyResult.LogsChanged(
-        LogNames.isDefault(command.getLog()) ? List.of() : List.of(command.getLog()));
+    return new ApplyResult.LogsChanged(List.of(LogNames.decode(command.getLog())));
   }
 
   /**
@@ -320,11 +323,7 @@ public final class StoreCore implements AutoCloseable {
     if (!Capability.ERASURE_OF_SAGAS.isIn(staged.formatLevel()) || Intents.isVerdict(reaction)) {
       return false;
     }
-    Optional<LogReader> consumed =
-        LogNames.isDefault(reaction.getLog())
-            ? Optional.of(reader)
-            : logs.find(reaction.getLog()).filter(CatalogEntry::isReadable).map(logs::reader);
-    return consumed
+    return logs.readable(reaction.getLog())
         .filter(of -> of.gone().erased() > 0)
         .flatMap(of -> of.position(reaction.getSource(), reaction.getVersion()).map(of::event))
         .filter(found -> found instanceof StoredEvent event && event.isErased())
@@ -333,8 +332,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private Optional<StagedLog> named(String name) {
-    return Optional.ofNullable(LogNames.isDefault(name) ? log : others.use(name))
-        .map(LogCore::staged);
+    return Optional.ofNullable(active.use(name)).map(LogCore::staged);
   }
 
   private void record(Stamped stamped) {
@@ -399,7 +397,7 @@ public final class StoreCore implements AutoCloseable {
     return reader;
   }
 
-  /** The non-default logs, usable from any thread until this core is closed. */
+  /** All logs, usable from any thread until this core is closed. */
   public LogCatalog logs() {
     return logs;
   }
@@ -433,8 +431,7 @@ public final class StoreCore implements AutoCloseable {
    * Direct access to a log of a backup's copy, which no Raft group writes to. The log must exist.
    */
   public RestoredLog restored(String name) {
-    return new RestoredLog(
-        store, LogNames.isDefault(name) ? 0 : logs.find(name).orElseThrow().number());
+    return new RestoredLog(store, logs.find(name).orElseThrow().number());
   }
 
   /** Starts a rewrite of the store's files, concurrent with apply. The caller must close it. */

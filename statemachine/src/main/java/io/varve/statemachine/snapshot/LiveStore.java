@@ -121,9 +121,9 @@ public final class LiveStore implements AutoCloseable {
     return reader;
   }
 
-  /** The non-default logs, valid across generations. */
+  /** All logs, valid across generations. */
   public LogCatalog logs() {
-    return new SwitchingLogs(generations);
+    return new SwitchingLogs(generations, reader);
   }
 
   /**

@@ -16,12 +16,19 @@ import org.jspecify.annotations.Nullable;
 /** The logs of the newest generation of a store. */
 final class SwitchingLogs implements LogCatalog {
   private final Generations generations;
+  private final LogReader defaultLog;
 
   /** A log's reader, and the core that it reads. */
   private record Opened(StoreCore core, LogReader reader) {}
 
-  SwitchingLogs(Generations generations) {
+  SwitchingLogs(Generations generations, LogReader defaultLog) {
     this.generations = generations;
+    this.defaultLog = defaultLog;
+  }
+
+  @Override
+  public LogReader defaultLog() {
+    return defaultLog;
   }
 
   @Override

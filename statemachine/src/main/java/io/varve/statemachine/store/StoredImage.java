@@ -151,10 +151,7 @@ public final class StoredImage implements LogImage {
             log.store().scanReads(),
             mark -> {
               if (!Intents.isVerdict(mark)) {
-                marks.add(
-                    mark.getLog().isEmpty()
-                        ? mark.toBuilder().setLog(LogNames.DEFAULT).build()
-                        : mark);
+                marks.add(mark.toBuilder().setLog(LogNames.decode(mark.getLog())).build());
               }
             });
     return marks;

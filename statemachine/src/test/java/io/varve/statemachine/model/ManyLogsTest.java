@@ -10,8 +10,8 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.v1.Append;
-import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogGoneException;
 import io.varve.statemachine.LogReader;
@@ -102,6 +102,20 @@ class ManyLogsTest {
     SEEDS.forEach(ManyLogsTest::checkIsolation);
   }
 
+  @Test
+  void catalogFindsAndPagesTheDefaultLogLikeAnyOther() {
+    try (Cluster cluster = new Cluster(false)) {
+      List<Tenant> unused = bootstrap(cluster, HISTORIES.next(Generator.random(1)));
+      cluster.apply(create(List.of("dea", "dez")));
+      LogCatalog logs = cluster.stable.logs();
+
+      assertThat(logs.find("")).isEqualTo(logs.find("default")).contains(CatalogEntry.DEFAULT);
+      assertThat(logs.list("de", "", 2)).map(CatalogEntry::name).containsExactly("dea", "default");
+      assertThat(logs.list("de", "default", 2)).map(CatalogEntry::name).containsExactly("dez");
+      assertThat(logs.list("dez", "", 2)).map(CatalogEntry::name).containsExactly("dez");
+    }
+  }
+
   private static void checkIsolation(long seed) {
     Random random = Generator.random(seed);
     List<Plan> plans = HISTORIES.next(random);
@@ -154,7 +168,7 @@ class ManyLogsTest {
       assertThat(StoreAudit.run(copy).problems()).isEmpty();
       try (StoreCore core = StoreCore.open(copy, CoreReplica.SMALL)) {
         for (int i = 0; i < NAMES.size(); i++) {
-          LogReader restored = reader(NAMES.get(i), core.reader(), core.logs());
+          LogReader restored = core.logs().readable(NAMES.get(i)).orElseThrow();
           // Evicted append ids stay evicted, and voids have no timestamp to rewind by.
           assertThat(differences(then.get(i), restored))
               .as(NAMES.get(i))
@@ -163,8 +177,7 @@ class ManyLogsTest {
                       difference.startsWith("append ") || difference.startsWith("last number"));
           assertThat(restored.logIdentity())
               .isNotEqualTo(
-                  reader(NAMES.get(i), cluster.stable.reader(), cluster.stable.logs())
-                      .logIdentity());
+                  cluster.stable.logs().readable(NAMES.get(i)).orElseThrow().logIdentity());
         }
       }
     }
@@ -234,18 +247,15 @@ class ManyLogsTest {
 
   private static void assertMatchesModel(Tenant tenant, CoreReplica replica) {
     if (tenant.dropped) {
-      assertThat(replica.logs().find(tenant.name).orElseThrow().dropped()).isTrue();
-      assertThatThrownBy(() -> reader(tenant.name, replica.reader(), replica.logs()).head())
+      CatalogEntry entry = replica.logs().find(tenant.name).orElseThrow();
+      assertThat(entry.dropped()).isTrue();
+      assertThatThrownBy(() -> replica.logs().reader(entry).head())
           .isInstanceOf(LogGoneException.class);
     } else {
-      assertThat(differences(tenant.model, reader(tenant.name, replica.reader(), replica.logs())))
+      assertThat(differences(tenant.model, replica.logs().readable(tenant.name).orElseThrow()))
           .as(tenant.name)
           .isEmpty();
     }
-  }
-
-  private static LogReader reader(String name, LogReader defaultLog, LogCatalog logs) {
-    return LogNames.isDefault(name) ? defaultLog : logs.reader(logs.find(name).orElseThrow());
   }
 
   private static List<String> differences(LogModel model, LogReader reader) {

@@ -75,7 +75,7 @@ final class ExactCopy {
               throw CommandException.refused(why);
             });
     store.logs().readImage(log, LogImage::capabilities).forEach(cluster::requireLevel);
-    if (GroupImages.hasFormerFilters(store.reader(), store.logs(), from)) {
+    if (GroupImages.hasFormerFilters(store.logs(), from)) {
       cluster.requireLevel(Capability.GROUP_FILTERS);
     }
     if (!from.equals(as)) {
@@ -87,7 +87,7 @@ final class ExactCopy {
       cluster.advance(step(MOVE_STEP_DISCARD, before.getNumber()));
     }
     long number = before.getNumber() + 1;
-    ImageReader image = new ImageReader(store.reader(), store.logs(), log, as);
+    ImageReader image = new ImageReader(store.logs(), log, as);
     double events = store.logs().readImage(log, LogImage::events);
     ProgressBar bar = new ProgressBar(output).alsoInLogs();
     // Chunks of a concurrent restore must not be mixed with these.

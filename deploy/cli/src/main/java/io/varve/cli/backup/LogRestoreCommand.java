@@ -251,9 +251,8 @@ public final class LogRestoreCommand extends ClientCommand {
       output.remark(RestoreReport.reviewShares(result.replayed().sharesToReview()));
     }
     StoreCore store = source.store();
-    List<String> groups =
-        warnOfGroups(GroupImages.prefixGroups(store.reader(), store.logs(), from), output);
-    List<String> continuing = GroupImages.names(store.reader(), store.logs(), from, prefixGroups);
+    List<String> groups = warnOfGroups(GroupImages.prefixGroups(store.logs(), from), output);
+    List<String> continuing = GroupImages.names(store.logs(), from, prefixGroups);
     warnOfReactions(continuing, output);
     RestoredTimers timers =
         RestoredTimers.of(source.log().orElseThrow(), result.cut().orElseThrow().cut() > 0);

@@ -42,7 +42,7 @@ public final class MarksColumn extends Column {
     ByteWriter key = new ByteWriter(64);
     key.writeByte(MARK);
     key.write(reaction.getGroupId());
-    key.writeString(LogNames.isDefault(reaction.getLog()) ? "" : reaction.getLog());
+    key.writeString(LogNames.encode(reaction.getLog()));
     key.write(reaction.getSourceBytes());
     return ByteString.copyFrom(key.array(), 0, key.size());
   }

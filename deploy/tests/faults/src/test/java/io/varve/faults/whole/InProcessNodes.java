@@ -108,7 +108,7 @@ final class InProcessNodes implements Deployment, AutoCloseable {
 
   private LeaderContext leader() {
     ClusterNode node = cluster.node(cluster.awaitLeader());
-    LeaderContext leader = new LeaderContext(node, node.reader(), node.logs(), node.clock());
+    LeaderContext leader = new LeaderContext(node, node.logs(), node.clock());
     leader.catchUp();
     return leader;
   }
