@@ -32,10 +32,11 @@ import io.varve.node.read.LogReads;
 import io.varve.node.removal.RetentionJob;
 import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
-import io.varve.node.routing.RoutingClock;
+import io.varve.node.routing.DelayedExecutor;
 import io.varve.node.rpc.ClusterAdministration;
 import io.varve.node.rpc.RpcHandlers;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.ThreadPools;
+import io.varve.node.scheduling.Time;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaGuard;
 import io.varve.node.scrub.Scrub;
@@ -54,6 +55,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -67,7 +69,7 @@ public final class VarveNode implements AutoCloseable {
   private static final Duration HEALTH_INTERVAL = Duration.ofMillis(100);
 
   private final NodeConfig config;
-  private final Scheduler scheduler;
+  private final Time time;
   private final NodeMonitoring operations;
   private final Metrics metrics;
   private final ClusterNode cluster;
@@ -90,10 +92,9 @@ public final class VarveNode implements AutoCloseable {
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private VarveNode(
-      NodeConfig config, Halt halt, Scheduler scheduler, Deque<AutoCloseable> opened) {
+  private VarveNode(NodeConfig config, Halt halt, Time time, Deque<AutoCloseable> opened) {
     this.config = config;
-    this.scheduler = scheduler;
+    this.time = time;
     this.opened = opened;
     // First, so that probes are answered while the store opens.
     operations = open(NodeMonitoring.start(config));
@@ -106,20 +107,18 @@ public final class VarveNode implements AutoCloseable {
 
     open(startScrub()).measure(metrics);
     rules = new RuleChanges(leader);
-    open(
-        RetentionJob.start(
-            leader, rules, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
-    timers = open(new TimerJob(leader, cluster::agreedTime, scheduler, metrics));
-    open(new IndexJob(leader, scheduler, metrics));
+    open(RetentionJob.start(leader, rules, GroupRecords.RULES, cluster::agreedTime, time, metrics));
+    timers = open(new TimerJob(leader, cluster::agreedTime, time, metrics));
+    open(new IndexJob(leader, time, metrics));
     LogQuota quota = config.pipeline().logQuota();
-    Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
+    Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, time, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
 
     pipeline = open(startPipeline());
     router = open(newRouter());
     audit = new AuditLog(router, cluster.reader()::head);
     reads = open(newReads());
-    groups = open(GroupManager.start(leader, scheduler, metrics));
+    groups = open(GroupManager.start(leader, time, metrics));
     cluster.onApplied(head -> reads.headMoved());
     cluster.onApplied(head -> groups.headMoved());
     health = open(HealthMonitor.start(cluster::ready, HEALTH_INTERVAL));
@@ -144,17 +143,16 @@ public final class VarveNode implements AutoCloseable {
    * @param halt called instead of exiting the process, on any thread
    */
   public static VarveNode start(NodeConfig config, Halt halt) {
-    return start(config, halt, Scheduler.SYSTEM);
+    return start(config, halt, Time.SYSTEM);
   }
 
   /**
-   * Starts a node whose timers, retention, purges, scrubs and token checks run on the given
-   * scheduler.
+   * Starts a node whose timers, retention, purges, scrubs and token checks run on the given clock.
    */
-  public static VarveNode start(NodeConfig config, Halt halt, Scheduler scheduler) {
+  public static VarveNode start(NodeConfig config, Halt halt, Time time) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
-      return new VarveNode(config, halt, scheduler, opened);
+      return new VarveNode(config, halt, time, opened);
     } catch (RuntimeException | Error e) {
       opened.forEach(VarveNode::closeQuietly);
       throw e;
@@ -173,7 +171,7 @@ public final class VarveNode implements AutoCloseable {
         config.scrubBytesPerSecond(),
         config.dataDirectory().resolve("scrub"),
         cluster::takesPart,
-        scheduler);
+        time);
   }
 
   private AppendPipeline startPipeline() {
@@ -189,6 +187,8 @@ public final class VarveNode implements AutoCloseable {
   }
 
   private AppendRouter newRouter() {
+    ScheduledExecutorService timer = ThreadPools.timer("append-timer");
+    opened.push(timer::shutdownNow);
     return new AppendRouter(
         config.nodeId(),
         cluster,
@@ -197,7 +197,8 @@ public final class VarveNode implements AutoCloseable {
         gates::logIdentity,
         address -> connect(address, config),
         config.routing(),
-        RoutingClock.system());
+        Time.SYSTEM,
+        DelayedExecutor.on(timer));
   }
 
   private LogReads newReads() {
@@ -267,10 +268,10 @@ public final class VarveNode implements AutoCloseable {
                     cluster.reader(),
                     cluster::readBarrier,
                     cluster::exchangeTokensVersion,
-                    scheduler.clock(),
+                    time,
                     config.pipeline().clock()))
             : Optional.empty();
-    return security.tls().map(tls -> new AuthInterceptor(tls, tokens, audit, scheduler));
+    return security.tls().map(tls -> new AuthInterceptor(tls, tokens, audit, time));
   }
 
   public NodeConfig config() {

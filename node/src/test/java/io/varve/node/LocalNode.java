@@ -22,11 +22,12 @@ import io.varve.node.read.LogReads;
 import io.varve.node.read.ReadLimits;
 import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
-import io.varve.node.routing.RoutingClock;
+import io.varve.node.routing.DelayedExecutor;
 import io.varve.node.routing.RoutingOptions;
 import io.varve.node.rpc.ClusterAdministration;
 import io.varve.node.rpc.RpcHandlers;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.ThreadPools;
+import io.varve.node.scheduling.Time;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaGuard;
 import io.varve.proto.features.Capability;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -88,6 +90,7 @@ public final class LocalNode implements AutoCloseable {
 
   public final Metrics metrics = new Metrics();
 
+  private final ScheduledExecutorService timer = ThreadPools.timer("append-timer");
   private final HealthMonitor health;
   private final ManagedChannel channel;
 
@@ -112,14 +115,15 @@ public final class LocalNode implements AutoCloseable {
             gate::logIdentity,
             LocalNode::connect,
             bounds.routing(),
-            RoutingClock.system());
+            Time.SYSTEM,
+            DelayedExecutor.on(timer));
     reads = new LogReads(raft.logs(), raft, validator, gate::logIdentity, bounds.reads());
     reads.measure(metrics);
     router.measure(metrics);
     raft.onHeadMoved(reads::headMoved);
     health = HealthMonitor.start(ready::get, Duration.ofMillis(5));
     LeaderContext leader = new LeaderContext(raft, raft.logs(), InstantSource.system());
-    groups = GroupManager.start(leader, Scheduler.SYSTEM, metrics);
+    groups = GroupManager.start(leader, Time.SYSTEM, metrics);
     raft.onHeadMoved(groups::headMoved);
     var cluster =
         new ClusterAdministration(new Alone(), address -> address, NodeReport::getDefaultInstance);
@@ -232,6 +236,7 @@ public final class LocalNode implements AutoCloseable {
     router.stop();
     server.close();
     router.close();
+    timer.shutdownNow();
     raft.close();
   }
 }

@@ -202,6 +202,14 @@ class ModuleDirectionsTest {
           .resideInAPackage(RATIS)
           .as("within node only io.varve.node.raft knows Ratis");
 
+  private static final ArchRule NODE_HAS_ONE_CLOCK =
+      noClasses()
+          .that()
+          .resideInAPackage(NODE)
+          .should()
+          .callMethod(System.class, "nanoTime")
+          .as("node reads monotonic time through Time");
+
   private static final ArchRule NODE_SEES_NO_ROCKSDB =
       noClasses()
           .that()
@@ -254,6 +262,7 @@ class ModuleDirectionsTest {
         CORE_SEES_NO_RATIS,
         CORE_SEES_NO_WIRE,
         NODE_CONFINES_RATIS,
+        NODE_HAS_ONE_CLOCK,
         NODE_SEES_NO_ROCKSDB,
         CLIENT_SEES_NO_SERVER,
         CLI_SEES_NO_RATIS,

@@ -12,6 +12,7 @@ import io.varve.node.memory.ProcessMemory;
 import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.rpc.RpcHandlers;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.IndexServiceGrpc;
 import io.varve.proto.v1.MoveServiceGrpc;
@@ -89,7 +90,7 @@ public final class ApiServer implements AutoCloseable {
 
   private static void configure(NettyServerBuilder transport, ApiOptions options, Metrics metrics) {
     ConnectionOptions connections = options.connections();
-    InboundMemoryLimit memory = new InboundMemoryLimit(ProcessMemory.direct(), System::nanoTime);
+    InboundMemoryLimit memory = new InboundMemoryLimit(ProcessMemory.direct(), Time.SYSTEM);
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
     transport
         .directExecutor()

@@ -15,7 +15,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.rpc.RpcTable;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
 import io.varve.node.security.Grant;
@@ -53,12 +53,11 @@ public final class AuthInterceptor extends ServerTransportFilter
    *
    * @param tokens empty = only certificates are checked
    */
-  public AuthInterceptor(
-      NodeTls tls, Optional<AccessTokens> tokens, AuditLog audit, Scheduler scheduler) {
+  public AuthInterceptor(NodeTls tls, Optional<AccessTokens> tokens, AuditLog audit, Time time) {
     this.tls = tls;
     this.tokens = tokens;
     this.audit = audit;
-    this.job = scheduler.job("admission");
+    this.job = new Job("admission", time);
     job.every(REVIEW_INTERVAL, this::review);
   }
 

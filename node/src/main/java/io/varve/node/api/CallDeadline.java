@@ -3,6 +3,7 @@ package io.varve.node.api;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.varve.node.routing.DeadlineMargin;
+import io.varve.node.scheduling.Time;
 import java.util.concurrent.TimeUnit;
 
 /** Computes call deadlines on the {@link System#nanoTime()} scale. */
@@ -32,6 +33,6 @@ final class CallDeadline {
   }
 
   private static long inMillis(long millis) {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    return Time.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 }

@@ -3,7 +3,7 @@ package io.varve.node.api;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.Leader;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
@@ -22,7 +22,7 @@ final class ConsumerWatch implements AutoCloseable {
       Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the leader has changed");
 
   private final AppendRouter router;
-  private final Job job = Scheduler.SYSTEM.job("consumer-watch");
+  private final Job job = new Job("consumer-watch", Time.SYSTEM);
 
   /** The id of the node that serves each call. */
   private final Map<ConsumerSink<?>, String> calls = new ConcurrentHashMap<>();

@@ -8,6 +8,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,20 +44,20 @@ final class InboundMemoryLimit extends ServerStreamTracer.Factory implements Ser
   private final long maxPartialBytes;
   private final int windowBytes;
   private final long maxPaused;
-  private final LongSupplier nanoTime;
+  private final Time time;
 
   // Guarded by this, and oldest first.
   private final Set<Upload> uploads = new LinkedHashSet<>();
   private final Set<RefusableCall<?, ?>> paused = new LinkedHashSet<>();
   private long partialBytes;
 
-  InboundMemoryLimit(long directMemoryBytes, LongSupplier nanoTime) {
+  InboundMemoryLimit(long directMemoryBytes, Time time) {
     // A partial message pins several times its size in receive buffers.
     this.maxPartialBytes = directMemoryBytes / 16;
     this.windowBytes =
         (int) Math.max(MIN_WINDOW_BYTES, Math.min(MAX_WINDOW_BYTES, directMemoryBytes / 256));
     this.maxPaused = Math.max(1, directMemoryBytes / 8 / windowBytes);
-    this.nanoTime = nanoTime;
+    this.time = time;
   }
 
   /** The flow-control window of each call. gRPC would let it grow to 8 MiB. */
@@ -95,7 +95,7 @@ final class InboundMemoryLimit extends ServerStreamTracer.Factory implements Ser
    * one. Only other calls' bytes count against the limit, so one always finishes.
    */
   private synchronized List<Upload> count(Upload upload, long bytes) {
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     if (uploads.add(upload)) {
       upload.sinceNanos = now;
     }

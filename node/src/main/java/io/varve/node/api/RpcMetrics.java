@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.varve.metrics.Histogram;
 import io.varve.metrics.MetricType;
 import io.varve.metrics.Metrics;
+import io.varve.node.scheduling.Time;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -99,7 +100,7 @@ final class RpcMetrics implements ServerInterceptor {
   /** Records the end of a call exactly once. */
   private static final class Counted {
     private final MethodMetrics method;
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos = Time.SYSTEM.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
 
     Counted(MethodMetrics method) {
@@ -110,7 +111,7 @@ final class RpcMetrics implements ServerInterceptor {
     void ended(Status.Code code) {
       if (ended.compareAndSet(false, true)) {
         method.open.decrement();
-        method.ended(code, System.nanoTime() - beganNanos);
+        method.ended(code, Time.SYSTEM.nanoTime() - beganNanos);
       }
     }
   }

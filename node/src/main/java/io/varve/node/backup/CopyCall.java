@@ -3,6 +3,7 @@ package io.varve.node.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.node.read.MessageSink;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.CopyStoreRequest;
@@ -142,9 +143,9 @@ public final class CopyCall {
   }
 
   private synchronized void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT_NANOS;
+    long deadline = Time.SYSTEM.nanoTime() + TIMEOUT_NANOS;
     while (!gone && !condition.getAsBoolean()) {
-      long left = deadline - System.nanoTime();
+      long left = deadline - Time.SYSTEM.nanoTime();
       if (left <= 0) {
         throw new ErrorException(
             ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,

@@ -1,5 +1,6 @@
 package io.varve.node.cluster;
 
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -8,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ public final class ClusterClock implements InstantSource {
   static final Duration MAX_CLOCK_JUMP = Duration.ofDays(1);
 
   private final InstantSource wall;
-  private final LongSupplier nanoTime;
+  private final Time time;
   private final Supplier<List<String>> otherVoters;
   private final Function<String, Optional<Instant>> peerClock;
 
@@ -43,21 +43,21 @@ public final class ClusterClock implements InstantSource {
    */
   ClusterClock(
       InstantSource wall,
-      LongSupplier nanoTime,
+      Time time,
       Supplier<List<String>> otherVoters,
       Function<String, Optional<Instant>> peerClock) {
     this.wall = wall;
-    this.nanoTime = nanoTime;
+    this.time = time;
     this.otherVoters = otherVoters;
     this.peerClock = peerClock;
     this.last = wall.instant();
-    this.lastNanos = nanoTime.getAsLong();
+    this.lastNanos = time.nanoTime();
   }
 
   @Override
   public synchronized Instant instant() {
     Instant own = wall.instant();
-    long nanos = nanoTime.getAsLong();
+    long nanos = time.nanoTime();
     Optional<Instant> majority = majorityTime(own);
     Instant trusted = majority.orElse(last.plusNanos(nanos - lastNanos));
     boolean ahead = own.isAfter(trusted.plus(majority.isPresent() ? MAX_AHEAD : MAX_CLOCK_JUMP));

@@ -43,6 +43,7 @@ import io.varve.node.raft.SnapshotSpace;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoreWait;
 import io.varve.node.scheduling.ThreadPools;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PurgeProgress;
 import io.varve.proto.replicated.v1.Command;
@@ -119,8 +120,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final RestoreWait restore;
   private final DiskDamage damage;
   private final DiskSpaceMonitor diskSpace;
-  private final StallDetector stall = new StallDetector(System::nanoTime);
-  private final ReplicationLag lag = new ReplicationLag(System::nanoTime);
+  private final StallDetector stall = new StallDetector(Time.SYSTEM);
+  private final ReplicationLag lag = new ReplicationLag(Time.SYSTEM);
   private final TrailingDetector trailing = new TrailingDetector();
   private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
   private volatile long tokensVersion;
@@ -152,7 +153,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     this.clock =
         new ClusterClock(
             wall,
-            System::nanoTime,
+            Time.SYSTEM,
             () -> members.otherIds().stream().filter(id -> !members.listensOnly(id)).toList(),
             peerClocks::now);
     this.timer = ThreadPools.timer("cluster-timer");
@@ -183,6 +184,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 new StandAsideState(
                     () -> diskSpace.state().level(),
                     () -> DiskProbe.failure(config.dataDirectory())),
+                Time.SYSTEM,
                 new ThreadWaits(),
                 new SecureRandom(),
                 halt),

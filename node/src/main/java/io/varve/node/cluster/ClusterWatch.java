@@ -7,7 +7,7 @@ import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.raft.RaftMember;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
@@ -46,15 +46,15 @@ final class ClusterWatch implements AutoCloseable {
   private final Consumer<Map<String, ProbeResponse>> listener;
   private final Runnable storeCheck;
   private final Consumer<Boolean> pauseCompactions;
-  private final Job peerJob = Scheduler.SYSTEM.job("cluster-watch");
-  private final Job diskJob = Scheduler.SYSTEM.job("disk-watch");
+  private final Job peerJob = new Job("cluster-watch", Time.SYSTEM);
+  private final Job diskJob = new Job("disk-watch", Time.SYSTEM);
   private final Semaphore probed = new Semaphore(0);
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
   private volatile long snapshotSpaceBytes;
 
   /** The nanoTime of the last attempt to transfer leadership. */
-  private long offeredNanos = System.nanoTime() - OFFER_NANOS;
+  private long offeredNanos = Time.SYSTEM.nanoTime() - OFFER_NANOS;
 
   private DiskSpaceMonitor.Level told = DiskSpaceMonitor.Level.AMPLE;
 
@@ -187,10 +187,10 @@ final class ClusterWatch implements AutoCloseable {
   }
 
   private void leaveToMemberWithSpace(RaftMember leader) {
-    if (System.nanoTime() - offeredNanos < OFFER_NANOS) {
+    if (Time.SYSTEM.nanoTime() - offeredNanos < OFFER_NANOS) {
       return;
     }
-    offeredNanos = System.nanoTime();
+    offeredNanos = Time.SYSTEM.nanoTime();
     LeaderPlacement.successor(answers.values().stream())
         .ifPresent(
             id -> {

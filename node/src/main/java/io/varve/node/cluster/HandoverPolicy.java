@@ -3,6 +3,7 @@ package io.varve.node.cluster;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Range;
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.function.LongSupplier;
 
 /**
  * Decides when a slow leader gives up leadership. It compares the time that its appends take with
@@ -68,7 +68,7 @@ final class HandoverPolicy {
   /** The decision to hand over; without a successor, to step down. */
   record Handover(Optional<String> successor, Duration delay, Duration followersDelay) {}
 
-  private final LongSupplier nanoTime;
+  private final Time time;
   private final Queue<Long> appliedIndexes = EvictingQueue.create(CATCH_UP_CHECKS);
   private final Queue<Boolean> slowChecks = EvictingQueue.create(WINDOW);
   private final Queue<Optional<Duration>> unjudged = new ArrayDeque<>();
@@ -80,10 +80,10 @@ final class HandoverPolicy {
   /**
    * @param handovers the count of the previous leader
    */
-  HandoverPolicy(LongSupplier nanoTime, int handovers) {
-    this.nanoTime = nanoTime;
+  HandoverPolicy(Time time, int handovers) {
+    this.time = time;
     this.handovers = handovers;
-    this.backoffStartNanos = nanoTime.getAsLong();
+    this.backoffStartNanos = time.nanoTime();
   }
 
   /** The number of consecutive handovers that are not known to have helped. */
@@ -130,7 +130,7 @@ final class HandoverPolicy {
     handovers++;
     slowChecks.clear();
     slowRareAppends = 0;
-    backoffStartNanos = nanoTime.getAsLong();
+    backoffStartNanos = time.nanoTime();
     return Optional.of(handoverToOneOf(faster, delay.get()));
   }
 
@@ -161,7 +161,7 @@ final class HandoverPolicy {
       return false;
     }
     Duration backoff = MIN_BACKOFF.multipliedBy(1L << Math.min(handovers - 1, 16));
-    return nanoTime.getAsLong() - backoffStartNanos < Comparators.min(backoff, max).toNanos();
+    return time.nanoTime() - backoffStartNanos < Comparators.min(backoff, max).toNanos();
   }
 
   private static Handover handoverToOneOf(List<Follower> faster, Duration delay) {

@@ -9,6 +9,7 @@ import io.varve.node.disk.ReadProbe;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerClocks;
 import io.varve.node.raft.RaftMember;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.Speed;
 import io.varve.proto.v1.MemberLink;
@@ -163,7 +164,7 @@ final class LeaderWatchdog {
       Map<String, ProbeResponse> answers) {
     long term = leader.term();
     if (policy == null || term != speed.getLeaderTerm()) {
-      policy = new HandoverPolicy(System::nanoTime, lastHandovers(answers));
+      policy = new HandoverPolicy(Time.SYSTEM, lastHandovers(answers));
     }
     Map<String, MemberLink> links = leader.links(members.otherIds());
     List<Follower> followers =

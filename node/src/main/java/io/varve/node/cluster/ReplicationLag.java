@@ -1,9 +1,9 @@
 package io.varve.node.cluster;
 
+import io.varve.node.scheduling.Time;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +18,14 @@ final class ReplicationLag {
   /** The leader had applied at most {@code index} at {@code nanos}. */
   private record Probe(long nanos, long index) {}
 
-  private final LongSupplier nanoTime;
+  private final Time time;
   private final Deque<Probe> pending = new ArrayDeque<>();
   private volatile @Nullable Probe reached;
   private long previousNanos;
 
-  ReplicationLag(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.previousNanos = nanoTime.getAsLong();
+  ReplicationLag(Time time) {
+    this.time = time;
+    this.previousNanos = time.nanoTime();
   }
 
   /**
@@ -39,7 +39,7 @@ final class ReplicationLag {
       }
       pending.add(new Probe(previousNanos, leaderIndex.getAsLong()));
     }
-    previousNanos = nanoTime.getAsLong();
+    previousNanos = time.nanoTime();
     Probe before = reached;
     if (before != null && before.index() > appliedIndex) {
       reached = null; // The store was cleared, or Raft has stopped.
@@ -52,8 +52,6 @@ final class ReplicationLag {
   /** The lag; infinite until this process has reached a probe's index. Takes no lock. */
   double seconds() {
     Probe newest = reached;
-    return newest == null
-        ? Double.POSITIVE_INFINITY
-        : (nanoTime.getAsLong() - newest.nanos()) / 1e9;
+    return newest == null ? Double.POSITIVE_INFINITY : (time.nanoTime() - newest.nanos()) / 1e9;
   }
 }

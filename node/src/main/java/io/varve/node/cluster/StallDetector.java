@@ -1,8 +1,8 @@
 package io.varve.node.cluster;
 
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +15,13 @@ final class StallDetector {
   /** Any change between samples counts as progress, as does a running snapshot installation. */
   record Sample(long appliedIndex, long snapshotBytesReceived, boolean installing) {}
 
-  private final LongSupplier nanoTime;
+  private final Time time;
   private @Nullable Sample behindAt;
   private long sinceNanos;
   private volatile Optional<String> reason = Optional.empty();
 
-  StallDetector(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  StallDetector(Time time) {
+    this.time = time;
   }
 
   void observe(Sample sample, long commitIndex) {
@@ -30,8 +30,8 @@ final class StallDetector {
     } else if (!sample.equals(behindAt)) {
       reset();
       behindAt = sample;
-      sinceNanos = nanoTime.getAsLong();
-    } else if (nanoTime.getAsLong() - sinceNanos >= TIMEOUT.toNanos()) {
+      sinceNanos = time.nanoTime();
+    } else if (time.nanoTime() - sinceNanos >= TIMEOUT.toNanos()) {
       reason =
           Optional.of(
               "it is stalled at Raft index %d: behind the commit index without progress for over %d s"

@@ -1,5 +1,6 @@
 package io.varve.node.disk;
 
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,9 +51,9 @@ public record DataDirectory(Path path) {
   public List<Duration> syncs(int times) throws IOException {
     List<Duration> took = new ArrayList<>();
     for (int i = 0; i < times; i++) {
-      long began = System.nanoTime();
+      long began = Time.SYSTEM.nanoTime();
       DiskProbe.write(path.resolve(PROBE));
-      took.add(Duration.ofNanos(System.nanoTime() - began));
+      took.add(Duration.ofNanos(Time.SYSTEM.nanoTime() - began));
     }
     return took;
   }

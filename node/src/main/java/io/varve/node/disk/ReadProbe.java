@@ -3,7 +3,7 @@ package io.varve.node.disk;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ public final class ReadProbe implements AutoCloseable {
   private static final int READS_PER_LISTING = 10;
 
   private final Path store;
-  private final Job job = Scheduler.SYSTEM.job("read-probe");
+  private final Job job = new Job("read-probe", Time.SYSTEM);
   private volatile Duration median = Duration.ZERO;
   private volatile Duration longest = Duration.ZERO;
   private volatile OptionalLong startedNanos = OptionalLong.empty();

@@ -17,6 +17,7 @@ import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.ReadIndexProvider;
 import io.varve.node.membership.SharedSettings;
 import io.varve.node.membership.Waits;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.ProbeResponse;
@@ -95,6 +96,7 @@ public final class Formation {
       SharedSettings settings,
       DiskDamage damage,
       StandAsideState abstention,
+      Time time,
       Waits waits,
       Random random,
       Halt halt) {}
@@ -106,6 +108,7 @@ public final class Formation {
   private final ReadIndexProvider reads;
   private final DiskDamage damage;
   private final StandAsideState abstention;
+  private final Time time;
   private final Waits waits;
   private final Halt halt;
   private final FormationState progress;
@@ -137,6 +140,7 @@ public final class Formation {
     this.reads = parts.reads();
     this.damage = parts.damage();
     this.abstention = parts.abstention();
+    this.time = parts.time();
     this.waits = parts.waits();
     this.halt = parts.halt();
     this.progress = new FormationState(identity, own, waits);
@@ -381,7 +385,7 @@ public final class Formation {
     abstention.end();
     reads.member(now.clusterIdBytes(), started);
     member = started;
-    membership = new Membership(config.nodeId(), members, peers, started, reads, waits);
+    membership = new Membership(config.nodeId(), members, peers, started, reads, time, waits);
     if (now.stage() == Stage.VOTER || catchUp(started, now)) {
       watch(started, progress.identity().orElseThrow());
     } else {
@@ -482,19 +486,19 @@ public final class Formation {
 
   /** A voter's main loop. On the leader, also founds the log if necessary. */
   private void watch(LocalRaftServer started, NodeIdentity now) throws InterruptedException {
-    long askedNanos = waits.nanoTime();
+    long askedNanos = time.nanoTime();
     long triedNanos = askedNanos;
     while (!closed && started.isWell() && !isRemovalComplete(started, now)) {
       started.disk().noteSynced();
       if (started.leader().isEmpty()
-          && waits.nanoTime() - triedNanos > TimeUnit.MILLISECONDS.toNanos(DISK_MILLIS)) {
+          && time.nanoTime() - triedNanos > TimeUnit.MILLISECONDS.toNanos(DISK_MILLIS)) {
         // Ratis abandons elections permanently if it cannot persist this node's own vote.
         started.disk().onSuspicion(new IOException("no leader is elected"));
         if (isLeftBehind(started, now)) {
           leaveGroup(started);
           return;
         }
-        triedNanos = waits.nanoTime();
+        triedNanos = time.nanoTime();
       }
       if (!own.founded() && started.leads() && now.founding().isPresent()) {
         foundLog(started, now.founding().get());
@@ -511,9 +515,9 @@ public final class Formation {
       }
       // Peers that were down at start-up may turn out to belong to another cluster.
       if (!caughtUp
-          && waits.nanoTime() - askedNanos > TimeUnit.MILLISECONDS.toNanos(FOREIGN_PEERS_MILLIS)) {
+          && time.nanoTime() - askedNanos > TimeUnit.MILLISECONDS.toNanos(FOREIGN_PEERS_MILLIS)) {
         members.learn(foreignPeers.refuse(now));
-        askedNanos = waits.nanoTime();
+        askedNanos = time.nanoTime();
       }
       waits.pause(caughtUp ? RETRY_MILLIS : WATCH_MILLIS);
     }
@@ -679,7 +683,7 @@ public final class Formation {
   }
 
   private boolean endsTooOften() {
-    long now = waits.nanoTime();
+    long now = time.nanoTime();
     endings.add(now);
     while (now - endings.getFirst() > TimeUnit.MINUTES.toNanos(1)) {
       endings.removeFirst();

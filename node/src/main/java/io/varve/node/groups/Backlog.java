@@ -1,5 +1,6 @@
 package io.varve.node.groups;
 
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.DescribeGroupResponse;
@@ -53,8 +54,9 @@ final class Backlog {
    */
   static DescribeGroupResponse.Builder of(
       GroupRecords records, Group group, GroupTarget reach, long parkedOffset, Duration timeout) {
-    long end = System.nanoTime() + timeout.toNanos();
-    Backlog backlog = new Backlog(records, group, parkedOffset, () -> System.nanoTime() - end > 0);
+    long end = Time.SYSTEM.nanoTime() + timeout.toNanos();
+    Backlog backlog =
+        new Backlog(records, group, parkedOffset, () -> Time.SYSTEM.nanoTime() - end > 0);
     records.logs(reach).forEach(backlog::addUnlessDropped);
     if (backlog.oldestMicros != Long.MAX_VALUE) {
       backlog.counts.setOldest(Timestamps.ofMicros(backlog.oldestMicros));

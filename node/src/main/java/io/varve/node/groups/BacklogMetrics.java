@@ -5,7 +5,7 @@ import io.varve.metrics.Metrics;
 import io.varve.metrics.Samples;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.DescribeGroupResponse;
@@ -41,8 +41,8 @@ final class BacklogMetrics implements AutoCloseable {
   private final Job job;
   private volatile List<Seen> shown = List.of();
 
-  BacklogMetrics(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
-    this.job = scheduler.job("group-survey");
+  BacklogMetrics(LeaderContext leader, Time time, Metrics metrics) {
+    this.job = new Job("group-survey", time);
     this.leader = leader;
     show(
         metrics,

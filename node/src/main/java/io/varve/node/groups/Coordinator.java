@@ -1,6 +1,7 @@
 package io.varve.node.groups;
 
 import io.varve.node.leader.LeaderContext;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.features.Capability;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ final class Coordinator {
   static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final LeaderContext leader;
-  private final LongSupplier nanoTime;
+  private final Time time;
   private final long maxGapNanos;
   private final GroupCounters counters;
 
@@ -52,18 +52,17 @@ final class Coordinator {
    *
    * @param maxGapNanos time beyond this between two of its steps counts as a stall of the leader
    */
-  Coordinator(
-      LeaderContext leader, LongSupplier nanoTime, long maxGapNanos, GroupCounters counters) {
+  Coordinator(LeaderContext leader, Time time, long maxGapNanos, GroupCounters counters) {
     this.leader = leader;
-    this.nanoTime = nanoTime;
+    this.time = time;
     this.maxGapNanos = maxGapNanos;
     this.counters = counters;
-    this.lastNanos = nanoTime.getAsLong();
+    this.lastNanos = time.nanoTime();
   }
 
   /** Reads the clock, and reports a stall to the groups before anything can expire by it. */
   private long now() {
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     long stall = now - lastNanos - maxGapNanos;
     lastNanos = now;
     if (stall > 0) {

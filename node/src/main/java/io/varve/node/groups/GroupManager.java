@@ -5,7 +5,7 @@ import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.read.MessageSink;
 import io.varve.node.records.SystemRecords;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
@@ -80,23 +80,20 @@ public final class GroupManager implements AutoCloseable {
   private final GroupThread thread;
   private final BacklogMetrics survey;
 
-  private GroupManager(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
+  private GroupManager(LeaderContext leader, Time time, Metrics metrics) {
     this.leader = leader;
     this.coordinator =
         new Coordinator(
-            leader,
-            System::nanoTime,
-            2 * Coordinator.LONGEST_REST_NANOS,
-            GroupCounters.in(metrics));
+            leader, Time.SYSTEM, 2 * Coordinator.LONGEST_REST_NANOS, GroupCounters.in(metrics));
     this.changes = new GroupChanges(leader, coordinator);
     this.moves = new GroupMoves(coordinator, changes);
     this.thread = new GroupThread(leader, coordinator);
-    this.survey = new BacklogMetrics(leader, scheduler, metrics);
+    this.survey = new BacklogMetrics(leader, time, metrics);
   }
 
   /** Starts the coordinator thread and the metrics job. */
-  public static GroupManager start(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
-    GroupManager groups = new GroupManager(leader, scheduler, metrics);
+  public static GroupManager start(LeaderContext leader, Time time, Metrics metrics) {
+    GroupManager groups = new GroupManager(leader, time, metrics);
     groups.thread.start();
     groups.survey.start();
     return groups;
@@ -117,7 +114,7 @@ public final class GroupManager implements AutoCloseable {
   /** Sends one message, with deliveries or none, and completes. Does not block. */
   public void fetch(
       FetchRequest request, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
-    long until = System.nanoTime() + GroupRequests.nanos(request.getWait());
+    long until = Time.SYSTEM.nanoTime() + GroupRequests.nanos(request.getWait());
     open(new ConsumerSession(request.getJoin(), mayUse, OptionalLong.of(until), sink), sink)
         .hear(
             ConsumeRequest.newBuilder()

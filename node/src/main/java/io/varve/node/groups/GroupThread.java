@@ -3,6 +3,7 @@ package io.varve.node.groups;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.leader.LeaderContext;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
@@ -70,7 +71,7 @@ final class GroupThread implements AutoCloseable {
   private void run() {
     while (!closed) {
       woken = false;
-      long began = System.nanoTime();
+      long began = Time.SYSTEM.nanoTime();
       boolean hadTasks = runTasks();
       long rest = round();
       hasGroups = !coordinator.running().isEmpty();
@@ -81,7 +82,8 @@ final class GroupThread implements AutoCloseable {
         long looking =
             hadTasks
                 ? 0
-                : Math.min(MAX_IDLE_PAUSE_NANOS, (System.nanoTime() - began) * IDLE_PAUSE_FACTOR);
+                : Math.min(
+                    MAX_IDLE_PAUSE_NANOS, (Time.SYSTEM.nanoTime() - began) * IDLE_PAUSE_FACTOR);
         rest(Math.min(rest, looking), rest);
       }
     }
@@ -92,9 +94,9 @@ final class GroupThread implements AutoCloseable {
    * Waits for a task, up to {@code longestNanos}. A wake-up cuts the wait to {@code shortestNanos}.
    */
   private void rest(long shortestNanos, long longestNanos) {
-    long began = System.nanoTime();
+    long began = Time.SYSTEM.nanoTime();
     while (tasks.isEmpty() && !closed) {
-      long left = (woken ? shortestNanos : longestNanos) - (System.nanoTime() - began);
+      long left = (woken ? shortestNanos : longestNanos) - (Time.SYSTEM.nanoTime() - began);
       if (left <= 0) {
         return;
       }

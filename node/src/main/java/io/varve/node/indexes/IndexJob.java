@@ -5,7 +5,7 @@ import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.ChangeIndexes;
@@ -36,7 +36,7 @@ public final class IndexJob implements AutoCloseable {
   private long appliedIndex;
 
   /** Starts the job. */
-  public IndexJob(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
+  public IndexJob(LeaderContext leader, Time time, Metrics metrics) {
     this.leader = leader;
     this.agenda = new IndexAgenda(leader);
     metrics.gauge("varve_indexes", "Field indexes in all logs.", () -> agenda.totals().indexes());
@@ -48,7 +48,7 @@ public final class IndexJob implements AutoCloseable {
         "varve_index_unindexable_events",
         "Events that may have a value which an index lacks, summed over all indexes.",
         () -> agenda.totals().unindexable());
-    this.job = scheduler.job("indexes");
+    this.job = new Job("indexes", time);
     job.repeat(Duration.ofSeconds(1), this::run);
   }
 

@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.replicated.v1.Command;
 import java.time.Duration;
@@ -98,9 +99,9 @@ public final class Activation {
 
   /** Retries, because the first probe of a restarted member only initiates the connection. */
   private Map<String, ProbeResponse> askEverybody() {
-    long end = System.nanoTime() + PROBE_DEADLINE.toNanos();
+    long end = Time.SYSTEM.nanoTime() + PROBE_DEADLINE.toNanos();
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
-    while (answers.size() < members.refresh().others().size() && System.nanoTime() - end < 0) {
+    while (answers.size() < members.refresh().others().size() && Time.SYSTEM.nanoTime() - end < 0) {
       Uninterruptibles.sleepUninterruptibly(CONNECTING);
       answers = peers.probe(PROBE_DEADLINE);
     }

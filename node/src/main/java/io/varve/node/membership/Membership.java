@@ -3,6 +3,7 @@ package io.varve.node.membership;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.ProbeResponse;
@@ -46,6 +47,7 @@ public final class Membership implements MembershipChanges {
   private final PeerCalls peers;
   private final LocalRaftServer raft;
   private final ReadIndexProvider reads;
+  private final Time time;
   private final Waits waits;
 
   public Membership(
@@ -54,12 +56,14 @@ public final class Membership implements MembershipChanges {
       PeerCalls peers,
       LocalRaftServer raft,
       ReadIndexProvider reads,
+      Time time,
       Waits waits) {
     this.nodeId = nodeId;
     this.members = members;
     this.peers = peers;
     this.raft = raft;
     this.reads = reads;
+    this.time = time;
     this.waits = waits;
   }
 
@@ -184,9 +188,9 @@ public final class Membership implements MembershipChanges {
    * it. Replaying older configurations would make it consider itself a voter while still behind.
    */
   private void requireSnapshotPast(long index) {
-    long deadline = waits.nanoTime() + TIMEOUT.toNanos();
+    long deadline = time.nanoTime() + TIMEOUT.toNanos();
     while (raft.snapshotIndex() < index) {
-      if (waits.nanoTime() - deadline > 0) {
+      if (time.nanoTime() - deadline > 0) {
         throw unavailable("waiting for a snapshot at or after index " + index, null);
       }
       raft.requestSnapshot();
@@ -313,9 +317,9 @@ public final class Membership implements MembershipChanges {
             : to;
     requireTransferable(next);
     raft.handOver(next);
-    long deadline = waits.nanoTime() + TIMEOUT.toNanos();
+    long deadline = time.nanoTime() + TIMEOUT.toNanos();
     while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
-      if (waits.nanoTime() - deadline > 0) {
+      if (time.nanoTime() - deadline > 0) {
         String why = next + " has not taken over in time; " + nodeId + " remains the leader";
         // Each attempt pauses appends, so a retry must be able to choose another member.
         throw to.isEmpty() ? unavailable(why, null) : refused(why);

@@ -8,6 +8,7 @@ import io.varve.metrics.MetricType;
 import io.varve.metrics.Metrics;
 import io.varve.metrics.Samples;
 import io.varve.node.cluster.ClusterClock;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.ProbeResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class PeerClocks {
   private static final int ROUND_TRIPS_KEPT = 20;
 
   private final InstantSource clock;
-  private final LongSupplier nanoTime;
+  private final Time time;
   private final Map<String, Offset> offsets = new ConcurrentHashMap<>();
   private final Map<String, Reading> readings = new ConcurrentHashMap<>();
 
@@ -56,12 +56,12 @@ public final class PeerClocks {
   private record Offset(long millis, long measuredNanos, boolean far) {}
 
   public PeerClocks(Metrics metrics, InstantSource clock) {
-    this(metrics, clock, System::nanoTime);
+    this(metrics, clock, Time.SYSTEM);
   }
 
-  PeerClocks(Metrics metrics, InstantSource clock, LongSupplier nanoTime) {
+  PeerClocks(Metrics metrics, InstantSource clock, Time time) {
     this.clock = clock;
-    this.nanoTime = nanoTime;
+    this.time = time;
     metrics.samples(
         "varve_peer_clock_offset_seconds",
         MetricType.GAUGE,
@@ -76,13 +76,13 @@ public final class PeerClocks {
 
   /** Measures the offset using a probe that was just sent. */
   void measure(String peer, ListenableFuture<ProbeResponse> asked) {
-    long sentNanos = nanoTime.getAsLong();
+    long sentNanos = time.nanoTime();
     Futures.addCallback(
         asked,
         new FutureCallback<>() {
           @Override
           public void onSuccess(ProbeResponse answer) {
-            Duration roundTrip = Duration.ofNanos(nanoTime.getAsLong() - sentNanos);
+            Duration roundTrip = Duration.ofNanos(time.nanoTime() - sentNanos);
             roundTrips.merge(
                 peer,
                 List.of(roundTrip, roundTrip),
@@ -108,7 +108,7 @@ public final class PeerClocks {
   /** Records a peer's reported time; 0 means none. */
   public void heard(String peer, long millis) {
     if (millis != 0) {
-      readings.put(peer, new Reading(millis, nanoTime.getAsLong()));
+      readings.put(peer, new Reading(millis, time.nanoTime()));
     }
   }
 
@@ -117,8 +117,7 @@ public final class PeerClocks {
     return Optional.ofNullable(readings.get(peer))
         .map(
             read ->
-                Instant.ofEpochMilli(read.millis())
-                    .plusNanos(nanoTime.getAsLong() - read.heardNanos()));
+                Instant.ofEpochMilli(read.millis()).plusNanos(time.nanoTime() - read.heardNanos()));
   }
 
   /**
@@ -150,7 +149,7 @@ public final class PeerClocks {
           if (far != wasFar) {
             tell(peer, offset, far);
           }
-          return new Offset(offset, nanoTime.getAsLong(), far);
+          return new Offset(offset, time.nanoTime(), far);
         });
   }
 
@@ -169,7 +168,7 @@ public final class PeerClocks {
   }
 
   private Samples samples() {
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     Samples samples = new Samples();
     offsets.forEach(
         (peer, offset) -> {

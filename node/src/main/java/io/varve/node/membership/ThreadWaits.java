@@ -1,5 +1,6 @@
 package io.varve.node.membership;
 
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -12,15 +13,10 @@ public final class ThreadWaits implements Waits {
   private boolean woken;
 
   @Override
-  public long nanoTime() {
-    return System.nanoTime();
-  }
-
-  @Override
   public synchronized void pause(long millis) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long deadline = Time.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     long left;
-    while (!woken && (left = deadline - System.nanoTime()) > 0) {
+    while (!woken && (left = deadline - Time.SYSTEM.nanoTime()) > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }
     woken = false;

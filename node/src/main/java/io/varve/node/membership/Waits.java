@@ -5,11 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** The clock and blocking operations of formation, replaceable in simulations. */
+/** The blocking operations of formation, replaceable in simulations. */
 public interface Waits {
-
-  /** Now, on the scale of {@link System#nanoTime()}. */
-  long nanoTime();
 
   /** Sleeps, but returns early if {@link #wake} was called since the last pause ended. */
   void pause(long millis) throws InterruptedException;

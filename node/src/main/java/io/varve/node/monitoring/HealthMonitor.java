@@ -4,7 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final BooleanSupplier ready;
   private final HealthStatusManager health = new HealthStatusManager();
 
-  private final Job job = Scheduler.SYSTEM.job("health");
+  private final Job job = new Job("health", Time.SYSTEM);
   private boolean serving;
 
   private HealthMonitor(BooleanSupplier ready) {

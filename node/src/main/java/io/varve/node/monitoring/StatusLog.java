@@ -2,7 +2,7 @@ package io.varve.node.monitoring;
 
 import io.varve.node.cluster.RaftStatus;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.MemberRole;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +42,8 @@ public final class StatusLog implements AutoCloseable {
 
   private final String nodeId;
   private final Supplier<Optional<String>> notReady;
-  private final LongSupplier nanoTime;
-  private final Job job = Scheduler.SYSTEM.job("status-log");
+  private final Time time;
+  private final Job job = new Job("status-log", Time.SYSTEM);
   private volatile Supplier<Optional<RaftStatus>> standing = Optional::empty;
   private volatile Supplier<Map<String, String>> absent = Map::of;
 
@@ -59,11 +58,11 @@ public final class StatusLog implements AutoCloseable {
   private final Map<String, Long> absentSinceNanos = new HashMap<>();
   private final Set<String> toldAbsent = new HashSet<>();
 
-  StatusLog(String nodeId, Supplier<Optional<String>> notReady, LongSupplier nanoTime) {
+  StatusLog(String nodeId, Supplier<Optional<String>> notReady, Time time) {
     this.nodeId = nodeId;
     this.notReady = notReady;
-    this.nanoTime = nanoTime;
-    this.toldReasonNanos = nanoTime.getAsLong();
+    this.time = time;
+    this.toldReasonNanos = time.nanoTime();
   }
 
   /**
@@ -72,7 +71,7 @@ public final class StatusLog implements AutoCloseable {
    * @param notReady why the node is not ready; empty = ready. Must not block
    */
   public static StatusLog start(String nodeId, Supplier<Optional<String>> notReady) {
-    StatusLog log = new StatusLog(nodeId, notReady, System::nanoTime);
+    StatusLog log = new StatusLog(nodeId, notReady, Time.SYSTEM);
     log.job.every(POLL_INTERVAL, log::look);
     return log;
   }
@@ -138,7 +137,7 @@ public final class StatusLog implements AutoCloseable {
     if (!settled) {
       return;
     }
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     if (ready && !toldReady) {
       LOG.atInfo().addKeyValue("node", nodeId).log("{} is ready", nodeId);
       toldReady = true;
@@ -164,7 +163,7 @@ public final class StatusLog implements AutoCloseable {
 
   /** Warns of unresponsive members only while ready; otherwise the not-ready reason names them. */
   private void lookAtMembers(Map<String, String> missing) {
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     absentSinceNanos.keySet().retainAll(missing.keySet());
     missing.forEach(
         (id, why) -> {

@@ -3,6 +3,7 @@ package io.varve.node.monitoring;
 import io.varve.metrics.MetricType;
 import io.varve.metrics.Metrics;
 import io.varve.metrics.Samples;
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreStatistics;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ public final class StoreMetrics {
   }
 
   private synchronized StoreStatistics look() {
-    long now = System.nanoTime();
+    long now = Time.SYSTEM.nanoTime();
     StoreStatistics known = last;
     if (known == null || now - lookedAtNanos > FRESH_NANOS) {
       known = reader.statistics();

@@ -111,7 +111,7 @@ public final class AppendPipeline implements AutoCloseable {
   /** Whether the pipeline's thread is stuck, for example in a read from a hung disk. */
   public boolean isBlocked() {
     Long start = turnStartNanos;
-    return start != null && options.nanoTime().getAsLong() - start > BLOCKED_NANOS;
+    return start != null && options.time().nanoTime() - start > BLOCKED_NANOS;
   }
 
   /** How many appends wait in the queue. */
@@ -124,7 +124,7 @@ public final class AppendPipeline implements AutoCloseable {
    * {@code grace} are answered as unknown.
    */
   public void close(Duration grace) {
-    closeByNanos = options.nanoTime().getAsLong() + grace.toNanos();
+    closeByNanos = options.time().nanoTime() + grace.toNanos();
     doorbell.ring();
     boolean interrupted = false;
     while (thread.isAlive()) {
@@ -148,7 +148,7 @@ public final class AppendPipeline implements AutoCloseable {
   private void run() {
     try {
       while (closeByNanos == null) {
-        turnStartNanos = options.nanoTime().getAsLong();
+        turnStartNanos = options.time().nanoTime();
         batcher.turn();
         turnStartNanos = null;
         doorbell.await(
@@ -160,7 +160,7 @@ public final class AppendPipeline implements AutoCloseable {
     } catch (Throwable e) {
       // Without its thread the pipeline would accept appends and never answer them.
       LOG.error("The append pipeline failed; answering all pending appends", e);
-      closeByNanos = options.nanoTime().getAsLong();
+      closeByNanos = options.time().nanoTime();
     } finally {
       batcher.answerAll(CLOSED_IN_FLIGHT);
       stopped = true;
@@ -173,7 +173,7 @@ public final class AppendPipeline implements AutoCloseable {
   private void drainToClose() {
     batcher.giveBackQueued(CLOSED);
     Long closeBy = closeByNanos;
-    while (closeBy != null && batcher.isBusy() && closeBy - options.nanoTime().getAsLong() > 0) {
+    while (closeBy != null && batcher.isBusy() && closeBy - options.time().nanoTime() > 0) {
       batcher.answerSettled();
       doorbell.await(false, options.sweepInterval().toNanos(), batcher::owesAnswers);
     }

@@ -92,10 +92,9 @@ final class Batcher {
         new LogQuotas(
             log -> options.logQuota().with(replicator.quotaOf(log)),
             replicator::bytesOf,
-            options.nanoTime());
+            options.time());
     this.admission = new AdmissionCheck(replicator, quotas, check);
-    this.deferred =
-        new DeferredChecks(queue, admission, checkWorkers, options.nanoTime(), whenSettled);
+    this.deferred = new DeferredChecks(queue, admission, checkWorkers, options.time(), whenSettled);
     this.rejections = new PendingRejections(replicator, queue, admission, whenSettled);
     this.entries =
         new EntryBuilder(
@@ -106,7 +105,7 @@ final class Batcher {
             new ErasedRetries(replicator),
             options,
             this.metrics);
-    this.lastSweepNanos = options.nanoTime().getAsLong();
+    this.lastSweepNanos = options.time().nanoTime();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);
   }
 
@@ -118,7 +117,7 @@ final class Batcher {
    * @return whether it was queued
    */
   boolean submit(PendingAppend append) {
-    append.submittedAt(options.nanoTime().getAsLong());
+    append.submittedAt(options.time().nanoTime());
     Optional<String> full = replicator.full();
     if (full.isPresent() && !append.isSystemRecords() && !admission.onlyReducesShares(append)) {
       giveBack(append, new NotAppended(Reason.STORAGE_FULL, full.get()));
@@ -190,7 +189,7 @@ final class Batcher {
       inFlightShown = inFlight.size();
       Throwable failure = entry.failure();
       if (failure == null) {
-        metrics.applied(options.nanoTime().getAsLong() - entry.handedOverNanos());
+        metrics.applied(options.time().nanoTime() - entry.handedOverNanos());
         commitUnannounced = true;
         toAnswer.add(entry);
       } else {
@@ -276,7 +275,7 @@ final class Batcher {
   /** Answers a limited number of appends, so that a large entry does not delay the next. */
   private void answerSome() {
     int left = ANSWERS_PER_TURN;
-    long now = toAnswer.isEmpty() ? 0 : options.nanoTime().getAsLong();
+    long now = toAnswer.isEmpty() ? 0 : options.time().nanoTime();
     InFlightEntry entry;
     while (left > 0 && (entry = toAnswer.peek()) != null) {
       List<AppendOutcome> outcomes = entry.outcomes();
@@ -299,7 +298,7 @@ final class Batcher {
   }
 
   private void sweepIfDue() {
-    long now = options.nanoTime().getAsLong();
+    long now = options.time().nanoTime();
     if (now - lastSweepNanos < options.sweepInterval().toNanos()) {
       return;
     }

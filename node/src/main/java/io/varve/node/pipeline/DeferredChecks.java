@@ -1,6 +1,7 @@
 package io.varve.node.pipeline;
 
 import io.varve.node.pipeline.AppendCheck.Budget;
+import io.varve.node.scheduling.Time;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Runs admission checks on worker threads, so that a costly one delays only its own log and other
@@ -42,7 +42,7 @@ final class DeferredChecks {
   private final AppendQueue queue;
   private final AdmissionCheck admission;
   private final Workers workers;
-  private final LongSupplier nanoTime;
+  private final Time time;
   private final Runnable whenChecked;
 
   private final Set<PendingAppend> held = new LinkedHashSet<>();
@@ -58,12 +58,12 @@ final class DeferredChecks {
       AppendQueue queue,
       AdmissionCheck admission,
       Workers workers,
-      LongSupplier nanoTime,
+      Time time,
       Runnable whenChecked) {
     this.queue = queue;
     this.admission = admission;
     this.workers = workers;
-    this.nanoTime = nanoTime;
+    this.time = time;
     this.whenChecked = whenChecked;
   }
 
@@ -96,10 +96,10 @@ final class DeferredChecks {
   private CompletableFuture<?> checkAfter(
       CompletableFuture<?> turn, PendingAppend append, long revision) {
     boolean backlogged = !turn.isDone();
-    long startBy = nanoTime.getAsLong() + MAX_WAIT_NANOS;
+    long startBy = time.nanoTime() + MAX_WAIT_NANOS;
     return turn.thenComposeAsync(
         unused -> {
-          if (backlogged && nanoTime.getAsLong() - startBy > 0) {
+          if (backlogged && time.nanoTime() - startBy > 0) {
             append.screened(revision, OVERLOADED);
             return DONE;
           }

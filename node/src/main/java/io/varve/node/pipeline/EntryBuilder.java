@@ -63,7 +63,7 @@ final class EntryBuilder {
     int maxAppends = (int) Math.min(options.maxEntryAppends(), affordable);
     List<PendingAppend> taken = new ArrayList<>(Math.min(queue.size(), maxAppends));
     AppendBatch.Builder batch = AppendBatch.newBuilder();
-    long now = options.nanoTime().getAsLong();
+    long now = options.time().nanoTime();
     long revision = admission.revision();
     erased.refresh();
     long earliestDeadline = 0;

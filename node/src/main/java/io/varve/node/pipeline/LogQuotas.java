@@ -5,12 +5,12 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
+import io.varve.node.scheduling.Time;
 import io.varve.sources.LogNames;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** Enforces the quotas of non-default logs. Keeps no state for idle logs. Thread-safe. */
@@ -40,18 +40,17 @@ final class LogQuotas {
   private final Function<String, LogQuota> quotaOf;
   private final ToLongFunction<String> bytesOf;
   private final LoadingCache<String, Use> uses;
-  private final LongSupplier nanoTime;
+  private final Time time;
 
-  LogQuotas(
-      Function<String, LogQuota> quotaOf, ToLongFunction<String> bytesOf, LongSupplier nanoTime) {
+  LogQuotas(Function<String, LogQuota> quotaOf, ToLongFunction<String> bytesOf, Time time) {
     this.quotaOf = quotaOf;
     this.bytesOf = bytesOf;
-    this.nanoTime = nanoTime;
+    this.time = time;
     this.uses =
         CacheBuilder.newBuilder()
             .maximumSize(MAX_KEPT)
             .expireAfterAccess(Duration.ofMinutes(1))
-            .build(CacheLoader.from(() -> new Use(nanoTime.getAsLong())));
+            .build(CacheLoader.from(() -> new Use(time.nanoTime())));
   }
 
   /**
@@ -65,7 +64,7 @@ final class LogQuotas {
     }
     Use use = uses.getUnchecked(log);
     synchronized (use) {
-      long now = nanoTime.getAsLong();
+      long now = time.nanoTime();
       if (now - use.measureAt >= 0) {
         use.quota = quotaOf.apply(log);
         use.bytes = use.quota.bytes() > 0 ? bytesOf.applyAsLong(log) : 0;

@@ -1,10 +1,10 @@
 package io.varve.node.pipeline;
 
 import com.google.auto.value.AutoBuilder;
+import io.varve.node.scheduling.Time;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param maxInFlight the maximum number of outstanding entries
  * @param sweepInterval how often deadlines are checked, and so how late a timeout can be
  * @param clock the source of recorded times
- * @param nanoTime the clock for deadlines
+ * @param time the clock for deadlines
  * @param saltSeeds supplies 16 unpredictable bytes per entry
  * @param logQuota the quota of each non-default log
  */
@@ -29,7 +29,7 @@ public record PipelineOptions(
     int maxInFlight,
     Duration sweepInterval,
     InstantSource clock,
-    LongSupplier nanoTime,
+    Time time,
     Supplier<byte[]> saltSeeds,
     LogQuota logQuota) {
 
@@ -50,7 +50,7 @@ public record PipelineOptions(
         .maxInFlight(2)
         .sweepInterval(Duration.ofMillis(25))
         .clock(InstantSource.system())
-        .nanoTime(System::nanoTime)
+        .time(Time.SYSTEM)
         .saltSeeds(new SaltSeeds(new SecureRandom()))
         .logQuota(LogQuota.NONE);
   }
@@ -85,7 +85,7 @@ public record PipelineOptions(
 
     Builder clock(InstantSource value);
 
-    Builder nanoTime(LongSupplier value);
+    Builder time(Time value);
 
     Builder saltSeeds(Supplier<byte[]> value);
 

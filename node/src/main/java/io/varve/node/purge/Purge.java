@@ -7,7 +7,7 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.PurgeProgress;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogClosedException;
@@ -63,9 +63,9 @@ public final class Purge implements AutoCloseable {
       ClusterConfig config,
       LogQuota defaultQuota,
       LeaderContext leader,
-      Scheduler scheduler,
+      Time time,
       Metrics metrics) {
-    Purge purge = new Purge(cluster, config, defaultQuota, leader, scheduler.job("purge"));
+    Purge purge = new Purge(cluster, config, defaultQuota, leader, new Job("purge", time));
     metrics.gauge(
         "varve_erasure_pending_seconds",
         "Age of the oldest erasure or drop that this node has not purged.",

@@ -1,5 +1,6 @@
 package io.varve.node.raft;
 
+import io.varve.node.scheduling.Time;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -44,9 +45,9 @@ final class ApplyBacklog {
         new Taken(
             request.getEntries(request.getEntriesCount() - 1).getIndex(),
             request.getSerializedSize());
-    long begin = System.nanoTime();
+    long begin = Time.SYSTEM.nanoTime();
     while (own.getInfo().isAlive() && !take(taken, own)) {
-      if (System.nanoTime() - begin > TIMEOUT_NANOS) {
+      if (Time.SYSTEM.nanoTime() - begin > TIMEOUT_NANOS) {
         throw new ServerNotReadyException("too many entries are waiting to be applied");
       }
       LockSupport.parkNanos(POLL_NANOS);

@@ -1,9 +1,9 @@
 package io.varve.node.raft;
 
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 final class DelayGauge {
   private record Operation(CompletableFuture<?> done, long startNanos) {}
 
-  private final LongSupplier nanoTime;
+  private final Time time;
   private @Nullable Operation running;
   private @Nullable Operation next;
   private long totalNanos;
   private double totalSquaredNanos;
   private boolean finished;
 
-  DelayGauge(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  DelayGauge(Time time) {
+    this.time = time;
   }
 
   /** Notes an operation that has just started. */
   synchronized void track(CompletableFuture<?> operation) {
-    next = new Operation(operation, nanoTime.getAsLong());
+    next = new Operation(operation, time.nanoTime());
     if (running == null) {
       timeNext();
     }
@@ -55,7 +55,7 @@ final class DelayGauge {
 
   /** How long the operation being timed has run; zero if there is none. */
   synchronized Duration age() {
-    return Duration.ofNanos(running == null ? 0 : nanoTime.getAsLong() - running.startNanos());
+    return Duration.ofNanos(running == null ? 0 : time.nanoTime() - running.startNanos());
   }
 
   /**

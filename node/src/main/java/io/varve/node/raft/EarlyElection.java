@@ -4,6 +4,7 @@ import io.varve.config.HostAndPort;
 import io.varve.node.membership.LeaderPlacement;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.LeaderLoss;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.v1.MemberRole;
@@ -168,8 +169,8 @@ public final class EarlyElection implements AutoCloseable {
     roundTripAtRefusal = roundTrip;
     refusedTerm = term;
     long end =
-        System.nanoTime() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
-    while (follows(term) && System.nanoTime() - end < 0) {
+        Time.SYSTEM.nanoTime() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
+    while (follows(term) && Time.SYSTEM.nanoTime() - end < 0) {
       if (isToStand(term)) {
         LOG.info("the leader {} refuses connections; standing for election at once", leader);
         stand(leader);

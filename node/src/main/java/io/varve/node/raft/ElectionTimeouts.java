@@ -2,7 +2,7 @@ package io.varve.node.raft;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.util.function.LongSupplier;
+import io.varve.node.scheduling.Time;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.util.TimeDuration;
@@ -26,7 +26,7 @@ final class ElectionTimeouts implements DivisionProperties {
 
   private final DivisionProperties configured;
   private final DivisionInfo member;
-  private final LongSupplier nanoTime;
+  private final Time time;
   private volatile long deferredUntilNanos;
   private volatile boolean slow;
 
@@ -36,11 +36,11 @@ final class ElectionTimeouts implements DivisionProperties {
   /** The newest term whose leader is known, or else the first term seen; −1 before that. */
   private volatile long leaderTerm = -1;
 
-  ElectionTimeouts(DivisionProperties configured, DivisionInfo member, LongSupplier nanoTime) {
+  ElectionTimeouts(DivisionProperties configured, DivisionInfo member, Time time) {
     this.configured = configured;
     this.member = member;
-    this.nanoTime = nanoTime;
-    this.deferredUntilNanos = nanoTime.getAsLong();
+    this.time = time;
+    this.deferredUntilNanos = time.nanoTime();
   }
 
   void setSlow(boolean slow) {
@@ -48,12 +48,12 @@ final class ElectionTimeouts implements DivisionProperties {
   }
 
   void deferNextElection() {
-    deferredUntilNanos = nanoTime.getAsLong() + MILLISECONDS.toNanos(deferralMillis());
+    deferredUntilNanos = time.nanoTime() + MILLISECONDS.toNanos(deferralMillis());
   }
 
   /** Whether this member leaves elections to others if it can. */
   boolean defers() {
-    return slow || nanoTime.getAsLong() - deferredUntilNanos < 0;
+    return slow || time.nanoTime() - deferredUntilNanos < 0;
   }
 
   /** Ratis's timer may take two maximum timeouts to notice a silent leader. */

@@ -1,7 +1,7 @@
 package io.varve.node.raft;
 
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
@@ -21,7 +21,7 @@ final class LogCache implements AutoCloseable {
   /** More files than are written or read in an interval. */
   private static final int FILES_AT_A_TIME = 8;
 
-  private final Job job = Scheduler.SYSTEM.job("log-cache");
+  private final Job job = new Job("log-cache", Time.SYSTEM);
 
   LogCache(RaftLog log) {
     job.every(INTERVAL, () -> trim(log));

@@ -3,6 +3,7 @@ package io.varve.node.raft;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.math.LongMath;
+import io.varve.node.scheduling.Time;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Collections;
@@ -11,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /**
  * How long entries take on this member: from proposal to apply on a leader, and on the disk and the
@@ -37,16 +37,16 @@ public final class MemberDelays {
 
   private final AtomicLong bytesInFlight = new AtomicLong();
   private final AtomicLong peakBytesInFlight = new AtomicLong();
-  private final LongSupplier nanoTime;
+  private final Time time;
   private volatile OptionalLong blockedSinceNanos = OptionalLong.empty();
   private volatile Optional<Unflushed> unflushed = Optional.empty();
   private volatile Duration local = Duration.ZERO;
 
-  MemberDelays(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    proposals = new DelayGauge(nanoTime);
-    writes = new DelayGauge(nanoTime);
-    applies = new DelayGauge(nanoTime);
+  MemberDelays(Time time) {
+    this.time = time;
+    proposals = new DelayGauge(time);
+    writes = new DelayGauge(time);
+    applies = new DelayGauge(time);
   }
 
   void onProposal(CompletableFuture<?> applied, int bytes) {
@@ -58,7 +58,7 @@ public final class MemberDelays {
   /** Notes an entry that this member has logged as the leader, after reading the flush index. */
   void onLogged(long flushIndex) {
     if (unflushedAt(flushIndex).isEmpty()) {
-      unflushed = Optional.of(new Unflushed(flushIndex, nanoTime.getAsLong()));
+      unflushed = Optional.of(new Unflushed(flushIndex, time.nanoTime()));
     }
   }
 
@@ -83,7 +83,9 @@ public final class MemberDelays {
   Optional<Duration> sample(
       CompletableFuture<?> backlog, Duration longestApply, boolean blocked, Duration roundTrip) {
     blockedSinceNanos =
-        blocked ? OptionalLong.of(blockedSinceNanos.orElseGet(nanoTime)) : OptionalLong.empty();
+        blocked
+            ? OptionalLong.of(blockedSinceNanos.orElseGet(time::nanoTime))
+            : OptionalLong.empty();
     if (!backlog.isDone()) {
       applies.track(backlog);
     }
@@ -111,7 +113,7 @@ public final class MemberDelays {
 
   /** How long a leader has been waiting to propose or to apply an entry; else zero. */
   public Duration commitWait() {
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     return Comparators.max(proposals.age(), Duration.ofNanos(now - blockedSinceNanos.orElse(now)));
   }
 
@@ -122,7 +124,7 @@ public final class MemberDelays {
           "appends cannot commit: as the leader, it has waited over %d s for an entry"
               .formatted(STALL.toSeconds()));
     }
-    long now = nanoTime.getAsLong();
+    long now = time.nanoTime();
     long ownWriteNanos = now - unflushedAt(flushIndex).map(Unflushed::sinceNanos).orElse(now);
     return Math.max(ownWriteNanos, writes.age().toNanos()) > STALL.toNanos()
         ? Optional.of(

@@ -1,5 +1,6 @@
 package io.varve.node.raft;
 
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
@@ -69,12 +70,12 @@ final class PacedRequests<T> implements Iterator<T> {
   }
 
   private void awaitAnswerSince(Timestamp time) {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = Time.SYSTEM.nanoTime() + timeout.toNanos();
     while (lastAnswer.get().compareTo(time) < 0) {
       if (failed.getAsBoolean()) {
         throw new IllegalStateException("the follower's stream has failed");
       }
-      if (System.nanoTime() - deadline > 0) {
+      if (Time.SYSTEM.nanoTime() - deadline > 0) {
         throw new IllegalStateException("the follower has not answered for " + timeout);
       }
       try {

@@ -2,7 +2,7 @@ package io.varve.node.raft;
 
 import com.google.common.util.concurrent.Futures;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -60,7 +60,7 @@ final class PeerKeepAlive implements AutoCloseable {
   private final RaftServer.Division division;
   private final ClientId clientId = ClientId.randomId();
 
-  private final Job job = Scheduler.SYSTEM.job("peer-keepalive");
+  private final Job job = new Job("peer-keepalive", Time.SYSTEM);
 
   /** Confined to the keepalive thread. */
   private final Map<RaftPeerId, Peer> peers = new HashMap<>();

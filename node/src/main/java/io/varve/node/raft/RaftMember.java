@@ -10,6 +10,7 @@ import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.RaftMembership;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.raft.PendingEntries.Pending;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.peer.v1.LeaderLoss;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
@@ -141,7 +142,7 @@ public final class RaftMember implements LocalRaftServer {
       Surroundings surroundings) {
     LogAppenders appenders = new LogAppenders(surroundings.snapshotSpace());
     Semaphore connectionsEnded = new Semaphore(0);
-    MemberDelays delays = new MemberDelays(System::nanoTime);
+    MemberDelays delays = new MemberDelays(Time.SYSTEM);
     VarveStateMachine stateMachine =
         new VarveStateMachine(
             store,
@@ -165,7 +166,7 @@ public final class RaftMember implements LocalRaftServer {
               RaftProps.of(config),
               TrackingRpcType.parameters(
                   config, appenders, disk, delays, connectionsEnded::release),
-              (configured, member) -> new ElectionTimeouts(configured, member, System::nanoTime),
+              (configured, member) -> new ElectionTimeouts(configured, member, Time.SYSTEM),
               RatisInternals::addDivision);
       try {
         RaftServer.Division division = server.getDivision(groupId);

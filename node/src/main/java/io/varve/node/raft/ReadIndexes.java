@@ -7,6 +7,7 @@ import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Peers;
 import io.varve.node.membership.ReadIndexProvider;
 import io.varve.node.membership.Replicator.NotAppendedException;
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -81,7 +82,7 @@ public final class ReadIndexes implements ReadIndexProvider, AutoCloseable {
   }
 
   private CompletableFuture<Void> passBarrier() {
-    long began = System.nanoTime();
+    long began = Time.SYSTEM.nanoTime();
     Place here = here();
     CompletableFuture<Long> index;
     if (here.raft.leads()) {
@@ -91,7 +92,9 @@ public final class ReadIndexes implements ReadIndexProvider, AutoCloseable {
           here.raft.leader().orElseThrow(() -> new IllegalStateException("no leader is known"));
       index = peers.readIndex(leader, here.clusterId, roundTimeout.multipliedBy(2));
     }
-    return index.thenCompose(applied::await).thenRun(() -> time.update(System.nanoTime() - began));
+    return index
+        .thenCompose(applied::await)
+        .thenRun(() -> time.update(Time.SYSTEM.nanoTime() - began));
   }
 
   private Place here() {

@@ -1,6 +1,7 @@
 package io.varve.node.raft;
 
 import io.varve.node.config.RaftTuning;
+import io.varve.node.scheduling.Time;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
@@ -19,7 +20,7 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
   private final Iterator<InstallSnapshotRequestProto> chunks;
   private final ChunkBuffers buffers;
   private final long bytesPerSecond;
-  private long dueNanos = System.nanoTime();
+  private long dueNanos = Time.SYSTEM.nanoTime();
   private volatile long bytes;
   private volatile long sentBytes;
 
@@ -80,7 +81,7 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
     if (bytesPerSecond == 0) {
       return;
     }
-    long now = System.nanoTime();
+    long now = Time.SYSTEM.nanoTime();
     long wait = Math.max(0, dueNanos - now);
     dueNanos = now + wait + TimeUnit.SECONDS.toNanos(size) / bytesPerSecond;
     try {

@@ -1,5 +1,6 @@
 package io.varve.node.raft;
 
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ final class SharedRounds<T> {
       if (closed) {
         return CompletableFuture.failedFuture(new IllegalStateException("the node is closed"));
       }
-      waiting.add(new Waiter<>(future, System.nanoTime() + timeoutNanos));
+      waiting.add(new Waiter<>(future, Time.SYSTEM.nanoTime() + timeoutNanos));
       start = !running;
       running = true;
     }
@@ -101,7 +102,7 @@ final class SharedRounds<T> {
   }
 
   private void retry(List<Waiter<T>> failed, Throwable cause) {
-    long now = System.nanoTime();
+    long now = Time.SYSTEM.nanoTime();
     List<Waiter<T>> expired = new ArrayList<>();
     synchronized (this) {
       for (Waiter<T> waiter : failed) {

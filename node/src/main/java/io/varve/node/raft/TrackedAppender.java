@@ -1,6 +1,7 @@
 package io.varve.node.raft;
 
 import io.varve.node.config.RaftTuning;
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.VarveStateMachine;
 import io.varve.statemachine.snapshot.StoreSnapshot;
@@ -99,8 +100,8 @@ final class TrackedAppender extends GrpcLogAppender {
   /** The commit index last sent to the follower. Heartbeats repeat it in case it is lost. */
   private volatile long toldCommitIndex = NONE;
 
-  private volatile long heldUntilNanos = System.nanoTime();
-  private volatile long entriesAnsweredNanos = System.nanoTime();
+  private volatile long heldUntilNanos = Time.SYSTEM.nanoTime();
+  private volatile long entriesAnsweredNanos = Time.SYSTEM.nanoTime();
 
   /** The oldest entry that was sent since the follower had last confirmed everything. */
   private long unconfirmedIndex = NONE;
@@ -194,7 +195,7 @@ final class TrackedAppender extends GrpcLogAppender {
 
   private void answered(AppendEntriesReplyProto reply) {
     if (!reply.getIsHearbeat()) {
-      entriesAnsweredNanos = System.nanoTime();
+      entriesAnsweredNanos = Time.SYSTEM.nanoTime();
     }
     appenders.onReply(this, reply);
   }
@@ -250,7 +251,7 @@ final class TrackedAppender extends GrpcLogAppender {
   private void noteCommitIndex(AppendEntriesRequestProto request) {
     int entries = request.getEntriesCount();
     if (entries > 0) {
-      long now = System.nanoTime();
+      long now = Time.SYSTEM.nanoTime();
       long gap = hasPendingDataRequests() ? 0 : now - entriesAnsweredNanos;
       heldUntilNanos = now + appenders.commitHold().nanosAfter(gap);
     }
@@ -294,7 +295,7 @@ final class TrackedAppender extends GrpcLogAppender {
     if (confirmed >= follower.getNextIndex() - 1) {
       unconfirmedIndex = NONE;
     }
-    long now = System.nanoTime();
+    long now = Time.SYSTEM.nanoTime();
     if (unconfirmedIndex == NONE || hasPendingDataRequests()) {
       unansweredNanos = now;
     } else if (now - unansweredNanos > SEND_AGAIN_NANOS) {
@@ -375,7 +376,7 @@ final class TrackedAppender extends GrpcLogAppender {
   @Override
   public long getWaitTimeMs() {
     long millis = Math.max(super.getWaitTimeMs(), idle ? IDLE_MILLIS : 0);
-    long held = heldUntilNanos - System.nanoTime();
+    long held = heldUntilNanos - Time.SYSTEM.nanoTime();
     // Nothing signals the end of the commit hold, so wake up in time.
     return held > 0 || owesCommitIndex()
         ? Math.min(millis, 1 + TimeUnit.NANOSECONDS.toMillis(Math.max(0, held)))
@@ -396,7 +397,7 @@ final class TrackedAppender extends GrpcLogAppender {
 
   /** Whether a new commit index is due, and is all that there is to send. */
   boolean owesCommitIndex() {
-    return heldUntilNanos - System.nanoTime() <= 0
+    return heldUntilNanos - Time.SYSTEM.nanoTime() <= 0
         && Math.max(toldCommitIndex, getFollower().getCommitIndex())
             < getRaftLog().getLastCommittedIndex()
         && !hasAppendEntries()

@@ -1,5 +1,6 @@
 package io.varve.node.read;
 
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.EventCursor;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,13 @@ final class CursorSlot implements AutoCloseable {
   }
 
   EventCursor hold(EventCursor opened) {
-    openedNanos = System.nanoTime();
+    openedNanos = Time.SYSTEM.nanoTime();
     cursor = opened;
     return opened;
   }
 
   long ageNanos() {
-    return System.nanoTime() - openedNanos;
+    return Time.SYSTEM.nanoTime() - openedNanos;
   }
 
   /** Closes the cursor, if any. The slot can be used again. */

@@ -1,6 +1,7 @@
 package io.varve.node.read;
 
 import io.varve.node.membership.Replicator;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadConsistency;
@@ -126,6 +127,6 @@ final class Freshness {
   }
 
   private static long leftNanos(long deadlineNanos) {
-    return deadlineNanos - System.nanoTime();
+    return deadlineNanos - Time.SYSTEM.nanoTime();
   }
 }

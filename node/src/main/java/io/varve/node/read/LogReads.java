@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.varve.metrics.Metrics;
 import io.varve.node.membership.Replicator;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scheduling.ThreadPools;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.CheckRevocationRequest;
@@ -81,8 +81,8 @@ public final class LogReads implements AutoCloseable {
   private final ReadLimits options;
   private final ExecutorService workers;
 
-  private final Job idleStreams = Scheduler.SYSTEM.job("idle-streams");
-  private final Job checkpoints = Scheduler.SYSTEM.job("checkpoints");
+  private final Job idleStreams = new Job("idle-streams", Time.SYSTEM);
+  private final Job checkpoints = new Job("checkpoints", Time.SYSTEM);
   private final HeadNotifier tail;
   private final TailWindow window;
   private final HistoryCache histories;
@@ -514,7 +514,9 @@ public final class LogReads implements AutoCloseable {
     for (ServerStream<?> stream : streams) {
       if (stream instanceof LogWatchStream watch) {
         watch.reassure(
-            checked(() -> defaultLog.freshness().linearizable(System.nanoTime() + IDLE.toNanos())));
+            checked(
+                () ->
+                    defaultLog.freshness().linearizable(Time.SYSTEM.nanoTime() + IDLE.toNanos())));
       }
     }
   }

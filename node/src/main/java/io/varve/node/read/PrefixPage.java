@@ -1,5 +1,6 @@
 package io.varve.node.read;
 
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
@@ -21,7 +22,7 @@ record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
   private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   static PrefixPage read(LogReader reader, ReadLatestRequest request, int max) {
-    long began = System.nanoTime();
+    long began = Time.SYSTEM.nanoTime();
     SourcePage listed = reader.sources(request.getSourcePrefix(), request.getAfterSource(), max);
     List<String> sources = new ArrayList<>();
     // The caller is authorized only for the prefix.
@@ -54,7 +55,7 @@ record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
       boolean full =
           events.size() == max
               || bytes >= PageReads.PAGE_BYTES
-              || System.nanoTime() - began > MAX_NANOS;
+              || Time.SYSTEM.nanoTime() - began > MAX_NANOS;
       if (i == sources.size() - 1 ? listed.more() : full) {
         return new PrefixPage(events, source, "");
       }

@@ -1,5 +1,6 @@
 package io.varve.node.read;
 
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
@@ -41,7 +42,7 @@ abstract class ServerStream<T> extends SerialTask {
 
   // Written by the current worker, read by any thread.
   private final CursorSlot cursor = new CursorSlot();
-  private volatile long lastSentNanos = System.nanoTime();
+  private volatile long lastSentNanos = Time.SYSTEM.nanoTime();
 
   // Confined to the current worker.
   private long erased;
@@ -90,7 +91,7 @@ abstract class ServerStream<T> extends SerialTask {
    * reopens at the same position when the caller is ready.
    */
   final void restIfIdle(long idleNanos) {
-    if (holdsCursor() && System.nanoTime() - lastSentNanos > idleNanos) {
+    if (holdsCursor() && Time.SYSTEM.nanoTime() - lastSentNanos > idleNanos) {
       shallRest = true;
       schedule();
     }
@@ -142,7 +143,7 @@ abstract class ServerStream<T> extends SerialTask {
         if (!step()) {
           return;
         }
-        lastSentNanos = System.nanoTime();
+        lastSentNanos = Time.SYSTEM.nanoTime();
       }
       schedule();
     } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.Events;
 import io.varve.proto.v1.CaughtUp;
 import io.varve.proto.v1.Checkpoint;
@@ -45,7 +46,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   /** The last position sent in an event, checkpoint or caught-up message. */
   private long told;
 
-  private long toldAtNanos = System.nanoTime();
+  private long toldAtNanos = Time.SYSTEM.nanoTime();
   private boolean toldCaughtUp;
 
   /** Whether the filter has skipped positions not yet reported to the caller. */
@@ -172,7 +173,8 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
       tell(notice().setCaughtUp(CaughtUp.newBuilder().setPosition(upTo)).build());
       return true;
     }
-    if (upTo > told && System.nanoTime() - toldAtNanos > options.checkpointInterval().toNanos()) {
+    if (upTo > told
+        && Time.SYSTEM.nanoTime() - toldAtNanos > options.checkpointInterval().toNanos()) {
       checkpoint();
     }
     owesCheckpoint = upTo > told;
@@ -199,7 +201,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
 
   private void tell(SubscribeResponse message) {
     told = upTo;
-    toldAtNanos = System.nanoTime();
+    toldAtNanos = Time.SYSTEM.nanoTime();
     sink().next(message);
   }
 

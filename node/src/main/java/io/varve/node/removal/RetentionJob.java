@@ -5,7 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
@@ -98,12 +98,12 @@ public final class RetentionJob implements AutoCloseable {
       RuleChanges changes,
       List<Rule> groupRules,
       Supplier<Optional<Instant>> agreedTime,
-      Scheduler scheduler,
+      Time time,
       Metrics metrics) {
     this.groupRules = groupRules;
     this.leader = leader;
     this.changes = changes;
-    this.job = scheduler.job("expiry");
+    this.job = new Job("expiry", time);
     this.agreedTime = agreedTime;
     this.dueNanos = job.nanoTime();
     this.expired =
@@ -127,10 +127,9 @@ public final class RetentionJob implements AutoCloseable {
       RuleChanges changes,
       List<Rule> groupRules,
       Supplier<Optional<Instant>> agreedTime,
-      Scheduler scheduler,
+      Time time,
       Metrics metrics) {
-    RetentionJob expiry =
-        new RetentionJob(leader, changes, groupRules, agreedTime, scheduler, metrics);
+    RetentionJob expiry = new RetentionJob(leader, changes, groupRules, agreedTime, time, metrics);
     expiry.job.every(MIN_PAUSE, expiry::run);
     return expiry;
   }

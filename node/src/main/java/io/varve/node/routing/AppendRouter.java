@@ -6,6 +6,7 @@ import io.varve.metrics.Metrics;
 import io.varve.node.membership.ChannelPool;
 import io.varve.node.membership.Replicator;
 import io.varve.node.pipeline.PendingAppend;
+import io.varve.node.scheduling.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,7 @@ public final class AppendRouter implements AutoCloseable {
   private final Leadership leadership;
   private final ChannelPool channels;
   private final AppendBudget budget;
-  private final RoutingClock clock;
+  private final DelayedExecutor timer;
   private final AppendSession.Shared shared;
   private final Set<AppendSession> sessions = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
@@ -37,7 +38,6 @@ public final class AppendRouter implements AutoCloseable {
    * @param clientAddresses maps a known member's id to its client address
    * @param logIdentity the log identity, empty before founding
    * @param connect opens a channel to a client address; the router shuts it down
-   * @param clock closed with the router
    */
   public AppendRouter(
       String nodeId,
@@ -47,24 +47,25 @@ public final class AppendRouter implements AutoCloseable {
       Supplier<ByteString> logIdentity,
       Function<String, ManagedChannel> connect,
       RoutingOptions options,
-      RoutingClock clock) {
+      Time time,
+      DelayedExecutor timer) {
     this.nodeId = nodeId;
     this.leadership = new Leadership(replicator, clientAddresses);
     this.channels = new ChannelPool(connect);
     this.budget = new AppendBudget(options.maxHeldAppends(), options.maxHeldBytes());
-    this.clock = clock;
+    this.timer = timer;
     AppendResponses answers = new AppendResponses(nodeId, logIdentity);
     ForwardWindow outstanding = new ForwardWindow(options.maxHeldBytes() / 8);
     RouteFactory routes =
         new RouteFactory(
-            nodeId, leadership, pipeline, channels, outstanding, logIdentity, answers, clock);
-    this.shared = new AppendSession.Shared(routes, budget, answers, clock, options.tick());
+            nodeId, leadership, pipeline, channels, outstanding, logIdentity, answers, time);
+    this.shared = new AppendSession.Shared(routes, budget, answers, time, timer, options.tick());
     watchLeadership(false);
   }
 
   /** Sessions on the leader do not tick, and the pipeline's thread may be stuck on the disk. */
   private void watchLeadership(boolean led) {
-    clock.after(
+    timer.after(
         LEADERSHIP_CHECK,
         () -> {
           boolean leads = leadership.isHere();
@@ -126,7 +127,6 @@ public final class AppendRouter implements AutoCloseable {
   /** Closes the connections to other nodes. Close the pipeline first. */
   @Override
   public void close() {
-    clock.close();
     channels.close();
   }
 

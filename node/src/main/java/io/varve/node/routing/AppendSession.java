@@ -3,6 +3,7 @@ package io.varve.node.routing;
 import io.varve.node.routing.RouteResult.Answered;
 import io.varve.node.routing.RouteResult.Effect;
 import io.varve.node.routing.RouteResult.Returned;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
@@ -72,7 +73,8 @@ public final class AppendSession implements RouteFactory.Results {
       RouteFactory routes,
       AppendBudget budget,
       AppendResponses answers,
-      RoutingClock clock,
+      Time time,
+      DelayedExecutor timer,
       Duration tick) {}
 
   private final Shared node;
@@ -181,7 +183,7 @@ public final class AppendSession implements RouteFactory.Results {
     }
     slot.setResult(result);
     // Only a timeout leaves the route intact.
-    if (result instanceof Returned || (unknown && !slot.expired(node.clock().nanoTime()))) {
+    if (result instanceof Returned || (unknown && !slot.expired(node.time().nanoTime()))) {
       returned = true;
     }
     work();
@@ -359,7 +361,7 @@ public final class AppendSession implements RouteFactory.Results {
   /** Checks for expired deadlines and a leader change. */
   private void lookAround() {
     pausing = false;
-    long now = node.clock().nanoTime();
+    long now = node.time().nanoTime();
     for (Slot slot : slots) {
       if (slot.result() == null && slot.expired(now)) {
         if (slot.isOutAtAnotherNode() && isOverdue(slot, now)) {
@@ -437,7 +439,7 @@ public final class AppendSession implements RouteFactory.Results {
     boolean needed = !slots.isEmpty() && !(route instanceof LocalRoute && !returned);
     if (needed && !ticking) {
       ticking = true;
-      node.clock().after(node.tick(), this::tick);
+      node.timer().after(node.tick(), this::tick);
     }
   }
 

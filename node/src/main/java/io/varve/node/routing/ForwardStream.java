@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.varve.node.routing.RouteResult.Returned;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ErrorCode;
@@ -42,7 +43,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
       Leadership leadership,
       Supplier<ByteString> logIdentity,
       AppendResponses answers,
-      RoutingClock clock,
+      Time time,
       ForwardWindow outstanding,
       RouteFactory.Results results) {}
 
@@ -97,7 +98,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
       settle(slot, neverSent());
       return;
     }
-    if (slot.expired(context.clock().nanoTime())) {
+    if (slot.expired(context.time().nanoTime())) {
       settle(
           slot,
           context
@@ -171,7 +172,7 @@ final class ForwardStream implements AppendRoute, Slot.Attempt {
 
   /** The remaining time minus a margin, so that the leader's response arrives in time. */
   private int timeoutMillis(Slot slot) {
-    long left = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNanos() - context.clock().nanoTime());
+    long left = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNanos() - context.time().nanoTime());
     return (int) Math.min(Math.max(1, left - DeadlineMargin.marginMillis(left)), Integer.MAX_VALUE);
   }
 

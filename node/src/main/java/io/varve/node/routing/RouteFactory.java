@@ -3,6 +3,7 @@ package io.varve.node.routing;
 import com.google.protobuf.ByteString;
 import io.varve.node.membership.ChannelPool;
 import io.varve.node.pipeline.PendingAppend;
+import io.varve.node.scheduling.Time;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,7 +29,7 @@ final class RouteFactory {
   private final ChannelPool channels;
   private final Supplier<ByteString> logIdentity;
   private final AppendResponses answers;
-  private final RoutingClock clock;
+  private final Time time;
   private final ForwardWindow outstanding;
 
   RouteFactory(
@@ -39,7 +40,7 @@ final class RouteFactory {
       ForwardWindow outstanding,
       Supplier<ByteString> logIdentity,
       AppendResponses answers,
-      RoutingClock clock) {
+      Time time) {
     this.nodeId = nodeId;
     this.leadership = leadership;
     this.pipeline = pipeline;
@@ -47,7 +48,7 @@ final class RouteFactory {
     this.outstanding = outstanding;
     this.logIdentity = logIdentity;
     this.answers = answers;
-    this.clock = clock;
+    this.time = time;
   }
 
   /**
@@ -72,7 +73,7 @@ final class RouteFactory {
                     leader,
                     channels.to(leader.address()),
                     new ForwardStream.Context(
-                        nodeId, leadership, logIdentity, answers, clock, outstanding, results),
+                        nodeId, leadership, logIdentity, answers, time, outstanding, results),
                     window));
   }
 }

@@ -11,20 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A repeating background task. An exception is logged, and the task runs again. Thread-safe. */
+/**
+ * A repeating background task on its own thread, so that a long one never delays another. An
+ * exception is logged, and the task runs again. Thread-safe.
+ */
 public final class Job implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Job.class);
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
   private final String name;
-  private final Scheduler.Clock clock;
+  private final Time time;
   private volatile @Nullable Thread thread;
   private volatile boolean stopped;
 
-  Job(String name, Scheduler.Clock clock) {
+  /** Creates a job that has not started; its thread is called {@code varve-NAME}. */
+  public Job(String name, Time time) {
     this.name = name;
-    this.clock = clock;
+    this.time = time;
   }
 
   /** Starts the job: runs a task now, and then with a fixed delay. */
@@ -64,22 +68,22 @@ public final class Job implements AutoCloseable {
     }
   }
 
-  /** The time on the scheduler's clock. */
+  /** The time on this job's clock. */
   public long nanoTime() {
-    return clock.nanoTime();
+    return time.nanoTime();
   }
 
   /**
-   * Sleeps on the scheduler's clock. Only the job's own task may call this.
+   * Sleeps on this job's clock. Only the job's own task may call this.
    *
    * @throws CancellationException if the job is stopped
    */
-  public void sleep(Duration time) {
-    long deadline = nanoTime() + time.toNanos();
+  public void sleep(Duration duration) {
+    long deadline = nanoTime() + duration.toNanos();
     while (!stopped && deadline - nanoTime() > 0) {
       // Only close() interrupts, after it has stopped the job; a stray flag would make this spin.
       boolean unused = Thread.interrupted();
-      clock.parkUntil(deadline);
+      time.parkUntil(deadline);
     }
     if (stopped) {
       throw new CancellationException(name + " is stopped");

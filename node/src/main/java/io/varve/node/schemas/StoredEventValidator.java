@@ -1,6 +1,7 @@
 package io.varve.node.schemas;
 
 import io.varve.node.leader.LeaderContext;
+import io.varve.node.scheduling.Time;
 import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
@@ -88,7 +89,7 @@ public final class StoredEventValidator {
     if (request.getAfterPosition() >= response.getHead()) {
       return response.build();
     }
-    long deadline = System.nanoTime() + timeOfACall.toNanos();
+    long deadline = Time.SYSTEM.nanoTime() + timeOfACall.toNanos();
     try (EventCursor events = open(log, request.getAfterPosition() + 1, offered)) {
       for (Optional<StoredEvent> next = events.next(); next.isPresent(); next = events.next()) {
         StoredEvent stored = next.get();
@@ -97,7 +98,7 @@ public final class StoredEventValidator {
           judge(request.getLog(), event, offered)
               .ifPresent(verdict -> count(stored, verdict, response));
         }
-        if (!stored.isMissing() && System.nanoTime() - deadline >= 0) {
+        if (!stored.isMissing() && Time.SYSTEM.nanoTime() - deadline >= 0) {
           return response.setNextAfter(stored.position()).build();
         }
       }

@@ -2,7 +2,7 @@ package io.varve.node.scrub;
 
 import io.varve.metrics.Metrics;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.scrub.FileChecksum;
@@ -63,11 +63,11 @@ public final class Scrub implements AutoCloseable {
       long bytesPerSecond,
       Path progressFile,
       BooleanSupplier mayRead,
-      Scheduler scheduler) {
+      Time time) {
     this.targets = List.copyOf(targets);
     this.progressFile = progressFile;
     this.progress = ScrubProgress.load(progressFile);
-    this.job = scheduler.job("scrub");
+    this.job = new Job("scrub", time);
     this.throttle = new Throttle(job, bytesPerSecond, mayRead);
   }
 
@@ -84,8 +84,8 @@ public final class Scrub implements AutoCloseable {
       long bytesPerSecond,
       Path progressFile,
       BooleanSupplier mayRead,
-      Scheduler scheduler) {
-    Scrub scrub = new Scrub(targets, bytesPerSecond, progressFile, mayRead, scheduler);
+      Time time) {
+    Scrub scrub = new Scrub(targets, bytesPerSecond, progressFile, mayRead, time);
     if (bytesPerSecond > 0) {
       scrub.job.repeat(AFTER_FAILURE, scrub::run);
     }

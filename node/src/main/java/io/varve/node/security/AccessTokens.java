@@ -2,7 +2,7 @@ package io.varve.node.security;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
@@ -27,7 +27,7 @@ public final class AccessTokens {
   private final Supplier<CompletableFuture<Void>> readBarrier;
   private final LogReader reader;
   private final LongUnaryOperator exchangeVersion;
-  private final Scheduler.Clock clock;
+  private final Time time;
   private final InstantSource wall;
   private final AtomicBoolean confirming = new AtomicBoolean();
 
@@ -53,13 +53,13 @@ public final class AccessTokens {
       LogReader reader,
       Supplier<CompletableFuture<Void>> readBarrier,
       LongUnaryOperator exchangeVersion,
-      Scheduler.Clock clock,
+      Time time,
       InstantSource wall) {
     this.reader = reader;
     this.exchangeVersion = exchangeVersion;
-    this.clock = clock;
+    this.time = time;
     this.wall = wall;
-    this.validUntilNanos = clock.nanoTime();
+    this.validUntilNanos = time.nanoTime();
     this.confirmedUntilNanos = validUntilNanos;
     this.security = security;
     this.gateways = gateways;
@@ -133,7 +133,7 @@ public final class AccessTokens {
   public void refresh() {
     read();
     if (confirming.compareAndSet(false, true)) {
-      long asked = clock.nanoTime();
+      long asked = time.nanoTime();
       var unused =
           readBarrier
               .get()
@@ -148,7 +148,7 @@ public final class AccessTokens {
   }
 
   private boolean isStale() {
-    return clock.nanoTime() - validUntilNanos >= 0;
+    return time.nanoTime() - validUntilNanos >= 0;
   }
 
   private synchronized void read() {

@@ -6,7 +6,7 @@ import io.varve.metrics.Metrics;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.Job;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
@@ -54,10 +54,7 @@ public final class TimerJob implements AutoCloseable {
    * @param agreedTime a time that a majority's clocks have reached; empty = too few have reported
    */
   public TimerJob(
-      LeaderContext leader,
-      Supplier<Optional<Instant>> agreedTime,
-      Scheduler scheduler,
-      Metrics metrics) {
+      LeaderContext leader, Supplier<Optional<Instant>> agreedTime, Time time, Metrics metrics) {
     this.leader = leader;
     this.agreedTime = agreedTime;
     this.agenda = new TimerAgenda(leader.logs());
@@ -70,7 +67,7 @@ public final class TimerJob implements AutoCloseable {
         () -> Math.max(aheadMicros, micros(leader.now()) - nextMicros) / 1e6);
     metrics.gauge(
         "varve_timers_paused_logs", "Logs whose timers are paused.", () -> agenda.paused().size());
-    this.job = scheduler.job("timers");
+    this.job = new Job("timers", time);
     job.repeat(Duration.ofSeconds(1), this::run);
   }
 

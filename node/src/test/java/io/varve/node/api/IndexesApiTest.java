@@ -9,7 +9,7 @@ import io.varve.node.LocalNode;
 import io.varve.node.Requests;
 import io.varve.node.indexes.IndexJob;
 import io.varve.node.leader.LeaderContext;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendResponse;
@@ -78,7 +78,7 @@ class IndexesApiTest {
     IndexJob job =
         new IndexJob(
             new LeaderContext(node.raft, node.raft.logs(), InstantSource.system()),
-            Scheduler.SYSTEM,
+            Time.SYSTEM,
             node.metrics);
     try (job) {
       await()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.raft.RaftLogFiles;
 import io.varve.node.raft.RaftStorageFiles;
-import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scrub.Scrub;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.scrub.FileChecksum;
@@ -63,7 +62,7 @@ class ScrubRepairTest extends WithOwnCluster {
         1L << 40,
         directory.resolve("scrub-of-" + id),
         () -> true,
-        new Scheduler(new FastClock()));
+        new FastClock());
   }
 
   private static void damage(Path file) throws IOException {

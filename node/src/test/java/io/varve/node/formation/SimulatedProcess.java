@@ -57,6 +57,7 @@ final class SimulatedProcess {
                 new StandAsideState(
                     () -> DiskSpaceMonitor.Level.AMPLE,
                     () -> disk.fails ? Optional.of("no sectors") : Optional.empty()),
+                cluster.time()::nanoTime,
                 waits,
                 cluster.time().random(),
                 this::halt),

@@ -110,11 +110,6 @@ final class SimulatedWaits implements Waits {
   }
 
   @Override
-  public long nanoTime() {
-    return time.nanoTime();
-  }
-
-  @Override
   public void pause(long millis) {
     if (!woken) {
       Waiting waiting = new Waiting();

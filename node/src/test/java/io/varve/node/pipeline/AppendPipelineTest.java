@@ -59,7 +59,7 @@ class AppendPipelineTest {
 
   /** Returns options with a clock that only the test advances. */
   private PipelineOptions withManualClock() {
-    return options.toBuilder().nanoTime(nanoTime::get).build();
+    return options.toBuilder().time(nanoTime::get).build();
   }
 
   private List<TestAppend> submit(String... names) {
@@ -75,7 +75,7 @@ class AppendPipelineTest {
   @Test
   void isBlockedDistinguishesBlockedThreadFromIdleThread() throws Exception {
     CompletableFuture<byte[]> salt = new CompletableFuture<>();
-    restart(options.toBuilder().nanoTime(nanoTime::get).saltSeeds(salt::join).build());
+    restart(options.toBuilder().time(nanoTime::get).saltSeeds(salt::join).build());
     try {
       submit("a");
       Eventually.holds(

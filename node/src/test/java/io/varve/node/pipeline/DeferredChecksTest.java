@@ -34,7 +34,7 @@ class DeferredChecksTest {
           raft,
           new Check(),
           new DeferredChecks.Workers(tasks::add, longTasks::add),
-          options.toBuilder().nanoTime(() -> now).build(),
+          options.toBuilder().time(() -> now).build(),
           new Metrics(),
           () -> {});
 

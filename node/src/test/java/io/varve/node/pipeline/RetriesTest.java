@@ -167,7 +167,7 @@ class RetriesTest {
             new Leader(),
             new Check(),
             new DeferredChecks.Workers(Runnable::run, Runnable::run),
-            options.toBuilder().nanoTime(nanoTime::get).build(),
+            options.toBuilder().time(nanoTime::get).build(),
             new Metrics(),
             () -> {});
   }

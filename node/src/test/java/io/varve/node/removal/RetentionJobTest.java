@@ -8,7 +8,7 @@ import io.varve.node.Requests;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.ManualClock;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
@@ -37,7 +37,7 @@ class RetentionJobTest {
   private volatile Runnable whileExpiring = () -> {};
 
   /** Makes expiry take a millisecond per event, with concurrent appends. */
-  private final class BusyClock implements Scheduler.Clock {
+  private final class BusyClock implements Time {
     private long expired;
 
     @Override
@@ -70,7 +70,7 @@ class RetentionJobTest {
             new RuleChanges(leader),
             List.of(),
             () -> Optional.of(clock.instant()).filter(time -> clocksAgree),
-            new Scheduler(new BusyClock()),
+            new BusyClock(),
             new Metrics());
   }
 

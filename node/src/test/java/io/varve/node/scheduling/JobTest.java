@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 class JobTest {
 
   private final ManualClock clock = new ManualClock();
-  private final Scheduler scheduler = new Scheduler(clock);
+  private final Time time = clock;
 
   @Test
   void taskChoosesItsDelayAndIsRetriedAfterAnException() {
     List<Long> hours = new CopyOnWriteArrayList<>();
-    try (Job job = scheduler.job("test")) {
+    try (Job job = new Job("test", time)) {
       job.repeat(
           Duration.ofHours(10),
           () -> {
@@ -38,8 +38,8 @@ class JobTest {
   void blockedJobDelaysNoOtherAndIsInterruptedByClose() {
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<Thread> blocked = new CompletableFuture<>();
-    try (Job slow = scheduler.job("slow");
-        Job quick = scheduler.job("quick")) {
+    try (Job slow = new Job("slow", time);
+        Job quick = new Job("quick", time)) {
       slow.every(
           Duration.ofSeconds(1),
           () -> {

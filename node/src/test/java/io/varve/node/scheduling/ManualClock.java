@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /** Virtual time for one job. It passes only while that job sleeps, so tests are deterministic. */
-public final class ManualClock implements Scheduler.Clock, InstantSource {
+public final class ManualClock implements Time, InstantSource {
 
   private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 

@@ -3,7 +3,7 @@ package io.varve.node.scrub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.metrics.Metrics;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.scrub.FileChecksum;
@@ -64,7 +64,7 @@ class ScrubTest {
             bytesPerSecond,
             directory.resolve("progress"),
             mayRead::get,
-            Scheduler.SYSTEM);
+            Time.SYSTEM);
   }
 
   /** A file that records each read. */
@@ -236,7 +236,7 @@ class ScrubTest {
               asked.incrementAndGet();
               return mayRead.get();
             },
-            Scheduler.SYSTEM);
+            Time.SYSTEM);
     Eventually.holds("it to ask twice", () -> asked.get() > 1);
     assertThat(metric("varve_scrub_last_pass_time_seconds")).isZero();
 

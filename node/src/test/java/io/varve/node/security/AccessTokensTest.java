@@ -8,7 +8,6 @@ import io.varve.node.LocalReplicator;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.ManualClock;
-import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ class AccessTokensTest {
   private static final Grant GRANT = new Grant("t", Set.of(Right.READ), List.of());
 
   private final ManualClock clock = new ManualClock();
-  private final Job refresh = new Scheduler(clock).job("tokens");
+  private final Job refresh = new Job("tokens", clock);
   private final LocalReplicator raft;
   private final Supplier<Grant> grant;
   private volatile boolean hasLeader = true;

@@ -12,7 +12,6 @@ import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Destination;
 import io.varve.node.routing.Forwarding;
-import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
 import io.varve.node.wire.Errors;
 import io.varve.proto.features.Feature;
@@ -27,7 +26,6 @@ import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.Member;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +108,7 @@ public final class SimulatedNode {
   }
 
   /** One incarnation of the process. Killing it discards its pending tasks. */
-  private final class Life implements SimulatedNetwork.Server, RoutingClock {
+  private final class Life implements SimulatedNetwork.Server {
     private final AppendRouter router;
 
     Life() {
@@ -118,7 +116,7 @@ public final class SimulatedNode {
       PipelineOptions options =
           PipelineOptions.builder()
               .clock(() -> Instant.EPOCH)
-              .nanoTime(time::nanoTime)
+              .time(time::nanoTime)
               .saltSeeds(() -> new byte[16])
               .build();
       SteppedPipeline pipeline = new SteppedPipeline(replicator, options, this::onPipelineThread);
@@ -131,7 +129,8 @@ public final class SimulatedNode {
               () -> LOG_IDENTITY,
               address -> network.channel(id, address),
               RoutingOptions.defaults(),
-              this);
+              time::nanoTime,
+              (delay, task) -> later(delay.toNanos(), task));
     }
 
     private void onPipelineThread(long nanos, Runnable task) {
@@ -153,19 +152,6 @@ public final class SimulatedNode {
             }
           });
     }
-
-    @Override
-    public long nanoTime() {
-      return time.nanoTime();
-    }
-
-    @Override
-    public void after(Duration pause, Runnable task) {
-      later(pause.toNanos(), task);
-    }
-
-    @Override
-    public void close() {}
 
     @Override
     public SimulatedNetwork.Inbound begin(

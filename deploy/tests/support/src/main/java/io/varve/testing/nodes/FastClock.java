@@ -1,10 +1,10 @@
 package io.varve.testing.nodes;
 
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs ten times as fast as real time, so that tests wait less for retention and purges. */
-public final class FastClock implements Scheduler.Clock {
+public final class FastClock implements Time {
 
   private static final int SPEED = 10;
 

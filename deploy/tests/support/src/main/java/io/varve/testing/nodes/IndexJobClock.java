@@ -1,9 +1,9 @@
 package io.varve.testing.nodes;
 
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 
 /** A fast clock that holds up the index job, which would finish a small build at once. */
-public final class IndexJobClock implements Scheduler.Clock {
+public final class IndexJobClock implements Time {
   private final FastClock clock = new FastClock();
   private boolean held = true;
 

@@ -16,7 +16,7 @@ import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.monitoring.AdminOptions;
-import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
@@ -85,7 +85,7 @@ public final class TestCluster implements AutoCloseable {
   private final Path directory;
 
   private final Launcher launcher;
-  private Scheduler scheduler = Scheduler.SYSTEM;
+  private Time time = Time.SYSTEM;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   private final List<String> halts = new CopyOnWriteArrayList<>();
 
@@ -302,8 +302,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Like {@link #withFastClock}, with any clock. */
-  public TestCluster withClock(Scheduler.Clock clock) {
-    scheduler = new Scheduler(clock);
+  public TestCluster withClock(Time clock) {
+    time = clock;
     return this;
   }
 
@@ -323,7 +323,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Running startWhole(NodeConfig config, Halt halt) {
-    VarveNode node = VarveNode.start(config, halt, scheduler);
+    VarveNode node = VarveNode.start(config, halt, time);
     return new Running(node.cluster(), Optional.of(node), node::close);
   }
 
