@@ -1,6 +1,7 @@
 package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;
@@ -447,7 +448,58 @@ class HostileInputSecurityTest extends WholeGatewayTest {
 
   @Test
   void malformedJsonBodyIsRejected() {
-    String good = run("buffer", 1, "canvas/main", "");
+    String push = run("buffer", 1, "canvas/main", ",\"data\":0");
+    Map<String, String> badPushes = malformed(push);
+    badPushes.put("an exponent", push.replace(":1,", ":1e0,"));
+    badPushes.put("a fraction", push.replace(":1,", ":1.0,"));
+    badPushes.put("a negative number", push.replace(":1,", ":-1,"));
+    badPushes.put("zero", push.replace(":1,", ":0,"));
+    badPushes.put("too large a number", push.replace(":1,", ":9223372036854775808,"));
+    badPushes.put("a number as a string", push.replace(":1,", ":\"1\","));
+    assertOnlyValidBodyIsAccepted("/v1/push", push, badPushes);
+
+    String append = "{\"events\":[{\"source\":\"canvas/main\",\"type\":\"Painted\",\"data\":0}]}";
+    assertOnlyValidBodyIsAccepted("/v1/events?source=canvas%2Fmain", append, malformed(append));
+
+    String challenge = withIgnoredKeyMembers(alice.challengeRequest());
+    assertOnlyValidBodyIsAccepted("/v1/identity/challenge", challenge, malformed(challenge));
+
+    String token = withIgnoredKeyMembers(alice.tokenRequest(AUDIENCE, challenge(http, alice)));
+    assertOnlyValidBodyIsAccepted("/v1/identity/token", token, malformed(token));
+  }
+
+  /** Sets JWK members that accept any value, so that only the JSON parser can reject them. */
+  private static String withIgnoredKeyMembers(String request) {
+    return request.replace("\"ext\":true", "\"kid\":\"Painted\",\"ext\":0");
+  }
+
+  private void assertOnlyValidBodyIsAccepted(String path, String good, Map<String, String> bad) {
+    boolean identity = path.startsWith("/v1/identity/");
+    Http client = identity ? http : asAlice;
+    assertAll(
+        bad.entrySet().stream()
+            .map(
+                body ->
+                    () -> {
+                      Http.Answer answer =
+                          nothingIsAppended(() -> client.post(path, body.getValue()));
+                      String what = body.getKey() + ": " + answer;
+                      boolean oversized = identity && body.getValue().length() > 16_384;
+                      assertThat(answer.status() + " " + answer.json().path("code").asText())
+                          .as(what)
+                          .isEqualTo(oversized ? "413 PAYLOAD_TOO_LARGE" : "400 INVALID_ARGUMENT");
+                      assertThat(answer.json().path("field").asText()).as(what).isNotEmpty();
+                      assertThat(answer.text().length()).as(what).isLessThan(2_000);
+                    }));
+    Http.Answer control = client.post(path, good);
+    assertThat(control.status()).as(control.toString()).isEqualTo(200);
+  }
+
+  /**
+   * Returns variants of a valid body, keyed by their defect. The body must contain the string
+   * "Painted", and a field "data" or "ext" with the value 0.
+   */
+  private static Map<String, String> malformed(String good) {
     Map<String, String> bad = new LinkedHashMap<>();
     bad.put("empty", "");
     bad.put("blank", " \n");
@@ -456,59 +508,38 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     bad.put("truncated in an escape", good.substring(0, good.indexOf("Painted")) + "\\u00");
     bad.put("trailing text", good + "x");
     bad.put("a second value", good + good);
-    bad.put("a trailing comma", good.replace("}]}", "},]}"));
+    bad.put("a trailing comma", good.replaceFirst("}$", ",}"));
+    bad.put("a trailing comma in an array", withValue(good, "[1,]"));
     bad.put("a byte order mark", "\ufeff" + good);
     bad.put("a comment", "/* */" + good);
     bad.put("single quotes", good.replace('"', '\''));
-    bad.put("unquoted names", good.replace("\"bufferId\"", "bufferId"));
-    bad.put("a field twice", good.replaceFirst("\\{", "{\"bufferId\":\"other\","));
-    bad.put("an event's field twice", good.replace("\"type\"", "\"type\":\"Other\",\"type\""));
-    bad.put("a field twice, escaped", good.replace("\"type\"", "\"t\\u0079pe\":\"O\",\"type\""));
-    bad.put("a deep field twice", with(good, "\"data\":{\"a\":{\"b\":1,\"b\":2}}"));
-    bad.put("NaN", with(good, "\"data\":NaN"));
-    bad.put("Infinity", with(good, "\"data\":[-Infinity]"));
-    bad.put("a leading zero", with(good, "\"data\":007"));
-    bad.put("hexadecimal", with(good, "\"data\":0x10"));
-    bad.put("a control character", with(good, "\"data\":\"\u0001\""));
-    bad.put("a line break in a string", with(good, "\"data\":\"a\nb\""));
-    bad.put("half a pair", with(good, "\"data\":\"\\ud83d\""));
-    bad.put("an unknown escape", with(good, "\"data\":\"\\x41\""));
-    bad.put("nesting in data", with(good, "\"data\":" + "[".repeat(2000) + "]".repeat(2000)));
+    bad.put("unquoted names", good.replaceFirst("\"(\\w+)\"", "$1"));
+    bad.put("a field twice", good.substring(0, good.length() - 1) + "," + good.substring(1));
+    bad.put("a nested field twice", good.replaceFirst("\"\\w+\":0", "$0,$0"));
+    bad.put("a field twice, escaped", good.replaceFirst("(\"\\w+)t(\\w*\":0)", "$0,$1\\\\u0074$2"));
+    bad.put("a deep field twice", withValue(good, "{\"a\":{\"b\":1,\"b\":2}}"));
+    bad.put("NaN", withValue(good, "NaN"));
+    bad.put("Infinity", withValue(good, "[-Infinity]"));
+    bad.put("a leading zero", withValue(good, "007"));
+    bad.put("hexadecimal", withValue(good, "0x10"));
+    bad.put("a control character", withValue(good, "\"\u0001\""));
+    bad.put("a line break in a string", withValue(good, "\"a\nb\""));
+    // An ignored JWK member may hold an unpaired surrogate, so use a coordinate.
+    bad.put("half a pair", good.replaceFirst("(\"data\"|\"x\"):[^,}]+", "$1:\"\\\\ud83d\""));
+    bad.put("an unknown escape", withValue(good, "\"\\x41\""));
+    bad.put("nesting in data", withValue(good, "[".repeat(2000) + "]".repeat(2000)));
     bad.put("endless nesting", "[".repeat(1_000_000));
     bad.put("endless objects", "{\"events\":".repeat(100_000));
-    bad.put("a number without end", with(good, "\"data\":" + "9".repeat(100_000)));
-    bad.put("an exponent", good.replace(":1,", ":1e0,"));
-    bad.put("a fraction", good.replace(":1,", ":1.0,"));
-    bad.put("a negative number", good.replace(":1,", ":-1,"));
-    bad.put("zero", good.replace(":1,", ":0,"));
-    bad.put("too large a number", good.replace(":1,", ":9223372036854775808,"));
-    bad.put("a number as a string", good.replace(":1,", ":\"1\","));
+    bad.put("a number without end", withValue(good, "9".repeat(100_000)));
     bad.put("an array", "[" + good + "]");
     bad.put("null", "null");
     bad.put("an unknown field", good.replaceFirst("\\{", "{\"__proto__\":{},"));
-    bad.put("a wrong type", good.replace("\"canvas/main\"", "[\"canvas/main\"]"));
-    bad.forEach(
-        (what, body) -> {
-          Http.Answer answer = nothingIsAppended(() -> asAlice.post("/v1/push", body));
-          assertThat(answer.status() + " " + answer.json().path("code").asText())
-              .as(what + ": " + answer)
-              .isEqualTo("400 INVALID_ARGUMENT");
-          assertThat(answer.json().path("field").asText()).as(what).isNotEmpty();
-          assertThat(answer.text().length()).as(what).isLessThan(2_000);
-          Http.Answer live =
-              nothingIsAppended(() -> asAlice.post("/v1/events?source=canvas%2Fmain", body));
-          assertThat(live.status()).as(what + ": " + live).isEqualTo(400);
-          for (String path : List.of("/v1/identity/challenge", "/v1/identity/token")) {
-            Http.Answer identity = nothingIsAppended(() -> http.post(path, body));
-            assertThat(identity.status()).as(what + ": " + identity).isIn(400, 413);
-          }
-        });
-    // Control: the unmodified body is accepted.
-    assertThat(asAlice.post("/v1/push", good).status()).isEqualTo(200);
+    bad.put("a wrong type", good.replaceFirst("\"canvas/main\"|\"EC\"", "[$0]"));
+    return bad;
   }
 
-  private static String with(String good, String more) {
-    return good.replace("\"type\"", more + ",\"type\"");
+  private static String withValue(String good, String json) {
+    return good.replace("\":0", "\":" + json);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
@@ -12,10 +13,12 @@ import io.varve.gateway.identity.Device;
 import io.varve.gateway.sse.Http1Sse;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -176,25 +179,31 @@ class SecurityTest extends WholeGatewayTest {
     }
   }
 
-  /** Returns requests to routes that require authentication. */
-  private static List<Function<Http, Http.Answer>> requests() {
-    String event = "{\"events\":[{\"type\":\"Painted\"}]}";
-    return List.of(
-        as -> as.post("/v1/push", run("buffer", 1, "canvas/main", "")),
-        as -> as.post("/v1/events?source=canvas%2Fmain", event),
-        as -> as.get("/v1/events?source=canvas%2Fmain"),
-        as -> as.get("/v1/events/1"),
-        as -> as.get("/v1/events/1/data"),
-        as -> as.get("/v1/origin?bufferId=b"),
-        as -> as.get("/v1/appends/3f2504e0-4f89-41d3-9a0c-0305e82c3301"),
-        as -> as.get("/v1/source?source=canvas%2Fmain"),
-        as -> as.get("/v1/sources?prefix=canvas%2F"),
-        as -> as.get("/v1/latest?source=canvas%2Fmain"),
-        as -> as.get("/v1/head"),
-        as -> as.get("/v1/stream?source=canvas%2Fmain"),
-        as -> as.get("/v1/cluster"),
-        as -> as.get("/v1/stats"),
-        as -> as.send("DELETE", "/v1/identity/token", Optional.empty()));
+  /**
+   * Returns a request for each operation that the OpenAPI specification does not mark as public.
+   */
+  private List<Function<Http, Http.Answer>> requests() {
+    List<Function<Http, Http.Answer>> requests = new ArrayList<>();
+    for (var path : http.get("/openapi.json").json().path("paths").properties()) {
+      String uri = path.getKey().replaceAll("\\{\\w+}", "1");
+      for (var operation : path.getValue().properties()) {
+        JsonNode security = operation.getValue().path("security");
+        if (security.isMissingNode() || !security.isEmpty()) {
+          String method = operation.getKey().toUpperCase(Locale.ROOT);
+          // Renewal parses its body before it authenticates.
+          requests.add(
+              uri.equals("/v1/identity/renew")
+                  ? as -> as.post(uri, "{\"token\":\"" + aliceToken + "\"}")
+                  : as -> as.send(method, uri, Optional.empty()));
+        }
+      }
+    }
+    assertThat(requests).hasSizeGreaterThan(40);
+    // These would append if the token were accepted.
+    requests.add(as -> as.post("/v1/push", run("buffer", 1, "canvas/main", "")));
+    requests.add(
+        as -> as.post("/v1/events?source=canvas%2Fmain", "{\"events\":[{\"type\":\"Painted\"}]}"));
+    return requests;
   }
 
   @Test
