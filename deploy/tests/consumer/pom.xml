@@ -68,6 +68,18 @@
       <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the manual's snippets; its dependencies would change the class paths under test. -->
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-support</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
+import io.varve.testing.Manual;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +32,7 @@ class TutorialPageTest {
       }
     }
 
-    assertThat(Markdown.blocks(PAGE, "java"))
+    assertThat(Manual.blocks(PAGE, "java"))
         .map(String::strip)
         .containsExactlyInAnyOrderElementsOf(sources);
   }
@@ -50,7 +50,6 @@ class TutorialPageTest {
 
     // The node's log lines may come between them.
     assertThat(printed.toString(UTF_8).lines())
-        .containsSubsequence(
-            Markdown.blocks(PAGE, "text").stream().flatMap(String::lines).toList());
+        .containsSubsequence(Manual.blocks(PAGE, "text").stream().flatMap(String::lines).toList());
   }
 }

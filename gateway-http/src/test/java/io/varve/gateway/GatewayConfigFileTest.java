@@ -1,5 +1,6 @@
 package io.varve.gateway;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +14,6 @@ import io.varve.gateway.identity.IdentityMode;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -373,8 +372,7 @@ class GatewayConfigFileTest {
 
   @Test
   void documentedIssuerConfigParsesAndInvalidVariantsFail(@TempDir Path home) throws IOException {
-    String yaml =
-        "targets: 'h:1'\n" + Markdown.blocks(Checkout.file("docs/logins.md"), "yaml").get(0);
+    String yaml = "targets: 'h:1'\n" + snippet("logins-issuer");
     Path file = Files.writeString(home.resolve("gateway.yaml"), yaml);
     Supplier<GatewayConfig> read =
         () ->

@@ -1,5 +1,6 @@
 package io.varve.gateway;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -159,10 +160,7 @@ class NpmPackageTest {
 
   @Test
   void hooksAndDocumentedExampleWorkInReact() throws IOException, InterruptedException {
-    String page = Files.readString(Checkout.file("docs/local-first.md"));
-    String example = page.substring(page.indexOf("```jsx") + "```jsx".length());
-    Files.writeString(
-        application.resolve("page.jsx"), example.substring(0, example.indexOf("```")));
+    Files.writeString(application.resolve("page.jsx"), snippet("local-react"));
     for (String file : List.of("react.mjs", "fake-gateway.mjs")) {
       Files.copy(LOCAL.resolve("test").resolve(file), application.resolve(file));
     }

@@ -1,5 +1,6 @@
 package io.varve.node;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.config.ByteSize;
@@ -87,9 +88,7 @@ class ConfigurationPageTest {
 
   @Test
   void documentedExampleLoads(@TempDir Path directory) throws IOException {
-    Matcher block = Pattern.compile("(?ms)^```yaml\n(.*?)^```$").matcher(Files.readString(PAGE));
-    assertThat(block.find()).isTrue();
-    Path file = Files.writeString(directory.resolve("node.yaml"), block.group(1));
+    Path file = Files.writeString(directory.resolve("node.yaml"), snippet("configuration-example"));
 
     NodeConfig config = NodeConfig.load(file);
 

@@ -40,7 +40,7 @@ class GroupHandlerTest {
   record OrderPlaced(long total) {}
 
   static class Receipts {
-    // snippet: spring
+    // snippet: groups-spring
     @GroupHandler("receipts")
     void send(OrderPlaced order, Delivered delivered) {
       delivered.append(

@@ -31,7 +31,7 @@ class AppendingDocTest extends DocTest {
     return "appending";
   }
 
-  // snippet: command
+  // snippet: appending-command
   @EventType
   record SeatReserved(String guest) {}
 
@@ -50,7 +50,7 @@ class AppendingDocTest extends DocTest {
   void reservesSeatOnceAndReadsOwnWrite() {
     EventSourceId seat = id("seat");
     for (int time = 1; time <= 2; time++) {
-      // snippet: execute
+      // snippet: appending-execute
       CommandResult result = Commands.of(client).execute(new ReserveSeat(seat, "Ada"));
 
       if (result instanceof CommandResult.Appended appended) {
@@ -93,7 +93,7 @@ class AppendingDocTest extends DocTest {
     String seat = RealNode.unique("seat");
     List<AppendResult> results = new ArrayList<>();
     for (int time = 1; time <= 2; time++) {
-      // snippet: append
+      // snippet: appending-append
       AppendResult result =
           client.append(
               NewEvent.builder(seat, "SeatReserved").data("{\"guest\": \"Ada\"}").build(),

@@ -71,7 +71,7 @@ class CommandsDocTest extends DocTest {
     assertThat(printed.get(0)).startsWith("committed at").contains("streamType=Transactions");
   }
 
-  // snippet: sources
+  // snippet: commands-sources
   @Command
   public record PayBonus(AccountId guest, AccountId host, long amount) {
     public List<EventForEventSourceId> handle() {

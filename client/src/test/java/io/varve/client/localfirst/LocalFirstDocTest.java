@@ -99,7 +99,7 @@ class LocalFirstDocTest {
   void listenersReceiveChangesAndStatus() {
     try (LocalBuffer buffer = open()) {
       LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas/main");
-      // snippet: listen
+      // snippet: local-listen
       Registration changes =
           canvas.onChange(
               view -> print(view.state().size() + " cells, " + view.pending() + " to send"));

@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
@@ -12,7 +13,6 @@ import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.SnippetPage;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -139,8 +139,6 @@ class ProjectionsDocTest extends ProjectionTestBase {
   /** A snippet can compile in this class while it uses a member that the page does not show. */
   @Test
   void firstExampleCompilesAsShown(@TempDir Path directory) throws IOException {
-    List<String> blocks = Markdown.blocks(PAGE, "Project into a database", "java");
-    assertThat(blocks).hasSize(4);
     String source =
         """
         import io.varve.client.*;
@@ -157,7 +155,8 @@ class ProjectionsDocTest extends ProjectionTestBase {
           }
         }
         """
-            .formatted(String.join("\n", blocks.subList(0, 3)), blocks.get(3));
+            .formatted(
+                snippet("events") + snippet("upsert") + snippet("handlers"), snippet("projection"));
     Path file = Files.writeString(directory.resolve("Balances.java"), source);
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);

@@ -1,7 +1,7 @@
 package io.varve.cli;
 
 import static io.varve.testing.Checkout.ROOT;
-import static io.varve.testing.Markdown.blocks;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.NodeConfig;
@@ -14,7 +14,6 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the examples of README.md, docs/getting-started.md and docs/cli.md. */
 @ExtendWith(SharedCluster.class)
 class DocumentationTest {
-  private static final Path README = ROOT.resolve("README.md");
-  private static final Path GETTING_STARTED = ROOT.resolve("docs/getting-started.md");
   private static final Path CLI = ROOT.resolve("docs/cli.md");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z0-9-]+)");
 
@@ -40,11 +37,10 @@ class DocumentationTest {
 
   @Test
   void readmeDemoAndTestCommandsMatchCi() throws IOException {
-    List<String> blocks = blocks(README, "sh");
     String ci = Files.readString(ROOT.resolve(".ci/run"));
 
-    assertThat(blocks.get(0)).isEqualTo("./varve demo --play\n");
-    assertThat(blocks.get(1)).isEqualTo("mvn -B verify\n");
+    assertThat(snippet("readme-demo")).isEqualTo("./varve demo --play\n");
+    assertThat(snippet("readme-test")).isEqualTo("mvn -B verify\n");
     assertThat(ci)
         .contains("DEMO_COMMAND=\"./varve demo --play\"")
         .contains("TEST_COMMAND=\"mvn -B verify\"");
@@ -58,19 +54,19 @@ class DocumentationTest {
       cluster.start().awaitReady();
       Map<String, String> environment = Map.of("VARVE_TARGET", cluster.target());
 
-      assertThat(commands.run(blocks(README, "sh").get(2), environment))
+      assertThat(commands.run(snippet("readme-seat"), environment))
           .containsOnlyOnce("appended at position")
           .contains("conflict", "taken", "Ada")
           .doesNotContain("Bob");
 
-      String printed = commands.run(blocks(GETTING_STARTED, "sh").get(0), environment);
+      String printed = commands.run(snippet("start-shell"), environment);
 
       assertThat(printed.lines().filter(line -> line.startsWith("appended at position")))
           .hasSize(2);
       assertThat(printed.lines().filter(line -> line.contains("MoneyDeposited"))).hasSize(3);
       assertThat(printed).contains("account-7 is at version 2").contains("leader node-");
 
-      java(blocks(GETTING_STARTED, "java").get(0), cluster.address("node-1"));
+      java(snippet("start-java"), cluster.address("node-1"));
 
       assertThat(
               new Cli()
@@ -85,7 +81,7 @@ class DocumentationTest {
 
   @Test
   void documentedNodeConfigIsValid() throws IOException {
-    Path file = Files.writeString(directory.resolve("node.yaml"), blocks(CLI, "yaml").get(0));
+    Path file = Files.writeString(directory.resolve("node.yaml"), snippet("cli-node-config"));
 
     NodeConfig config = NodeConfig.load(file);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.demo.DemoPorts;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
+import io.varve.testing.Manual;
 import io.varve.testing.processes.QuickJava;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +63,7 @@ public final class DocumentedCommands {
   public String runBesideDemo(String page) throws Exception {
     DemoPorts ports = ReservedPorts.forDemo();
     String typed =
-        String.join("", Markdown.blocks(Checkout.file(page), "sh"))
+        String.join("", Manual.blocks(Checkout.file(page), "sh"))
             .replace(DemoPorts.defaults().httpAddress(), ports.httpAddress());
     Cli.Running demo =
         new Cli()

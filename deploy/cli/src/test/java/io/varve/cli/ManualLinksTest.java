@@ -4,11 +4,10 @@ import static io.varve.testing.Checkout.ROOT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.Checkout;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,10 +26,6 @@ class ManualLinksTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Pattern MENTION = Pattern.compile("(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
-
-  /** Hidden files, build output, stored data and local secrets. */
-  private static final Pattern NOT_SOURCE =
-      Pattern.compile("\\..*|target|node_modules|released|secrets");
 
   @Test
   void linksOfAllPagesResolve() throws IOException {
@@ -62,7 +57,7 @@ class ManualLinksTest {
   @Test
   void linksInSourcesResolve() throws IOException {
     Set<String> links = new TreeSet<>();
-    for (Path file : sources(ROOT)) {
+    for (Path file : Checkout.sources(ROOT, "")) {
       // This charset decodes binary files too.
       links.addAll(matches(MENTION, Files.readString(file, ISO_8859_1)));
     }
@@ -135,22 +130,6 @@ class ManualLinksTest {
   }
 
   private static List<Path> pages(Path directory) throws IOException {
-    return sources(directory).stream().filter(file -> file.toString().endsWith(".md")).toList();
-  }
-
-  private static List<Path> sources(Path directory) throws IOException {
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(
-            directory, entry -> !NOT_SOURCE.matcher(entry.getFileName().toString()).matches())) {
-      for (Path entry : entries) {
-        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-          files.addAll(sources(entry));
-        } else if (Files.isRegularFile(entry)) {
-          files.add(entry);
-        }
-      }
-    }
-    return files;
+    return Checkout.sources(directory, ".md");
   }
 }

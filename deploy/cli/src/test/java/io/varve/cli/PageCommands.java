@@ -2,9 +2,6 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,26 +12,24 @@ import java.util.function.UnaryOperator;
  * spaces.
  */
 public final class PageCommands {
-  private final Path page;
   private final Path directory;
 
   /**
    * Maps the page's files into {@code directory}, and its backup target to {@code backups} there.
    */
-  public PageCommands(String page, Path directory) {
-    this.page = Checkout.file(page);
+  public PageCommands(Path directory) {
     this.directory = directory;
   }
 
   /** Runs a block, each command of which must succeed, and returns what each printed. */
-  public List<String> run(Cli cli, int block) throws IOException {
+  public List<String> run(Cli cli, String block) {
     return run(cli, block, line -> line);
   }
 
   /** Runs a block after applying {@code adapt} to each line. */
-  public List<String> run(Cli cli, int block, UnaryOperator<String> adapt) throws IOException {
+  public List<String> run(Cli cli, String block, UnaryOperator<String> adapt) {
     List<String> printed = new ArrayList<>();
-    for (String line : Markdown.blocks(page, "sh").get(block).strip().split("\n", -1)) {
+    for (String line : block.strip().split("\n", -1)) {
       Cli.Result result =
           cli.run(
               adapt

@@ -1,5 +1,6 @@
 package io.varve.deployment;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,6 @@ import io.varve.node.config.DataLayout;
 import io.varve.node.config.MemberConfig;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.Programs;
 import java.io.IOException;
@@ -82,7 +82,7 @@ class ChartTest {
                 template("varve", "housekeeping=true")
                     .replace("k8s/chart", Checkout.file("k8s/chart").toString())
                     .split(" ")));
-    assertThat(Markdown.blocks(Checkout.file("docs/rules.md"), "sh").get(2).lines())
+    assertThat(snippet("rules-housekeeping").lines())
         .as("only the first three: an upgrade must not expire more")
         .map(rendered::contains)
         .containsExactly(true, true, true, false);

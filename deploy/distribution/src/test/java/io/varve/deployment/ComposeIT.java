@@ -1,5 +1,6 @@
 package io.varve.deployment;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,15 +92,15 @@ class ComposeIT {
 
   @Test
   void securedClusterServesThroughPartitionKillAndRestartOfEachNode() throws Exception {
-    List<String> page = ContainerWorkspace.blocks("containers.md", "sh");
-    assertThat(page).hasSize(4).first().asString().contains("docker build");
+    assertThat(snippet("compose-build")).contains("docker build");
     try {
-      runBlock(page.get(1));
+      runBlock(snippet("compose-up"));
       for (String service : List.of("node-1", "node-2", "node-3", "gateway-1", "gateway-2")) {
         containers.put(service, place.run(compose() + " ps --quiet " + service));
         Engine.awaitHealth(containers.get(service), "healthy");
       }
-      assertThat(runBlock(page.get(2))).contains("appended at position", "leader node-");
+      assertThat(runBlock(snippet("compose-append")))
+          .contains("appended at position", "leader node-");
       assertThat(
               place.run(
                   ". deploy/secrets/administrator.sh; ! VARVE_TOKEN= ./varve head --target localhost:4520"))
@@ -121,7 +122,7 @@ class ComposeIT {
     } finally {
       Files.writeString(
           Path.of("target", "compose.log"), place.run(compose() + " logs --no-color"));
-      runBlock(page.get(3));
+      runBlock(snippet("compose-down"));
     }
   }
 

@@ -4,7 +4,6 @@ import static io.varve.testing.Checkout.ROOT;
 
 import io.varve.faults.CallersProcess;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,11 +39,6 @@ final class ContainerWorkspace implements AutoCloseable {
         printf 'FROM %2$s\\nENV VARVE_JAVA_OPTS=%3$s' | docker build --tag %4$s -
         """
             .formatted(ROOT, name, FRUGAL_JVM, image));
-  }
-
-  /** The blocks of one language on a page of the manual. */
-  static List<String> blocks(String page, String language) throws IOException {
-    return Markdown.blocks(ROOT.resolve("docs").resolve(page), language);
   }
 
   /** Runs a script that must succeed; returns what it printed. */

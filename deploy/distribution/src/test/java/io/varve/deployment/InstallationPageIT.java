@@ -1,15 +1,14 @@
 package io.varve.deployment;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -25,7 +24,6 @@ import org.testcontainers.containers.Network;
 @Tag("system")
 class InstallationPageIT {
   private static final Path PACKAGES = Checkout.file("deploy/target/packages");
-  private static final Path PAGE = Checkout.file("docs/installation.md");
 
   /** Installs the package under the version that 0.1 to 0.3 had. */
   private static final String DOWNGRADE =
@@ -60,10 +58,9 @@ class InstallationPageIT {
   @Test
   void documentedInstallUpgradeAndRemovalWork() throws IOException {
     Machine.require();
-    Iterator<String> commands = Markdown.blocks(PAGE, "sh").iterator();
-    assertThat(commands.next()).as("run by this build").startsWith("mvn -B -DskipTests");
-    String install = commands.next();
-    String start = commands.next();
+    assertThat(snippet("install-build")).as("run by this build").startsWith("mvn -B -DskipTests");
+    String install = snippet("install-package");
+    String start = snippet("install-start");
     try (Network network = Network.newNetwork();
         Machine first = new Machine(network, "node-1.example", PACKAGES);
         Machine second = new Machine(network, "node-2.example", PACKAGES);
@@ -80,11 +77,11 @@ class InstallationPageIT {
               machine.run(start.replace("node-2", itself));
               machine.await("journalctl --unit varve | grep 'ready node=" + itself + "'");
             });
-        assertThat(first.run(commands.next()))
+        assertThat(first.run(snippet("install-verify")))
             .contains("leader node-")
             .contains("appended at position 1");
 
-        first.run(commands.next());
+        first.run(snippet("install-gateway"));
         first.await("journalctl --unit varve-gateway | grep 'ready http='");
 
         String process = "systemctl show --property MainPID varve";
@@ -94,12 +91,11 @@ class InstallationPageIT {
         assertThat(second.run("systemctl is-active varve")).isEqualTo("active\n");
         assertThat(second.run(process)).as("another process than before").isNotEqualTo(before);
 
-        third.run(commands.next().replace("apt remove", "apt remove --yes"));
+        third.run(snippet("install-remove").replace("apt remove", "apt remove --yes"));
         third.run("[ -z \"$(find /proc -maxdepth 1 -user varve)\" ]");
         third.run("! command -v varve");
         third.run("ls /var/lib/varve/raft /etc/varve/node.yaml");
-        third.run("cp varve-*.tar.gz /tmp && cd /tmp\n" + commands.next());
-        assertThat(commands).isExhausted();
+        third.run("cp varve-*.tar.gz /tmp && cd /tmp\n" + snippet("install-archive"));
       } catch (AssertionError | RuntimeException e) {
         machines.forEach(machine -> System.err.println(machine.log()));
         throw e;

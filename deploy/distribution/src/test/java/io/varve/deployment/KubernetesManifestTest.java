@@ -1,6 +1,7 @@
 package io.varve.deployment;
 
 import static io.varve.testing.Checkout.ROOT;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,8 +15,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,9 +30,6 @@ class KubernetesManifestTest {
 
   private static final String RENDER = "kubectl kustomize k8s/base";
 
-  private static final Pattern OVERLAY =
-      Pattern.compile("(?s)`mine/kustomization\\.yaml`:\n\n```yaml\n(.*?)```");
-
   private static Manifest manifest = Manifest.empty();
 
   @TempDir Path directory;
@@ -46,15 +42,14 @@ class KubernetesManifestTest {
   /** Places the overlay beside a copy of the manifests, as the manual instructs. */
   @Test
   void documentedOverlaySetsImageOfAllPods() throws IOException, InterruptedException {
-    Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/kustomize.md")));
-    assertThat(overlay.find()).isTrue();
+    assertThat(ROOT.resolve("docs/kustomize.md")).content().contains("`mine/kustomization.yaml`");
     try (Stream<Path> files = Files.walk(ROOT.resolve("k8s"))) {
       for (Path file : files.toList()) {
         Files.copy(file, directory.resolve(ROOT.relativize(file).toString()));
       }
     }
     Path mine = Files.createDirectory(directory.resolve("mine"));
-    Files.writeString(mine.resolve("kustomization.yaml"), overlay.group(1));
+    Files.writeString(mine.resolve("kustomization.yaml"), snippet("kustomize-overlay"));
 
     Manifest rendered = Manifest.rendered("kubectl kustomize " + mine);
 

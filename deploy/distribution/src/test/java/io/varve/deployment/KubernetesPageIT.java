@@ -1,5 +1,6 @@
 package io.varve.deployment;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -25,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 @SuppressWarnings("try") // tunnels are only held open
 class KubernetesPageIT {
-  private static final String PAGE = "kubernetes.md";
-  private static final String KUSTOMIZE = "kustomize.md";
   private static final String RELEASED = "f9b5774";
 
   private static final String UPGRADE = "helm upgrade varve k8s/chart --reset-then-reuse-values ";
@@ -47,17 +46,11 @@ class KubernetesPageIT {
     operator = new Operator(directory);
   }
 
-  private String follow(String page, String heading, int block) throws IOException {
-    return operator.step(Operator.section(page, heading).get(block));
-  }
-
   @Test
   void chartIsInstalledOperatedAndRestored() throws Exception {
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
-        ContainerWorkspace.blocks(PAGE, "yaml")
-                .get(0)
-                .replace("registry.example.com/varve:1", image)
+        snippet("helm-values").replace("registry.example.com/varve:1", image)
             + "housekeeping: true\narbitraryUid: true\n"
             // What OpenShift would assign.
             + "podSecurityContext: {runAsUser: 1000680000, fsGroup: 1000680000}\n"
@@ -66,10 +59,10 @@ class KubernetesPageIT {
             + "}\ngateways: "
             + SMALL
             + ", config: {identity: {selfRegistration: true, read: notes/, append: notes/}}}\n");
-    assertThat(follow(PAGE, "Install", 0)).contains("equal: all 3 nodes");
+    assertThat(operator.step(snippet("helm-install"))).contains("equal: all 3 nodes");
     assertThat(operator.type("kubectl exec varve-0 -- id")).contains("uid=1000680000", "gid=0");
-    follow(PAGE, "Connect a service", 0);
-    String token = follow(PAGE, "Connect a service", 1);
+    operator.step(snippet("helm-client-certificate"));
+    String token = operator.step(snippet("helm-client-token"));
     operator.type(
         "kubectl create namespace shop-callers; kubectl label namespace shop-callers varve.io/client=true");
 
@@ -83,7 +76,7 @@ class KubernetesPageIT {
       useTheTunnel();
       pushAndStream();
       installASecondRelease();
-      follow(PAGE, "Restart or upgrade", 0);
+      operator.step(snippet("helm-restart"));
       drain(leaderAwayFrom(service));
       rotateCertificateAuthority(service);
       kill(leaderAwayFrom(service));
@@ -97,8 +90,8 @@ class KubernetesPageIT {
     String history = history();
     loseTheMajority();
     operator.loseAllButTheBackups();
-    follow(PAGE, "Encrypt backups", 1);
-    follow(PAGE, "Restore", 0);
+    operator.step(snippet("helm-backup-key-secret"));
+    operator.step(snippet("helm-restore"));
     repeatHookJobs("varve-housekeeping", "varve-restore");
     assertThat(history()).isEqualTo(history);
     assertThat(operator.step(IN_A_NODE + "append --source hello --type Said --expected-version 1"))
@@ -106,7 +99,7 @@ class KubernetesPageIT {
   }
 
   private void useTheTunnel() throws Exception {
-    String block = Operator.section(PAGE, "From your own machine").get(0);
+    String block = snippet("helm-tunnel");
     String administrator = block.substring(0, block.indexOf("./varve"));
     try (AutoCloseable tunnel = operator.forward("service/varve", 4520)) {
       assertThat(operator.step(block))
@@ -183,12 +176,10 @@ class KubernetesPageIT {
     }
   }
 
-  private void drain(String pod) throws IOException {
+  private void drain(String pod) {
     String machine = operator.machineOf(pod);
     operator.afterwards("kubectl uncordon " + machine);
-    assertThat(
-            operator.step(
-                Operator.section(PAGE, "Take a machine out").get(0).replace("machine-1", machine)))
+    assertThat(operator.step(snippet("helm-drain").replace("machine-1", machine)))
         .contains("pod/" + pod + " evicted");
   }
 
@@ -196,11 +187,15 @@ class KubernetesPageIT {
     operator.type("cp -r client former");
     assertThat(operator.attempt(UPGRADE + "--set 'tls.authorities={second}'"))
         .contains("nobody trusts the authority 'second' yet");
-    for (int step = 0; step < 3; step++) {
-      follow(PAGE, "Change the authority", step);
+    for (String step :
+        List.of(
+            snippet("helm-add-authority"),
+            snippet("helm-switch-authority"),
+            snippet("helm-remove-authority"))) {
+      operator.step(step);
       awaitFiles("varve", "varve-tls");
       awaitFiles("varve-gateway", "varve-gateway-tls");
-      follow(PAGE, "Connect a service", 0);
+      operator.step(snippet("helm-client-certificate"));
       service.renewCertificate();
       operator.step("helm test varve");
     }
@@ -222,7 +217,7 @@ class KubernetesPageIT {
             .formatted(secret, pods));
   }
 
-  private void kill(String pod) throws IOException {
+  private void kill(String pod) {
     String machine = operator.machineOf(pod);
     String uid = "kubectl get pod " + pod + " --output jsonpath={.metadata.uid}";
     String before = operator.type(uid);
@@ -232,11 +227,9 @@ class KubernetesPageIT {
     operator.afterwards(revive);
     operator.step("docker kill " + machine);
     operator.step("kubectl wait node/" + machine + " --for condition=Ready=Unknown --timeout 5m");
-    operator.step(Operator.section(PAGE, "A machine is dead").get(0).replace("machine-1", machine));
+    operator.step(snippet("helm-dead-machine").replace("machine-1", machine));
     operator.await("now=$(" + uid + ") && [ $now != " + before + " ]");
-    assertThat(
-            operator.step(
-                Operator.section(PAGE, "A volume is lost").get(0).replace("varve-1", pod)))
+    assertThat(operator.step(snippet("helm-lost-volume").replace("varve-1", pod)))
         .contains("equal: all 3 nodes");
     operator.step(revive + "; kubectl rollout status deployment/varve-gateway");
   }
@@ -244,7 +237,7 @@ class KubernetesPageIT {
   private void scale() throws IOException {
     operator.step(UPGRADE + "--set gateways.replicas=0");
     for (int nodes : List.of(5, 3, 5)) {
-      follow(PAGE, "Scale", nodes == 5 ? 0 : 1);
+      operator.step(nodes == 5 ? snippet("helm-scale-up") : snippet("helm-scale-down"));
       repeatHookJobs("varve-members");
       assertThat(operator.step(IN_A_NODE + "verify --deadline 60"))
           .contains("equal: all " + nodes + " nodes");
@@ -255,7 +248,7 @@ class KubernetesPageIT {
                   .filter(line -> line.matches("varve-\\d .*\\b(leader|follower)\\b.*")))
           .hasSize(nodes);
     }
-    follow(PAGE, "Scale", 1);
+    operator.step(snippet("helm-scale-down"));
   }
 
   /** Runs jobs of the latest revision again, as a retry or a sync would. */
@@ -275,15 +268,15 @@ class KubernetesPageIT {
 
   private void backUp() throws IOException {
     operator.claimBackups("");
-    follow(PAGE, "Encrypt backups", 0);
-    follow(PAGE, "Encrypt backups", 1);
+    operator.step(snippet("helm-backup-keygen"));
+    operator.step(snippet("helm-backup-key-secret"));
     Files.writeString(
         operator.directory.resolve("varve.yaml"),
-        ContainerWorkspace.blocks(PAGE, "yaml").get(1) + "\n  keySecret: varve-backup-key\n",
+        snippet("helm-backup-values") + "\n  keySecret: varve-backup-key\n",
         StandardOpenOption.APPEND);
-    follow(PAGE, "Back up", 0);
+    operator.step(snippet("helm-backup"));
     operator.type("kubectl delete job first-backup");
-    follow(PAGE, "Back up", 0);
+    operator.step(snippet("helm-backup"));
   }
 
   /** A digest of the users' events. */
@@ -296,12 +289,12 @@ class KubernetesPageIT {
     return digest;
   }
 
-  private void loseTheMajority() throws IOException {
+  private void loseTheMajority() {
     operator.step(
         "kubectl scale statefulset varve --replicas 1; kubectl wait pod/varve-0 --for condition=Ready=False --timeout 5m");
     operator.await(
         "[ $(kubectl get pods --selector app.kubernetes.io/name=varve --output name | wc -l) = 1 ]");
-    assertThat(follow(PAGE, "No majority", 0)).isNotEmpty();
+    assertThat(operator.step(snippet("helm-local-read"))).isNotEmpty();
   }
 
   @Test
@@ -314,7 +307,7 @@ class KubernetesPageIT {
     overlay("mine", released, "production");
     operator.step(
         "./varve certs --out secrets --host 'varve,*.varve-nodes'; cp -r secrets/client .");
-    follow(KUSTOMIZE, "Install", 1);
+    operator.step(snippet("kustomize-install"));
     String token =
         operator.type(
             "kubectl exec varve-0 --container varve -- varve access create orders --rights read,append");
@@ -322,14 +315,14 @@ class KubernetesPageIT {
     try (ServicePod service = new ServicePod(operator, "shop", released, "varve:4520", token)) {
       operator.type("rm -r k8s; mv next k8s");
       overlay("mine", image, "production");
-      follow(KUSTOMIZE, "Upgrade", 0);
+      operator.step(snippet("kustomize-upgrade"));
       assertThat(operator.step(IN_A_NODE + "verify --deadline 60"))
           .contains("equal: all 3 nodes", "varve-0.varve-nodes:4520");
 
-      follow(KUSTOMIZE, "Install", 0);
-      follow(KUSTOMIZE, "Upgrade", 1);
+      operator.step(snippet("kustomize-certificates"));
+      operator.step(snippet("kustomize-renew-secrets"));
       operator.type("./varve certs --out new; cp new/node/ca.crt new-ca.crt");
-      follow(KUSTOMIZE, "Change the authority", 0);
+      operator.step(snippet("kustomize-trust-authority"));
       awaitFiles("varve", "varve-tls");
       awaitFiles("varve-gateway", "varve-gateway-tls");
       operator.await(IN_A_NODE + "verify | grep varve-0.varve-nodes.shop.svc:4520");
@@ -338,15 +331,15 @@ class KubernetesPageIT {
 
     operator.claimBackups("");
     overlay("mine", image, "production", "backup");
-    follow(KUSTOMIZE, "Back up and restore", 0);
+    operator.step(snippet("kustomize-backup"));
     operator.step(
         "kubectl create job now --from cronjob/varve-backup; kubectl wait job/now --for condition=Complete --timeout 5m");
     String history = history();
     operator.loseAllButTheBackups();
     overlay("restoring", image, "restore");
-    follow(KUSTOMIZE, "Back up and restore", 1);
+    operator.step(snippet("kustomize-restore"));
     overlay("mine", image, "production");
-    follow(KUSTOMIZE, "Install", 1);
+    operator.step(snippet("kustomize-install"));
     assertThat(history()).isEqualTo(history);
   }
 
@@ -359,8 +352,7 @@ class KubernetesPageIT {
         """;
     Files.writeString(
         Files.createDirectories(operator.directory.resolve(name)).resolve("kustomization.yaml"),
-        ContainerWorkspace.blocks(KUSTOMIZE, "yaml")
-                .get(0)
+        snippet("kustomize-overlay")
                 .replace(
                     "../k8s/production",
                     Stream.of(resources).map("../k8s/"::concat).collect(Collectors.joining(", ")))

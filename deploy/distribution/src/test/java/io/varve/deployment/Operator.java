@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,11 +46,6 @@ final class Operator implements AutoCloseable {
     String value = System.getProperty("varve.kubernetes." + name, "");
     assertThat(value).as("-Dvarve.kubernetes.%s: see docs/testing.md", name).isNotEmpty();
     return value;
-  }
-
-  /** The blocks of shell commands in one section of a page. */
-  static List<String> section(String page, String heading) throws IOException {
-    return Markdown.blocks(Checkout.file("docs/" + page), heading, "sh");
   }
 
   /** Replaces {@code shop} with this run's namespace. */

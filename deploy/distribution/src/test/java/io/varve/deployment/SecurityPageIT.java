@@ -1,9 +1,9 @@
 package io.varve.deployment;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,16 +17,13 @@ import org.testcontainers.containers.Network;
  */
 @Tag("system")
 class SecurityPageIT {
+  private static final String IN_HOME = "cd /root\n";
+
   @Test
   void threeMachinesBecomeASecuredClusterWithAGateway() throws IOException {
     Machine.require();
     Path packages = Checkout.file("deploy/target/packages");
-    String install = ContainerWorkspace.blocks("installation.md", "sh").get(1);
-    List<String> page =
-        Markdown.blocks(Checkout.file("docs/security.md"), "On Linux machines", "sh").stream()
-            .map(block -> "cd /root\n" + block)
-            .toList();
-    assertThat(page).hasSize(4);
+    String install = snippet("install-package");
     try (Network network = Network.newNetwork();
         Machine first = new Machine(network, "node-1.example", packages);
         Machine second = new Machine(network, "node-2.example", packages);
@@ -38,19 +35,24 @@ class SecurityPageIT {
             machine.start();
             machine.run(install);
           });
-      first.run(page.get(0));
+      first.run(IN_HOME + snippet("security-certificates"));
       for (Machine machine : machines) {
         copy(first, machine, "secrets/node secrets/node.env");
-        machine.run(page.get(1).replace("node-2", "node-" + (machines.indexOf(machine) + 1)));
+        machine.run(
+            IN_HOME
+                + snippet("security-node")
+                    .replace("node-2", "node-" + (machines.indexOf(machine) + 1)));
       }
       machines.forEach(machine -> machine.await("journalctl --unit varve | grep 'ready node='"));
       copy(first, third, "secrets/gateway secrets/gateway.env");
-      third.run(page.get(2));
+      third.run(IN_HOME + snippet("security-gateway"));
       third.await(
           "printf 'GET /ready HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\n\\r\\n'"
               + " | openssl s_client -quiet -connect 127.0.0.1:4580 | grep -x ready");
 
-      assertThat(first.run(page.get(3) + "! VARVE_TOKEN=$BILLING varve head 2>&1"))
+      assertThat(
+              first.run(
+                  IN_HOME + snippet("security-tokens") + "! VARVE_TOKEN=$BILLING varve head 2>&1"))
           .contains("appended at position", "the token 'billing' was revoked");
       machines.forEach(
           machine ->

@@ -1,13 +1,11 @@
 package io.varve.gateway.pages;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,18 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the browser example of docs/getting-started.md. */
 @Tag("system")
 class GettingStartedBrowserTest {
-  private static final Path PAGE = Path.of("..", "docs", "getting-started.md");
 
   @TempDir Path directory;
 
   @Test
   void documentedSnippetSyncsItsEvent() throws IOException {
     Browser.require();
-    Matcher block = Pattern.compile("(?ms)^```js\n(.*?)^```$").matcher(Files.readString(PAGE));
-    assertThat(block.find()).isTrue();
     String snippet =
-        block
-            .group(1)
+        snippet("start-browser")
             // This gateway lets clients write only to test canvases.
             .replace("'board/main'", "'canvas/t-start'");
     try (GatewaySite site = new GatewaySite(directory);

@@ -1,5 +1,6 @@
 package io.varve.gateway.pages;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -26,8 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +38,6 @@ import org.openqa.selenium.WindowType;
  */
 @Tag("system")
 class WebApplicationPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "web-application.md");
 
   @TempDir Path directory;
 
@@ -156,9 +153,8 @@ class WebApplicationPageTest {
 
   /** The application's server: its files and two routes. The first registration fails. */
   private void serve(HttpServer server, EmbeddedVarve varve, URI gateway) throws IOException {
-    String page = Files.readString(PAGE);
-    String script = block(page, "js").replace("https://varve.example", gateway.toString());
-    server.createContext("/index.html", with -> answer(with, "text/html", block(page, "html")));
+    String script = snippet("web-script").replace("https://varve.example", gateway.toString());
+    server.createContext("/index.html", with -> answer(with, "text/html", snippet("web-page")));
     server.createContext("/app.js", with -> answer(with, "text/javascript", script));
     server.createContext("/session", with -> answer(with, "text/plain", ""));
     AtomicBoolean unavailable = new AtomicBoolean(true);
@@ -190,11 +186,5 @@ class WebApplicationPageTest {
     with.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
     with.getResponseBody().write(body);
     with.close();
-  }
-
-  private static String block(String page, String language) {
-    Matcher block = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$").matcher(page);
-    assertThat(block.find()).isTrue();
-    return block.group(1);
   }
 }

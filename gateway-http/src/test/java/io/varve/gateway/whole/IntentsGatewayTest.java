@@ -70,7 +70,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
         Path.of("src/test/java/io/varve/gateway/whole/IntentsGatewayTest.java"));
   }
 
-  // snippet: command
+  // snippet: intents-command
   @EventType("SeatWanted")
   record SeatWanted(String hall, String seat) {}
 
@@ -93,7 +93,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   private GroupConsumer boxOffice() {
     VarveClient varve = log;
-    // snippet: handlers
+    // snippet: intents-handlers
     IntentHandlers handlers =
         IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
             .on(

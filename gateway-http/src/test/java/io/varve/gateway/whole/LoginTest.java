@@ -1,5 +1,6 @@
 package io.varve.gateway.whole;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -204,9 +205,7 @@ class LoginTest extends WholeGatewayTest {
 
   @Test
   void documentedExampleWaitsForLoginAndCommitsOnce() throws Exception {
-    String shown =
-        Files.readString(Path.of("../docs/logins.md"))
-            .replaceFirst("(?s).*```js\n(.*?)```.*", "$1");
+    String shown = snippet("logins-open");
     Files.writeString(packages.resolve("varve-local.js"), trusting.get("/varve-local.js").text());
     Files.writeString(
         packages.resolve("app.mjs"),

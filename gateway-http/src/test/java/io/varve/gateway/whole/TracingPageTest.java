@@ -31,7 +31,7 @@ import io.varve.gateway.identity.IdentityOptions;
 import io.varve.sources.Intents;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
+import io.varve.testing.Manual;
 import io.varve.testing.Programs;
 import io.varve.testing.SnippetPage;
 import io.varve.testing.TypeScriptPackage;
@@ -295,7 +295,7 @@ class TracingPageTest extends WholeGatewayTest {
         const [targets, ...args] = process.argv.slice(2);
         """;
     String page =
-        String.join("", Markdown.blocks(PAGE, "js"))
+        String.join("", Manual.blocks(PAGE, "js"))
             .replace("new VarveClient({", "new VarveClient({ timeoutMs: 60_000,");
     Path program =
         Files.writeString(built.resolve("page.mjs"), sdk + page + script + "client.close();");

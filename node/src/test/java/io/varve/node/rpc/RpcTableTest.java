@@ -1,5 +1,6 @@
 package io.varve.node.rpc;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -107,10 +108,7 @@ public class RpcTableTest {
 
   @Test
   void manualShowsARowOfTheTable() throws IOException {
-    String page = Files.readString(Path.of("../docs/contributing.md"));
-    int start = page.indexOf("row(");
-
     assertThat(Files.readString(Path.of("src/main/java/io/varve/node/rpc/RpcTable.java")))
-        .containsIgnoringWhitespaces(page.substring(start, page.indexOf("```", start)));
+        .containsIgnoringWhitespaces(snippet("rpc-table-row"));
   }
 }

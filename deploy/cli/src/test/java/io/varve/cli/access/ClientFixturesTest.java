@@ -1,11 +1,10 @@
 package io.varve.cli.access;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Varve;
-import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.PythonPackage;
 import io.varve.testing.TypeScriptPackage;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("system")
 class ClientFixturesTest {
 
-  private static final Path PAGE = Checkout.file("docs/testing-your-code.md");
   private static final String PYTEST =
       PythonPackage.DEBIAN.interpreter() + " -Bm pytest -W error::ResourceWarning ";
 
@@ -51,10 +48,9 @@ class ClientFixturesTest {
   @BeforeAll
   static void writeProject() throws Exception {
     TypeScriptPackage.install(project);
-    List<String> python = Markdown.blocks(PAGE, "python");
-    Files.writeString(project.resolve("conftest.py"), python.get(0));
-    Files.writeString(project.resolve("test_page.py"), python.get(1));
-    Files.writeString(project.resolve("page.mjs"), Markdown.blocks(PAGE, "js").get(0));
+    Files.writeString(project.resolve("conftest.py"), snippet("pytest-plugin"));
+    Files.writeString(project.resolve("test_page.py"), snippet("pytest-example"));
+    Files.writeString(project.resolve("page.mjs"), snippet("node-test-example"));
     Files.writeString(
         project.resolve("test_killed.py"),
         "import os\ndef test_killed(varve): os.kill(os.getpid(), 9)\n");

@@ -1,9 +1,10 @@
 package io.varve.cli.access;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
+import io.varve.testing.Manual;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.Programs;
 import io.varve.testing.PythonPackage;
@@ -30,7 +31,7 @@ class PythonPageTest {
   void examplesWorkAfterInstallingFromGit() throws Exception {
     // The default timeout is for a machine that is not shared with six nodes.
     String examples =
-        String.join("\n", Markdown.blocks(PAGE, "python"))
+        String.join("\n", Manual.blocks(PAGE, "python"))
             .replace("Client(targets)", "Client(targets, timeout=60)")
             .replace("tls=tls", "tls=tls, timeout=60");
     Files.writeString(directory.resolve("page.py"), examples);
@@ -41,7 +42,7 @@ class PythonPageTest {
       String token = secured.administer("access create billing --rights append --prefix invoices/");
       String printed =
           runAfter(
-              Markdown.blocks(PAGE, "sh").get(0),
+              snippet("python-install"),
               "VARVE_TARGET=%s SECURED_TARGET=%s VARVE_TOKEN=%s DATABASE_URL='%s' python3 page.py"
                   .formatted(
                       cluster.target(),

@@ -1,5 +1,6 @@
 package io.varve.cli.access;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,9 +18,7 @@ import io.varve.cli.Cli;
 import io.varve.cli.PageCommands;
 import io.varve.cli.command.GatewayHttp;
 import io.varve.client.VarveClient;
-import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Shows both exposures under "Tenant isolation" in docs/security.md, and runs its set-up. */
 @Tag("integration")
 class TenantIsolationPageTest {
-  private static final String PAGE = "docs/security.md";
   private static final String IN_ACME = "?log=tenant-acme&logPrefix=tenant-";
   private static final List<String> BIRCH_METADATA =
       List.of(
@@ -69,7 +67,8 @@ class TenantIsolationPageTest {
     startIssuer();
     cluster = new SecuredNodes(directory);
     List<String> printed =
-        new PageCommands(PAGE, directory).run(cluster.cli(), 4, line -> line + " --deadline 60");
+        new PageCommands(directory)
+            .run(cluster.cli(), snippet("security-tenant-tokens"), line -> line + " --deadline 60");
     acmeToken = printed.get(1).strip();
     mailerToken = printed.get(2).strip();
     gatewayToken = printed.get(3).strip();
@@ -192,7 +191,7 @@ class TenantIsolationPageTest {
   private String gateway(UnaryOperator<String> change) throws IOException {
     String yaml =
         change
-            .apply(Markdown.blocks(Checkout.file(PAGE), "yaml").get(0))
+            .apply(snippet("security-tenant-gateway"))
             .replaceAll("issuer: .*", "issuer: " + issuerUrl() + "\n      jwksUri: " + issuerUrl());
     Path file = Files.writeString(directory.resolve("gateway.yaml"), yaml);
     String address = Ports.reserveAddress();

@@ -1,10 +1,11 @@
 package io.varve.cli.access;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Varve;
 import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
+import io.varve.testing.Manual;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.TypeScriptPackage;
@@ -40,7 +41,7 @@ class TypeScriptPageTest {
   @BeforeAll
   static void pack() throws IOException, InterruptedException {
     packed = TypeScriptPackage.copy(clone);
-    run(clone, "sh", "-ec", Markdown.blocks(PAGE, "sh").get(0));
+    run(clone, "sh", "-ec", snippet("typescript-pack"));
   }
 
   @Test
@@ -57,7 +58,7 @@ class TypeScriptPageTest {
         .doesNotExist();
     // The default timeout is for a machine that is not shared with seven nodes and their tests.
     String examples =
-        String.join("\n", Markdown.blocks(PAGE, "ts"))
+        String.join("\n", Manual.blocks(PAGE, "ts"))
             .replace("new VarveClient({", "new VarveClient({ timeoutMs: 60_000,");
     Files.writeString(directory.resolve("page.mts"), examples);
     String compiler = packed.resolve("node_modules/.bin/tsc").toString();

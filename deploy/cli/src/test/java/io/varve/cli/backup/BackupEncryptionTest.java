@@ -1,5 +1,6 @@
 package io.varve.cli.backup;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,9 +49,13 @@ class BackupEncryptionTest {
   @Test
   void documentedCommandsWork(Cli cli) throws Exception {
     run(cli, 0, "append --source encrypted-page --type Restored");
-    PageCommands page = new PageCommands("docs/backup-encryption.md", root);
+    PageCommands page = new PageCommands(root);
     try (CliNodes restored = new CliNodes(root)) {
-      for (int block = 0; block < 3; block++) {
+      for (String block :
+          List.of(
+              snippet("encryption-new-target"),
+              snippet("encryption-restore"),
+              snippet("encryption-rotate"))) {
         page.run(
             cli,
             block,

@@ -1,6 +1,6 @@
 package io.varve.cli.backup;
 
-import static io.varve.testing.Markdown.blocks;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.DocumentedCommands;
@@ -10,7 +10,6 @@ import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +38,8 @@ class BackupPageTest {
   @Tag("system")
   @Test
   void documentedCommandsWork(TestCluster cluster) throws Exception {
-    String printed = run(String.join("\n", blocks(PAGE, "sh").subList(0, 3)), cluster);
+    String printed =
+        run(snippet("backup-take") + snippet("backup-verify") + snippet("backup-prune"), cluster);
 
     assertThat(printed).contains(" is complete: ").contains("BACKUP").contains("sound: backup ");
   }
@@ -47,10 +47,8 @@ class BackupPageTest {
   @Tag("system")
   @Test
   void systemdUnitsAreValidAndTheirCommandTakesBackup(TestCluster cluster) throws Exception {
-    List<String> units = blocks(PAGE, "ini");
     String command =
-        units
-            .get(0)
+        snippet("backup-service")
             .lines()
             .filter(line -> line.startsWith("ExecStart="))
             .findFirst()
@@ -69,9 +67,9 @@ class BackupPageTest {
     assertThat(Files.getPosixFilePermissions(directory.resolve("backups")))
         .isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
     String installed =
-        units.get(0).replace("/usr/bin/varve", directory.resolve("varve").toString());
+        snippet("backup-service").replace("/usr/bin/varve", directory.resolve("varve").toString());
     Files.writeString(directory.resolve("varve-backup.service"), installed);
-    Files.writeString(directory.resolve("varve-backup.timer"), units.get(1));
+    Files.writeString(directory.resolve("varve-backup.timer"), snippet("backup-timer"));
     assertThat(
             run("systemd-analyze verify ./varve-backup.service ./varve-backup.timer", cluster)
                 .lines()

@@ -1,18 +1,16 @@
 package io.varve.cli.backup;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -62,10 +60,7 @@ class BackupToS3Test {
   @Test
   void documentedCommandsWork(TestCluster cluster, @TempDir Path directory) throws Exception {
     store.s3.createBucket(bucket -> bucket.bucket("company-backups"));
-    String commands =
-        Markdown.blocks(Checkout.file("docs/backup.md"), "sh").stream()
-            .filter(block -> block.contains("s3://"))
-            .collect(Collectors.joining());
+    String commands = snippet("backup-to-s3");
 
     Map<String, String> environment = new HashMap<>(store.environment());
     environment.put("VARVE_TARGET", cluster.target());

@@ -1,6 +1,6 @@
 package io.varve.cli.backup;
 
-import static io.varve.testing.Markdown.blocks;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,7 +13,6 @@ import io.varve.testing.Checkout;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -37,10 +36,8 @@ class RestorePageTest {
     String backups = directory.resolve("backups").toString();
     assertThat(cli.run("append", "--source", source, "--type", "T").exit()).isZero();
     // As the page does for a cluster that has lost its majority.
-    List<String> shown = blocks(PAGE, "text");
     String backup =
-        shown
-            .get(2)
+        snippet("restore-backup-survivor")
             .replace(DOCUMENTED_TARGET, backups)
             .replace("node-3.example:4520", cluster.address("node-3"));
     run(backup);
@@ -50,11 +47,11 @@ class RestorePageTest {
         Files.copy(nodes.config(node), directory.resolve("node-" + (node + 1) + ".yaml"));
       }
 
-      assertThat(run(blocks(PAGE, "sh").get(0).replace(DOCUMENTED_TARGET, backups)))
+      assertThat(run(snippet("restore-cluster").replace(DOCUMENTED_TARGET, backups)))
           .contains(" is restored up to position ")
           .contains("Start n1 now, then n2, n3 with empty data directories.");
 
-      assertThat(shown.get(0).lines())
+      assertThat(snippet("restore-start-nodes").lines())
           .containsExactly(
               "varve node --config node-1.yaml",
               "varve node --config node-2.yaml",
@@ -83,7 +80,7 @@ class RestorePageTest {
               .asText();
       trial.startAll();
       trial.cli().run("erase", "--source=person", "--reason=trial", "--yes", "--json").done();
-      PageCommands page = new PageCommands("docs/restore.md", directory);
+      PageCommands page = new PageCommands(directory);
       UnaryOperator<String> adapt =
           line ->
               line.replace("trial:4520", trial.addresses())
@@ -91,7 +88,7 @@ class RestorePageTest {
                   .replace("IDENTITY", identity)
                   .replace("node-1.yaml", next.config(0).toString());
 
-      assertThat(page.run(cli, 1, adapt).get(3)).contains(identity);
+      assertThat(page.run(cli, snippet("restore-fork"), adapt).get(3)).contains(identity);
       String config = "--config=" + next.config(1);
       assertThat(cli.run("restore", backups, config).err()).contains("forks of one history");
       JsonNode ofMonday =
@@ -101,7 +98,8 @@ class RestorePageTest {
       String kept =
           "Logs that are kept, although a fork of this history has dropped them: tenant-acme.";
       assertThat(PAGE).content().contains(kept);
-      assertThat(page.run(cli, 2, adapt).get(1)).contains(kept, "are erased again: 1.");
+      assertThat(page.run(cli, snippet("restore-delete-fork"), adapt).get(1))
+          .contains(kept, "are erased again: 1.");
     }
   }
 

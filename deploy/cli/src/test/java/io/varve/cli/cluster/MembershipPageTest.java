@@ -1,14 +1,13 @@
 package io.varve.cli.cluster;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.ReservedPorts;
 import io.varve.demo.DemoPorts;
-import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("integration")
 class MembershipPageTest {
-  private static final Path PAGE = Checkout.file("docs/membership.md");
 
   @TempDir Path directory;
   private final List<Cli.Running> nodes = new ArrayList<>();
@@ -70,13 +68,13 @@ class MembershipPageTest {
     return local;
   }
 
-  private String[] command(int block) throws IOException {
-    String line = Markdown.blocks(PAGE, "sh").get(block).strip();
+  private String[] command(String block) {
+    String line = block.strip();
     assertThat(line).startsWith("varve ").doesNotContain("\n");
     return withLocalAddresses(line).substring("varve ".length()).split(" ");
   }
 
-  private Cli.Result run(int block) throws IOException {
+  private Cli.Result run(String block) {
     Cli.Result result = cli().run(command(block));
     assertThat(result.exit()).as(result.err()).isZero();
     return result;
@@ -85,13 +83,12 @@ class MembershipPageTest {
   /** Starts the page's new node, or one like it. */
   private void startNode(String id) throws IOException {
     String yaml =
-        Markdown.blocks(PAGE, "yaml")
-            .get(0)
+        snippet("membership-config")
             .replace("node-4", id)
             .replace("10.0.0.4", "10.0.0." + id.substring("node-".length()))
             .replace("/var/lib/varve", directory.resolve(id).toString());
     Path file = Files.writeString(directory.resolve(id + ".yaml"), withLocalAddresses(yaml));
-    String[] command = command(0);
+    String[] command = command(snippet("membership-start"));
     assertThat(command).containsExactly("node", "--config", "node-4.yaml");
     command[2] = file.toString();
     Cli.Running node = new Cli().steady().start(command);
@@ -117,19 +114,21 @@ class MembershipPageTest {
   void documentedMembershipChangesWork() throws IOException {
     startNode("node-4");
     awaitMembers("node-1", "node-2", "node-3", "node-4");
-    assertThat(run(1).out()).isEqualTo("removed node-4\n");
+    assertThat(run(snippet("membership-remove")).out()).isEqualTo("removed node-4\n");
     awaitMembers("node-1", "node-2", "node-3");
 
     startNode("node-5");
-    assertThat(run(2).out()).isEqualTo("replaced node-3 by node-5\n");
+    assertThat(run(snippet("membership-replace")).out()).isEqualTo("replaced node-3 by node-5\n");
     awaitMembers("node-1", "node-2", "node-5");
     // The command is idempotent, so it can be retried after a lost response.
-    assertThat(run(2).out()).isEqualTo("replaced node-3 by node-5\n");
+    assertThat(run(snippet("membership-replace")).out()).isEqualTo("replaced node-3 by node-5\n");
 
     String leader = cli().run("cluster", "describe", "--json").onlyJson().get("leaderId").asText();
-    assertThat(run(3).out()).endsWith(" leads\n").isNotEqualTo(leader + " leads\n");
+    assertThat(run(snippet("membership-transfer")).out())
+        .endsWith(" leads\n")
+        .isNotEqualTo(leader + " leads\n");
 
-    assertThat(run(4).out()).isEqualTo("added node-6\n");
+    assertThat(run(snippet("membership-listener")).out()).isEqualTo("added node-6\n");
     startNode("node-6");
     assertThat(roles()).containsEntry("node-6", "listener");
     assertThat(cli().run("cluster", "promote", "node-6").exit()).isZero();

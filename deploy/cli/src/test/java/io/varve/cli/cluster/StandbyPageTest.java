@@ -1,5 +1,6 @@
 package io.varve.cli.cluster;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
@@ -12,9 +13,7 @@ import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
-import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.Ports;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,7 +41,6 @@ class StandbyPageTest {
 
   @Test
   void takeoverKeepsEventsReplicatedToStandby() throws IOException {
-    Iterator<String> steps = Markdown.blocks(Checkout.file("docs/standby.md"), "sh").iterator();
     try (TestCluster old = TestCluster.whole(directory, 1).start();
         TestCluster next =
             TestCluster.fromConfigFiles(directory, List.of(SUCCESSOR), NodeConfig::load)) {
@@ -53,7 +50,7 @@ class StandbyPageTest {
       cli.run("cluster", "activate", "--json").done();
       cli.run("log", "create", "tenant-a", "--json").done();
       append(cli, "Before");
-      run(steps.next(), old, STANDBY);
+      run(snippet("standby-add"), old, STANDBY);
       old.start(STANDBY);
       append(cli, "Replicated");
       long acknowledged = System.nanoTime();
@@ -75,11 +72,11 @@ class StandbyPageTest {
       old.stop(STANDBY);
       append(cli, "Lost");
       assertThat(cli.run("doctor", "--deadline=3").out()).contains("1 of 1 members vote");
-      run(steps.next(), old, NODE);
+      run(snippet("standby-stop-voters"), old, NODE);
       old.start(STANDBY);
       Eventually.holds(() -> metrics(old).contains("varve_standby_lag_seconds +Inf"));
-      run(steps.next(), old, STANDBY);
-      run(steps.next(), next, SUCCESSOR);
+      run(snippet("standby-backup"), old, STANDBY);
+      run(snippet("standby-restore"), next, SUCCESSOR);
       next.awaitReady();
 
       Cli moved = new Cli().with("VARVE_TARGET", next.target());
@@ -88,7 +85,6 @@ class StandbyPageTest {
           .extracting(event -> event.get("type").asText())
           .containsExactly("Before", "Replicated", "AfterBackup", "After");
       assertThat(moved.run("cluster", "describe", "--json").done().get("members")).hasSize(1);
-      assertThat(steps).isExhausted();
     }
   }
 

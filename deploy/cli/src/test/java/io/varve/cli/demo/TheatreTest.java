@@ -1,5 +1,6 @@
 package io.varve.cli.demo;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
@@ -10,7 +11,6 @@ import io.varve.demo.DemoPorts;
 import io.varve.testing.Checkout;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.NodePackages;
 import io.varve.testing.Ports;
 import io.varve.testing.ProgramRun;
@@ -96,11 +96,13 @@ class TheatreTest {
             "127.0.0.1",
             "VARVE_TARGET",
             ports.clientAddresses());
-    shell.run("cd " + folder + "\n" + String.join("", blocks("Set up", "sh")), environment);
-    Files.writeString(folder.resolve("service.mjs"), blocks("The box office", "js").get(0));
-    Files.writeString(folder.resolve("public/index.html"), blocks("The page", "html").get(0));
-    Files.writeString(folder.resolve("public/app.js"), blocks("The page", "js").get(0));
-    Files.writeString(folder.resolve("public/sw.js"), blocks("The page", "js").get(1));
+    shell.run(
+        "cd " + folder + "\n" + withTestPorts(snippet("theatre-project") + snippet("theatre-log")),
+        environment);
+    Files.writeString(folder.resolve("service.mjs"), withTestPorts(snippet("theatre-service")));
+    Files.writeString(folder.resolve("public/index.html"), withTestPorts(snippet("theatre-page")));
+    Files.writeString(folder.resolve("public/app.js"), withTestPorts(snippet("theatre-script")));
+    Files.writeString(folder.resolve("public/sw.js"), withTestPorts(snippet("theatre-worker")));
     int port = Ports.awaitFree(Ports.reserve()).getPort();
     launch(folder, "node service.mjs", "");
     launch(folder, "python3 -m http.server --bind 127.0.0.1 --directory public ", "" + port);
@@ -110,7 +112,8 @@ class TheatreTest {
 
     assertThat(held).hasSize(5).contains("a returned seat is free");
     assertThat(contentOf("my-theatre")).contains("SeatTaken");
-    shell.run("CLIENT=" + held.get(4) + "\n" + blocks("Try it", "sh").get(0), environment);
+    shell.run(
+        "CLIENT=" + held.get(4) + "\n" + withTestPorts(snippet("theatre-erase")), environment);
     assertThat(contentOf("my-theatre")).doesNotContain("SeatTaken", "LeaveWanted");
   }
 
@@ -131,12 +134,11 @@ class TheatreTest {
         .contains("# pass 4");
   }
 
-  private List<String> blocks(String heading, String language) throws IOException {
+  private String withTestPorts(String block) {
     DemoPorts usual = DemoPorts.defaults();
-    return Markdown.blocks(PAGE, heading, language).stream()
-        .map(block -> block.replace(usual.httpAddress(), ports.httpAddress()))
-        .map(block -> block.replace(usual.clientAddress(0), ports.clientAddress(0)))
-        .toList();
+    return block
+        .replace(usual.httpAddress(), ports.httpAddress())
+        .replace(usual.clientAddress(0), ports.clientAddress(0));
   }
 
   private void launch(Path in, String documented, String rest) throws IOException {

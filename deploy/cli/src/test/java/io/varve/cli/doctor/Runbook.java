@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
-import io.varve.testing.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
  * @param directory receives the files that the commands write
  */
 record Runbook(CliNodes nodes, Path directory) {
-  static final Path PAGE = Checkout.file("docs/runbook.md");
 
   /** Runs a block as if on a node's machine, and returns its output. */
   String run(int machine, String block, int exit) throws Exception {

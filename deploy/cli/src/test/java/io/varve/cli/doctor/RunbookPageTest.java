@@ -1,15 +1,11 @@
 package io.varve.cli.doctor;
 
-import static io.varve.cli.doctor.Runbook.PAGE;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.CliNodes;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,24 +19,20 @@ import org.junit.jupiter.api.io.TempDir;
 class RunbookPageTest {
   @TempDir Path directory;
 
-  /** Runs the page's commands in order, except those that {@link RunbookRecoveryTest} covers. */
+  /** Runs the page's commands, except those that {@link RunbookRecoveryTest} covers. */
   @Test
   void documentedCommandsRepairCluster() throws Exception {
-    List<String> blocks = new ArrayList<>(Markdown.blocks(PAGE, "sh"));
-    for (String section : RunbookRecoveryTest.SECTIONS) {
-      Markdown.blocks(PAGE, section, "sh").forEach(blocks::remove);
-    }
-    Iterator<String> steps = blocks.iterator();
     try (CliNodes nodes = new CliNodes(directory)) {
       Runbook runbook = new Runbook(nodes, directory);
       nodes.startAll();
       nodes.cli().wholeCluster();
-      assertThat(runbook.run(0, steps.next(), 0)).contains("3 of 3 members vote");
-      assertThat(runbook.run(1, steps.next(), 0)).contains("it is running here");
+      assertThat(runbook.run(0, snippet("runbook-check-cluster"), 0))
+          .contains("3 of 3 members vote");
+      assertThat(runbook.run(1, snippet("runbook-check-node"), 0)).contains("it is running here");
 
       nodes.stop();
       assertThat(doctor(nodes)).contains("docs/runbook.md#no-node-answers");
-      String start = steps.next();
+      String start = snippet("runbook-start-all");
       for (int node = 0; node < 3; node++) {
         runbook.run(node, start, 0);
       }
@@ -49,26 +41,26 @@ class RunbookPageTest {
       nodes.stop(1);
       nodes.stop(2);
       Eventually.holds(() -> doctor(nodes).contains("docs/runbook.md#no-leader"));
-      assertThat(runbook.run(0, steps.next(), 0)).contains("n2", "n3");
-      runbook.run(2, steps.next(), 0);
+      assertThat(runbook.run(0, snippet("runbook-describe"), 0)).contains("n2", "n3");
+      runbook.run(2, snippet("runbook-start-missing"), 0);
       Eventually.holds(() -> doctor(nodes).contains("2 of 3 members vote: if one more fails"));
 
-      assertThat(runbook.run(1, steps.next(), 1)).contains("is free", "holds this node's data");
+      assertThat(runbook.run(1, snippet("runbook-check-stopped-node"), 1))
+          .contains("is free", "holds this node's data");
 
       nodes.startAll();
       assertThat(nodes.cli().run("append", "--source", "s", "--type", "T").exit()).isZero();
-      runbook.run(2, steps.next(), 0);
+      runbook.run(2, snippet("runbook-replace-disk"), 0);
       nodes.startAll();
       assertThat(Path.of(nodes.data(2) + ".old")).isNotEmptyDirectory();
       Eventually.holds(() -> doctor(nodes).contains("3 of 3 members vote"));
       assertThat(nodes.cli().run("verify").exit()).isZero();
 
-      assertThat(runbook.run(2, steps.next(), 0)).contains("%");
-      assertThat(runbook.run(0, steps.next(), 0)).endsWith(" leads\n");
-      assertThat(runbook.run(0, steps.next(), 0)).contains("format level");
-      runbook.run(0, steps.next(), 0);
+      assertThat(runbook.run(2, snippet("runbook-disk-usage"), 0)).contains("%");
+      assertThat(runbook.run(0, snippet("runbook-transfer-leader"), 0)).endsWith(" leads\n");
+      assertThat(runbook.run(0, snippet("runbook-activate"), 0)).contains("format level");
+      runbook.run(0, snippet("runbook-bundle"), 0);
       assertThat(directory.resolve("support.zip")).isNotEmptyFile();
-      assertThat(steps.hasNext()).as("a command that nobody tried").isFalse();
     }
   }
 

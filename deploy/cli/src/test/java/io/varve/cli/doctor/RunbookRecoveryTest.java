@@ -1,13 +1,12 @@
 package io.varve.cli.doctor;
 
-import static io.varve.cli.doctor.Runbook.PAGE;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.access.SecuredNodes;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,10 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @Tag("integration")
 class RunbookRecoveryTest {
-  private static final String MISSING = "Acknowledged events are missing";
-  private static final String MOVED = "All machines get new addresses";
-  private static final String TOKEN = "The administrator's token is lost";
-  static final List<String> SECTIONS = List.of(MISSING, MOVED, TOKEN);
 
   @TempDir Path directory;
 
@@ -58,7 +53,7 @@ class RunbookRecoveryTest {
           "it to stay out after a restart",
           () -> cli.run("cluster", "describe").out().contains("n1: it has stopped participating"));
 
-      new Runbook(nodes, directory).run(0, Markdown.blocks(PAGE, MISSING, "sh").get(0), 0);
+      new Runbook(nodes, directory).run(0, snippet("runbook-rescue-events"), 0);
     }
     try (CliNodes rescued = new CliNodes(Files.createDirectory(directory.resolve("rescued")))) {
       String backups = directory.resolve("rescue").toString();
@@ -95,19 +90,19 @@ class RunbookRecoveryTest {
 
   @Test
   void clusterMovedToNewAddressesKeepsEvents() throws Exception {
-    List<String> steps = Markdown.blocks(PAGE, MOVED, "sh");
     try (CliNodes nodes = new CliNodes(directory)) {
       nodes.startAll();
       append(nodes.cli(), "before");
-      assertThat(new Runbook(nodes, directory).run(0, steps.get(0), 0)).contains(" is complete: ");
+      assertThat(new Runbook(nodes, directory).run(0, snippet("runbook-move-backup"), 0))
+          .contains(" is complete: ");
     }
     // The same directories, and other ports.
     try (CliNodes moved = new CliNodes(directory)) {
       Runbook runbook = new Runbook(moved, directory);
       for (int machine = 0; machine < 3; machine++) {
-        runbook.run(machine, steps.get(1), 0);
+        runbook.run(machine, snippet("runbook-move-set-aside"), 0);
       }
-      runbook.run(0, steps.get(2), 0);
+      runbook.run(0, snippet("runbook-move-restore"), 0);
       moved.startAll();
 
       assertThat(moved.cli().run("source", "before", "--json").done().get("version").asInt())
@@ -119,7 +114,7 @@ class RunbookRecoveryTest {
   @Tag("system")
   @Test
   void newAdministratorTokenReplacesLostOne() throws Exception {
-    String script = Markdown.blocks(PAGE, TOKEN, "sh").get(0) + "echo $VARVE_TOKEN";
+    String script = snippet("runbook-new-token") + "echo $VARVE_TOKEN";
     List<String> printed = Programs.run(List.of("sh", "-ec", script)).lines().toList();
     try (SecuredNodes cluster = new SecuredNodes(directory)) {
       cluster.nodes.with(Map.of("VARVE_SECURITY_ADMINISTRATOR_HASHES", printed.get(0).strip()));

@@ -1,14 +1,12 @@
 package io.varve.cli.groups;
 
+import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -49,10 +47,6 @@ class WebhooksAndSqlPageTest {
     return result;
   }
 
-  private static String block(int index) throws IOException {
-    return Markdown.blocks(Checkout.file("docs/webhooks-and-sql.md"), "sh").get(index);
-  }
-
   private String shell(String script) throws Exception {
     return new DocumentedCommands(directory)
         .run(
@@ -69,7 +63,7 @@ class WebhooksAndSqlPageTest {
   @Test
   void webhookIsSignedWithGeneratedSecret() throws Exception {
     try (WebhookReceiver receiver = new WebhookReceiver()) {
-      shell(block(0).replaceAll("http://\\S+", "'" + receiver.url() + "'"));
+      shell(snippet("events-to-webhook").replaceAll("http://\\S+", "'" + receiver.url() + "'"));
 
       assertThat(receiver.requests)
           .map(request -> request.field("source"))
@@ -104,7 +98,7 @@ class WebhooksAndSqlPageTest {
 
     String printed =
         shell(
-            block(1)
+            snippet("events-to-duckdb")
                 .replace(
                     "\nSQL",
                     "\nSELECT count(*), count(data) FROM events;"

@@ -1,5 +1,6 @@
 package io.varve.cli.logs;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
@@ -7,8 +8,6 @@ import io.varve.cli.PageCommands;
 import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.GatewayConfigFile;
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,12 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the examples of docs/logs.md. */
 @Timeout(120)
 class LogsPageTest {
-  private static final Path PAGE = Checkout.file("docs/logs.md");
 
   @TempDir Path directory;
 
-  private List<String> run(Cli cli, int block) throws IOException {
-    return new PageCommands("docs/logs.md", directory).run(cli, block);
+  private List<String> run(Cli cli, String block) {
+    return new PageCommands(directory).run(cli, block);
   }
 
   @Test
@@ -35,7 +33,7 @@ class LogsPageTest {
         TestCluster.whole(directory.resolve("data"), 1).start().awaitReady()) {
       Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
 
-      List<String> made = run(cli, 0);
+      List<String> made = run(cli, snippet("logs-create"));
       assertThat(made.get(2)).contains("InvoiceSent");
       assertThat(made.get(3))
           .containsPattern("tenant-acme +1 ")
@@ -44,27 +42,27 @@ class LogsPageTest {
       assertThat(cli.run("read").out()).doesNotContain("InvoiceSent");
       assertThat(cli.run("log", "create", "tenant-acme").out()).contains("exists");
 
-      run(cli, 1);
+      run(cli, snippet("logs-tokens"));
       assertThat(cli.run("access", "list").out()).containsPattern("acme .* tenant-acme");
 
-      assertThat(run(cli, 2))
+      assertThat(run(cli, snippet("logs-limit")))
           .containsExactly("tenant-acme: appends per second up to 500, size up to 10.0 GiB\n");
       assertThat(cli.run("log", "limit", "tenant-acme", "--bytes", "0").out())
           .contains("up to 500, size unlimited");
       assertThat(cli.run("log", "limit", "tenant-birch").out()).contains("second as configured");
 
-      run(cli, 3);
+      run(cli, snippet("logs-export"));
       assertThat(cli.with("VARVE_LOG", "tenant-birch").run("read").out()).isEqualTo(made.get(2));
 
       Cli.Result unasked = cli.run("log", "drop", "tenant-acme");
       assertThat(unasked.exit()).isOne();
       assertThat(unasked.err()).contains("1 events", "--yes");
       assertThat(cli.run("backup", directory.resolve("backups").toString()).exit()).isZero();
-      run(cli, 5);
+      run(cli, snippet("logs-drop"));
       assertThat(cli.run("head", "--log", "tenant-acme").err()).contains("there is no log named");
       assertThat(cli.run("log", "describe", "tenant-acme").exit()).isOne();
 
-      run(cli, 4);
+      run(cli, snippet("logs-restore"));
       assertThat(cli.run("read", "--log", "tenant-acme-2", "--limit=1").out())
           .isEqualTo(made.get(2));
       String backups = directory.resolve("backups").toString();
@@ -96,7 +94,7 @@ class LogsPageTest {
   @Test
   void documentedGatewayConfigIsValid() throws IOException {
     Path file =
-        Files.writeString(directory.resolve("gateway.yaml"), Markdown.blocks(PAGE, "yaml").get(0));
+        Files.writeString(directory.resolve("gateway.yaml"), snippet("logs-gateway-config"));
 
     GatewayConfig config =
         GatewayConfigFile.load(

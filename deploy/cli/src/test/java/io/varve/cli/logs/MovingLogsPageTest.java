@@ -1,5 +1,6 @@
 package io.varve.cli.logs;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
@@ -20,16 +21,16 @@ class MovingLogsPageTest {
     try (TestCluster a = TestCluster.whole(directory.resolve("a"), 1).start().awaitReady();
         TestCluster b = TestCluster.whole(directory.resolve("b"), 1).start().awaitReady()) {
       Cli cli = new Cli().with("VARVE_TARGET", a.target());
-      PageCommands page = new PageCommands("docs/moving-logs.md", directory);
+      PageCommands page = new PageCommands(directory);
       UnaryOperator<String> toB = line -> line.replace("b1:4520", b.target());
       cli.run("log", "create", "tenant-acme");
       cli.run("append", "--log=tenant-acme", "--source=invoice-1", "--type=InvoiceSent");
       String events = cli.run("read", "--log=tenant-acme").out();
 
-      assertThat(page.run(cli, 2, toB).get(1)).contains("no move is under way");
-      assertThat(String.join("", page.run(cli, 0, toB)))
+      assertThat(page.run(cli, snippet("move-abort"), toB).get(1)).contains("no move is under way");
+      assertThat(String.join("", page.run(cli, snippet("move-start"), toB)))
           .contains("Nothing was done", "moved at position 1");
-      assertThat(page.run(cli, 1, toB).get(1)).contains("copy is deleted");
+      assertThat(page.run(cli, snippet("move-finish"), toB).get(1)).contains("copy is deleted");
 
       assertThat(cli.run("read", "--log=tenant-acme", "--target=" + b.target()).out())
           .contains("InvoiceSent")

@@ -1,5 +1,6 @@
 package io.varve.cli.removal;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -64,7 +65,7 @@ class PersonalDataPageTest {
 
   @Test
   void erasedDataIsPurgedFromAllFilesAndStaysErasedAfterRestore() throws IOException {
-    PageCommands page = new PageCommands("docs/personal-data.md", directory);
+    PageCommands page = new PageCommands(directory);
     Path data = Files.createDirectory(directory.resolve("nodes"));
     String backups = directory.resolve("backups").toString();
     String old;
@@ -80,7 +81,7 @@ class PersonalDataPageTest {
       awaitInEveryKindOfFile(nodes);
 
       nodes.stop(2);
-      List<String> erased = page.run(cli, 0);
+      List<String> erased = page.run(cli, snippet("erasure-erase"));
       assertThat(erased.get(0)).startsWith("would erase 2 events of 1 source: customer-7");
       assertThat(erased.get(1)).startsWith("erased 2 events of 1 source");
       assertThat(erased.get(2)).startsWith("erased 1 event of 1 source: order-1");
@@ -100,7 +101,7 @@ class PersonalDataPageTest {
       assertThat(ByteSearch.filesWith(nodes.data(2), personal.get(0))).isNotEmpty();
 
       nodes.startAll();
-      assertThat(page.run(cli, 1).get(0))
+      assertThat(page.run(cli, snippet("erasure-status")).get(0))
           .startsWith("gone:")
           .contains("No backup has recorded it yet");
       assertNowhere(data);
@@ -111,10 +112,10 @@ class PersonalDataPageTest {
           .isEqualTo("other");
       cli.run("backup", directory.resolve("fresh").toString(), "--json").done();
       assertNowhere(directory.resolve("fresh"));
-      page.run(cli, 2);
+      page.run(cli, snippet("erasure-backup"));
       assertThat(cli.run("erase", "status").out()).contains("A backup has recorded it");
       assertThat(cli.run("backup", "verify", backups).exit()).isZero();
-      assertThat(page.run(cli, 3).get(0))
+      assertThat(page.run(cli, snippet("erasure-verify")).get(0))
           .contains("equal", "erased: 3, expired: 0; the chain is unbroken from position 1");
 
       nodes.stop();

@@ -1,5 +1,6 @@
 package io.varve.cli.removal;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -71,7 +72,7 @@ class RulesPageTest {
 
   @Test
   void retentionRulesExpireEventsAndReadsReportGaps() throws IOException {
-    PageCommands page = new PageCommands("docs/rules.md", directory);
+    PageCommands page = new PageCommands(directory);
     try (TestCluster cluster =
             TestCluster.whole(
                     directory.resolve("data"), 3, config -> config.pipelineBuilder().clock(clock))
@@ -97,7 +98,7 @@ class RulesPageTest {
           .contains("11 events would expire now");
       assertThat(cli.run("rule", "set", "--prefix=*", "--max-age=1m").err())
           .contains("not a wildcard");
-      List<String> printed = page.run(cli, 0);
+      List<String> printed = page.run(cli, snippet("rules-set"));
       assertThat(printed.get(1)).contains("3 events would expire now", "no invariant");
       assertThat(printed.get(3))
           .isEqualTo(
@@ -111,7 +112,8 @@ class RulesPageTest {
       assertThatThrownBy(() -> client.readAsync(ReadOptions.builder().limit(100).build()).join())
           .hasCauseInstanceOf(EventsGoneException.class);
 
-      assertThat(page.run(cli, 1).get(1)).isEqualTo("removed 2 events of sensor/audited/1\n");
+      assertThat(page.run(cli, snippet("rules-trim")).get(1))
+          .isEqualTo("removed 2 events of sensor/audited/1\n");
       assertThat(cli.run("source", "sensor/audited/1").out()).contains("version 3");
       assertThat(cli.run("verify").out())
           .contains("equal", "expired: 5; the chain is unbroken from position 10");
@@ -121,7 +123,7 @@ class RulesPageTest {
       assertThat(cli.run("import", file, "--log=copy").exit()).isZero();
       assertThat(read(cli, "--log=copy", "--source=sensor/1")).containsExactly("1", "3", "4");
 
-      page.run(cli, 2);
+      page.run(cli, snippet("rules-housekeeping"));
       assertThat(client.rules().list())
           .contains(
               Rule.under("presence/").withMaxAge(Duration.ofHours(1)).withNewestPerKey(),

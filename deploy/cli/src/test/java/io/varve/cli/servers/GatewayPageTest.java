@@ -1,5 +1,6 @@
 package io.varve.cli.servers;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.ClusterOptions;
@@ -11,7 +12,6 @@ import io.varve.gateway.GatewayConfigFile;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import io.varve.testing.Ports;
 import io.varve.testing.Programs;
 import java.io.IOException;
@@ -117,8 +117,7 @@ class GatewayPageTest {
 
   @Test
   void documentedGatewayConfigIsValid() throws IOException {
-    Path file =
-        Files.writeString(directory.resolve("gateway.yaml"), Markdown.blocks(PAGE, "yaml").get(0));
+    Path file = Files.writeString(directory.resolve("gateway.yaml"), snippet("gateway-config"));
 
     GatewayConfig config =
         GatewayConfigFile.load(
@@ -132,9 +131,10 @@ class GatewayPageTest {
 
   @Test
   void otherClustersHaveTheirOwnCredentials() throws IOException {
-    List<String> blocks = Markdown.blocks(PAGE, "yaml");
     Path file =
-        Files.writeString(directory.resolve("gateway.yaml"), blocks.get(0) + "\n" + blocks.get(1));
+        Files.writeString(
+            directory.resolve("gateway.yaml"),
+            snippet("gateway-config") + "\n" + snippet("gateway-other-clusters"));
     GatewayConfig config =
         GatewayConfigFile.load(
             file, GatewayConfigFile.overrides(), MemoryBudget.ofGateway(2L << 30));
@@ -148,10 +148,7 @@ class GatewayPageTest {
 
   @Test
   void webApplicationExampleSetsAllowedOrigin() throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("gateway.yaml"),
-            Markdown.blocks(Checkout.file("docs/web-application.md"), "yaml").get(0));
+    Path file = Files.writeString(directory.resolve("gateway.yaml"), snippet("web-gateway-config"));
 
     GatewayConfig config =
         GatewayConfigFile.load(
@@ -163,9 +160,7 @@ class GatewayPageTest {
   @Test
   void localFirstExampleGrantsAccessToBoards() throws IOException {
     Path file =
-        Files.writeString(
-            directory.resolve("gateway.yaml"),
-            Markdown.blocks(Checkout.file("docs/local-first.md"), "yaml").get(0));
+        Files.writeString(directory.resolve("gateway.yaml"), snippet("local-gateway-config"));
 
     IdentityOptions identity =
         GatewayConfigFile.load(
@@ -181,7 +176,7 @@ class GatewayPageTest {
   @Tag("system")
   @Test
   void documentedNginxConfigIsValid() throws Exception {
-    String example = Markdown.blocks(PAGE, "nginx").get(0);
+    String example = snippet("gateway-nginx");
     assertThat(example).contains("listen 80;");
     int port = Ports.reserve();
     Path file =

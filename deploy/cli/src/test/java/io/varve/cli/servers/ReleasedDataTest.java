@@ -3,6 +3,7 @@ package io.varve.cli.servers;
 import static io.varve.cli.servers.ReleasedFiles.openingTime;
 import static io.varve.cli.servers.ReleasedFiles.read;
 import static io.varve.cli.servers.ReleasedFiles.unpacked;
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,7 +12,6 @@ import io.varve.cli.CliNodes;
 import io.varve.proto.features.Capability;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
-import io.varve.testing.Markdown;
 import io.varve.testing.Programs;
 import io.varve.testing.PythonPackage;
 import io.varve.testing.Releases;
@@ -282,8 +282,7 @@ class ReleasedDataTest {
         () -> "the description to say " + waits,
         () -> cli.run("cluster", "describe").lines().contains(waits));
     String[] activate = {"cluster", "activate"};
-    assertThat(Markdown.blocks(PAGE, "sh"))
-        .containsExactly("varve " + String.join(" ", activate) + "\n");
+    assertThat(snippet("upgrade-activate")).isEqualTo("varve " + String.join(" ", activate) + "\n");
     Cli.Result refused = cli.run(activate);
     assertThat(refused.exit()).isEqualTo(1);
     assertThat(refused.err()).contains("node-3 does not answer");

@@ -1,5 +1,6 @@
 package io.varve.cli.token;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,8 +9,6 @@ import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
 import io.varve.node.security.GatewayTokens;
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedCluster.class)
 @Tag("system")
 class IdentityDocTest {
-  private static final Path PAGE = Checkout.file("docs/identity.md");
   private static final String CLIENT = "oKIywvGUpTVTyxMQ3bwIIeQUudfr_CkLMjCE19ECD-U";
 
   @TempDir Path directory;
@@ -34,33 +32,30 @@ class IdentityDocTest {
     DocumentedCommands commands = new DocumentedCommands(directory);
     Map<String, String> environment = Map.of("VARVE_TARGET", cluster.target());
     // A key pair that RFC 7515 publishes: it protects nothing.
-    List<String> keys = Markdown.blocks(PAGE, "json");
-    Files.writeString(directory.resolve("till-3.jwk"), keys.get(0));
-    List<String> scripts = Markdown.blocks(PAGE, "sh");
-    assertThat(scripts).hasSize(6);
+    Files.writeString(directory.resolve("till-3.jwk"), snippet("identity-public-key"));
 
-    assertThat(commands.run(scripts.get(0), environment)).startsWith("made key ");
-    assertThat(commands.run(scripts.get(1), environment))
+    assertThat(commands.run(snippet("identity-keygen"), environment)).startsWith("made key ");
+    assertThat(commands.run(snippet("identity-add-key"), environment))
         .startsWith("added key ")
         .contains("which has 2 keys");
 
-    assertThat(commands.run(scripts.get(2), environment))
+    assertThat(commands.run(snippet("identity-register"), environment))
         .contains("registered client " + CLIENT + " (till-3)")
         .contains("granted client " + CLIENT + " (till-3): reads shop/")
         .contains(CLIENT + "  reads shop/");
 
-    assertThat(commands.run(scripts.get(3), environment))
+    assertThat(commands.run(snippet("identity-revoke"), environment))
         .contains("revoked client " + CLIENT)
         .contains("revoked token ");
     JsonNode record = record(cli);
     assertThat(record.get("status").asText()).isEqualTo("revoked");
     // The documented record equals the stored one, except for the time.
-    assertThat(withoutTime(record)).isEqualTo(withoutTime(Cli.json(keys.get(1))));
+    assertThat(withoutTime(record)).isEqualTo(withoutTime(Cli.json(snippet("identity-record"))));
 
-    assertThat(commands.run(scripts.get(5), environment))
+    assertThat(commands.run(snippet("identity-read-records"), environment))
         .contains("ClientRegistered", "GrantsChanged", "ClientRevoked", "TokenRevoked");
 
-    String token = commands.run(scripts.get(4), environment).strip();
+    String token = commands.run(snippet("identity-gateway-token"), environment).strip();
     assertThat(GatewayTokens.of(List.of(token)).include(token)).isTrue();
   }
 
@@ -71,13 +66,11 @@ class IdentityDocTest {
             "VARVE_TARGET",
             cluster.target(),
             "KEY",
-            Markdown.blocks(PAGE, "json").get(0),
+            snippet("identity-public-key"),
             "APP_USER",
             "ada");
-    Path page = Checkout.file("docs/web-application.md");
 
-    assertThat(
-            new DocumentedCommands(directory).run(Markdown.blocks(page, "sh").get(0), environment))
+    assertThat(new DocumentedCommands(directory).run(snippet("web-register"), environment))
         .contains(
             "registered client " + CLIENT + " (ada): reads lists/ada/, appends to lists/ada/");
   }

@@ -58,7 +58,7 @@ class FromKurrentDbDocTest {
   void readsASource(VarveClient client) {
     client.append(NewEvent.builder("account-17", "AccountOpened").build()).orThrow();
     client.append(NewEvent.builder("account-17", "MoneyDeposited").build()).orThrow();
-    // snippet: read
+    // snippet: kurrentdb-read
     try (EventStream events = client.read(ReadOptions.ofSource("account-17"))) {
       events.forEach(event -> print(event.version() + " " + event.type()));
     }

@@ -95,7 +95,7 @@ class FromPostgresqlDocTest {
   void followsFromAPosition(VarveClient client) {
     client.append(NewEvent.builder("account-17", "AccountOpened").build());
     long lastSeen = 0;
-    // snippet: outbox
+    // snippet: postgresql-outbox
     try (SubscriptionStream items =
         client.follow(SubscribeOptions.builder().afterPosition(lastSeen).build())) {
       for (SubscriptionItem item : items) {

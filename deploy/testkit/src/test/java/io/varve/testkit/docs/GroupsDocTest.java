@@ -63,7 +63,7 @@ class GroupsDocTest {
             .start();
     // end
     try (consumer) {
-      // snippet: await
+      // snippet: groups-await
       varve.append(NewEvent.builder("order-7", "OrderPlaced").data("{\"total\":40}").build());
       AwaitGroup.done(varve, "invoices");
       assertThat(varve.version("invoice-order-7")).isEqualTo(1);

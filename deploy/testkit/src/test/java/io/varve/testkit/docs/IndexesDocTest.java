@@ -40,7 +40,7 @@ class IndexesDocTest {
   @EventType
   record OrderPlaced(EventSourceId order, String coupon) {}
 
-  // snippet: command
+  // snippet: indexes-command
   static final Index COUPON =
       EventTypes.of(OrderPlaced.class)
           .withFormerNames(Index.data("coupon", "/coupon", "OrderPlaced").ignoringCase());
@@ -63,7 +63,7 @@ class IndexesDocTest {
 
   @Test
   void couponUsedBeforeIndexCreationIsRejected(Specification specification) {
-    // snippet: specification
+    // snippet: indexes-specification
     specification
         .given(new OrderPlaced(first, "SPRING"), COUPON)
         .when(new PlaceOrder(second, "spring"))

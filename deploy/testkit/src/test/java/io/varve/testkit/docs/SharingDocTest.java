@@ -68,7 +68,7 @@ class SharingDocTest {
 
   // end
 
-  // snippet: specification
+  // snippet: sharing-specification
   @Test
   void memberInvitesAColleague(Specification specification) {
     specification

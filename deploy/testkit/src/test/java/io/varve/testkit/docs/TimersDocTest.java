@@ -160,7 +160,7 @@ class TimersDocTest {
     }
   }
 
-  // snippet: specification
+  // snippet: timers-specification
   @Test
   void placingSetsTheTimeout(Specification specification) {
     specification
@@ -255,7 +255,7 @@ class TimersDocTest {
 
   @Test
   void plainAppendSetsATimer(VarveClient varve) {
-    // snippet: append
+    // snippet: timers-append
     NewEvent reminder = NewEvent.builder("cart-3", "CartAbandoned").build();
     varve.append(
         AppendRequest.builder()

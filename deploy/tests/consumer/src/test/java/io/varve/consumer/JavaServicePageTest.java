@@ -1,5 +1,6 @@
 package io.varve.consumer;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -59,7 +60,7 @@ class JavaServicePageTest extends WithInstalledArtifacts {
           .isEqualTo(dependencies(projects.resolve(project)));
     }
 
-    runOffline(projects, commands().get(1));
+    runOffline(projects, snippet("service-test").strip());
 
     assertThat(projects.resolve("plain/target/surefire-reports/com.example.AccountsTest.txt"))
         .content()

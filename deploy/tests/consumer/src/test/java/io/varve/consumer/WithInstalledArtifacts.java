@@ -1,5 +1,6 @@
 package io.varve.consumer;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,28 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class WithInstalledArtifacts {
   static final Path ROOT = Path.of("..", "..", "..").toAbsolutePath().normalize();
   static final Path SERVICE_PAGE = ROOT.resolve("docs/java-service.md");
-  private static final Pattern COMMAND = Pattern.compile("(?s)```sh\\n(.*?)\\n```");
 
   @TempDir Path directory;
 
   @BeforeEach
   void installArtifacts() throws Exception {
     Path repository = repository();
-    for (Pom module : installedBy(commands().get(0))) {
+    for (Pom module : installedBy(snippet("service-install").strip())) {
       install(module, repository);
     }
-  }
-
-  /** The page's commands that install the artifacts, and test a project. */
-  static List<String> commands() throws IOException {
-    List<String> commands =
-        COMMAND
-            .matcher(Files.readString(SERVICE_PAGE))
-            .results()
-            .map(found -> found.group(1))
-            .toList();
-    assertThat(commands).hasSize(2);
-    return commands;
   }
 
   /** Runs a command that must succeed, with that repository, and returns its output. */

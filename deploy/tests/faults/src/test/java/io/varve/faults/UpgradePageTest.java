@@ -1,10 +1,9 @@
 package io.varve.faults;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
-import io.varve.testing.Checkout;
-import io.varve.testing.Markdown;
 import io.varve.testing.Programs;
 import io.varve.testing.nodes.TestCluster;
 import io.varve.testing.processes.Release;
@@ -20,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradePageTest {
   @Test
   void olderCommandAppendsButCannotEraseAfterAShare(@TempDir Path directory) throws IOException {
-    List<String> shown =
-        Markdown.blocks(Checkout.file("docs/upgrade.md"), "console").get(0).lines().toList();
+    List<String> shown = snippet("upgrade-older-erase").lines().toList();
     String erase = shown.get(0).substring("$ varve ".length());
     Path older = Release.of("836df55").distribution().orElseThrow().resolve("varve");
     try (TestCluster cluster = TestCluster.whole(directory, 1).start().awaitReady()) {
