@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param head the head at the time of the lookup
  * @param appended the original result, marked as replayed; empty if no append with that id has
- *     landed up to {@code head}. An append that is still in flight may land later
+ *     committed up to {@code head}. An append that is still in flight may commit later
  */
 public record AppendLookup(long head, Optional<AppendResult.Appended> appended) {
   public AppendLookup {

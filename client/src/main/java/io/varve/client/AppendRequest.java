@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An atomic append: either all of its events land, adjacent and in order, or none does. Create one
- * with {@link #builder()} or {@link #of}.
+ * An atomic append: either all of its events commit, adjacent and in order, or none does. Create
+ * one with {@link #builder()} or {@link #of}.
  *
  * <p>A request without events, timers and shares only checks its conditions.
  *
@@ -23,8 +23,8 @@ import java.util.Optional;
  * @param recorded the original recorded time of events copied from another log, with microsecond
  *     precision; empty = now. Requires {@link ClusterDescription#formatLevel()} 2; at level 1,
  *     older nodes ignore it
- * @param reaction the delivered event that this append reacts to, so that the reaction lands once.
- *     Without events, the request only checks whether one has landed
+ * @param reaction the delivered event that this append reacts to, so that the reaction commits
+ *     once. Without events, the request only checks whether one has committed
  * @param timers applied in order, and counted towards the limits of events. They need a source and
  *     encoded events, and exclude an origin and a recorded time. The result's positions and
  *     versions cover only the events; without any, its positions are those of the timers' records
@@ -139,7 +139,7 @@ public record AppendRequest(
     }
   }
 
-  /** No append id: the append lands at most once, and a lost result cannot be recovered. */
+  /** No append id: the append commits at most once, and a lost result cannot be recovered. */
   public enum None implements Identity {
     /** The singleton. */
     INSTANCE

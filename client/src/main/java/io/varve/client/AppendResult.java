@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The result of an append: it landed, or a condition failed. Any other failure is a {@link
+ * The result of an append: it committed, or a condition failed. Any other failure is a {@link
  * VarveException}.
  */
 public sealed interface AppendResult {
@@ -27,7 +27,7 @@ public sealed interface AppendResult {
   }
 
   /**
-   * The append landed: it is fsynced on a majority and is never rolled back.
+   * The append committed: it is fsynced on a majority and is never rolled back.
    *
    * @param firstPosition the position of the first event; 0 if the request only checked conditions,
    *     or an {@link Origin} run had no new events
@@ -35,14 +35,14 @@ public sealed interface AppendResult {
    * @param versions the new version of each source written to, in order of first appearance
    * @param recorded the recorded time, with microsecond precision
    * @param replayed whether this is the result of an earlier attempt with the same append id, or
-   *     the whole run had already landed
+   *     the whole run had already committed
    * @param originPositions for an {@link Origin} run, the position of each sequence number, in
-   *     order, whether it landed now or earlier; 0 for a void. Otherwise empty
+   *     order, whether it committed now or earlier; 0 for a void. Otherwise empty
    * @param uncompared whether events of an earlier attempt are erased or expired and could not be
    *     compared with this request. An expired event is reported at or after its real position
-   * @param doneBefore whether this {@link Reaction} had already landed, so that nothing was
+   * @param doneBefore whether this {@link Reaction} had already committed, so that nothing was
    *     appended
-   * @param causeErased with {@code doneBefore}: no reaction had landed, but the event reacted to
+   * @param causeErased with {@code doneBefore}: no reaction had committed, but the event reacted to
    *     was erased. From format level 7
    */
   record Appended(

@@ -16,7 +16,7 @@ public enum ErrorCode {
   OVERLOADED,
   /** No node or no majority was reached in time; nothing was appended. */
   UNAVAILABLE,
-  /** The append may have landed, or may land yet. */
+  /** The append may have committed, or may commit yet. */
   OUTCOME_UNKNOWN,
   /** There is no log of that name. */
   LOG_NOT_FOUND,

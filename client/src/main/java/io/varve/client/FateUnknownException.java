@@ -3,7 +3,7 @@ package io.varve.client;
 /**
  * The append id may have been used and forgotten, because its known position is older than the
  * deduplication window. This attempt appended nothing; read the log to find out whether an earlier
- * one landed.
+ * one committed.
  */
 public final class FateUnknownException extends VarveException {
   private static final long serialVersionUID = 1L;

@@ -76,7 +76,7 @@ public interface Groups {
   GroupStatus describe(String name, int parkedOffset);
 
   /**
-   * Moves a group to a new start and unparks all sources. Marks stay, so no reaction lands for an
+   * Moves a group to a new start and unparks all sources. Marks stay, so no reaction commits for an
    * event at or below its source's mark, even if it never had one. Use a separate group for a
    * backfill.
    */

@@ -3,7 +3,7 @@ package io.varve.client;
 /**
  * The log's identity is not the one this client expects. The cluster was restored or replaced, so
  * positions, versions and append ids from the old history are invalid. Whether an in-flight append
- * landed in the old history is unknown. See {@link VarveClient#forgetLogIdentity()}.
+ * committed in the old history is unknown. See {@link VarveClient#forgetLogIdentity()}.
  */
 public final class LogIdentityMismatchException extends VarveException {
   private static final long serialVersionUID = 1L;

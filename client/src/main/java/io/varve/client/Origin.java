@@ -5,7 +5,7 @@ import java.util.Objects;
 
 /**
  * Identifies a run (batch) of local-first events by writer and sequence numbers. Runs may be resent
- * and split freely: each number lands once and in order.
+ * and split freely: each number commits once and in order.
  *
  * <p>Sequence numbers are contiguous from 1 per client and buffer, and are never reused. Starting
  * at {@code firstSequence}, a run uses one number per event or void, at most 4,096. Its events get

@@ -3,7 +3,8 @@ package io.varve.client;
 /**
  * The sync progress of a local-first client's buffer.
  *
- * @param lastSequence the highest sequence number that has landed, as an event or a void; 0 = none
+ * @param lastSequence the highest sequence number that has committed, as an event or a void; 0 =
+ *     none
  * @param head the head at the time of the read
  * @param lostEvents how many numbers since the buffer's newest event were lost in a restore. They
  *     are voids, because a later number was erased and must not be resent. Only the last 100,000

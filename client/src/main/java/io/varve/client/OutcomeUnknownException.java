@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The append was sent but its response was lost: it may have landed, or may still land.
+ * The append was sent but its response was lost: it may have committed, or may still commit.
  *
  * <p>If it had an append id, retry with {@link AppendRequest.Builder#appendId} and the same events
  * to get the result without writing twice, or call {@link VarveClient#getAppend} once the append

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a delivered event, so that an append in reaction to it lands once even if the event is
- * redelivered. For each group and source, the target log stores the last version reacted to. A
+ * Identifies a delivered event, so that an append in reaction to it commits once even if the event
+ * is redelivered. For each group and source, the target log stores the last version reacted to. A
  * reaction to that version or an earlier one is reported as {@linkplain
  * AppendResult.Appended#doneBefore done before}, so an event has at most one reaction per log.
  *

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The client's retry policy: exponential backoff with full jitter, within the deadline.
  *
- * <p>Appends are retried with the same append id and events, so they land once. Reads and
+ * <p>Appends are retried with the same append id and events, so they commit once. Reads and
  * subscriptions resume where they stopped.
  *
  * @param initialBackoff the maximum delay before the second attempt

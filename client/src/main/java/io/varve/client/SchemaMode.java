@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum SchemaMode {
   /** Nothing is checked. */
   OFF,
-  /** The event lands and is counted in the leader's metrics. */
+  /** The event commits and is counted in the leader's metrics. */
   WARN,
   /** The append is rejected. This is the default. */
   ENFORCE,

@@ -2,7 +2,8 @@ package io.varve.client;
 
 /**
  * The run starts after the buffer's next expected sequence number. This attempt appended nothing.
- * Resend the buffer from {@link #expectedSequence()}; events that have already landed are skipped.
+ * Resend the buffer from {@link #expectedSequence()}; events that have already committed are
+ * skipped.
  */
 public final class SequenceGapException extends VarveException {
   private static final long serialVersionUID = 1L;

@@ -19,11 +19,11 @@ import java.util.concurrent.Flow;
  * A client for one log of a Varve cluster. Thread-safe and meant to live as long as the process.
  *
  * <p><b>Retries.</b> Calls that are safe to retry are retried until the deadline, on another node
- * if necessary. Appends carry an append id or an {@link Origin}, so they land once however often
+ * if necessary. Appends carry an append id or an {@link Origin}, so they commit once however often
  * they are sent. An append {@linkplain AppendRequest.Builder#withoutAppendId() without one} is sent
  * again only if a move of its log, or the orderly end of its stream, kept it from being appended.
  *
- * <p><b>Order.</b> Appends are sent in submission order on one stream to the leader, and land in
+ * <p><b>Order.</b> Appends are sent in submission order on one stream to the leader, and commit in
  * that order, even when resent after lost responses. Only an append that a node rejected as
  * overloaded or unavailable can be overtaken; runs of one {@link Origin} buffer never are. If order
  * matters, wait for an append's result before submitting the next.

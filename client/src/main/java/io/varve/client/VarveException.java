@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * The base class of the client's errors. Conflicts are returned as results instead. Each kind of
  * error has its own subclass and {@link #code()}.
  *
- * <p>For appends, {@link OutcomeUnknownException} means that the append may have landed. With
+ * <p>For appends, {@link OutcomeUnknownException} means that the append may have committed. With
  * {@link FateUnknownException}, {@link SequenceGapException}, {@link OriginDivergedException} and
- * {@link LogIdentityMismatchException}, an earlier attempt may have landed. Every other kind means
- * that nothing was appended.
+ * {@link LogIdentityMismatchException}, an earlier attempt may have committed. Every other kind
+ * means that nothing was appended.
  */
 public abstract class VarveException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -217,7 +217,7 @@ public final class Gateway implements AutoCloseable {
       if (tls.trustedCertificates().isPresent()) {
         ReloadingTrustManager clients =
             ReloadingTrustManager.of(tls.trustedCertificates())
-                .telling(why -> LOG.warn("refused a client: {}", why));
+                .onRejection(why -> LOG.warn("refused a client: {}", why));
         server.tlsCustomizer(
             context -> context.clientAuth(ClientAuth.REQUIRE).trustManager(clients));
       }

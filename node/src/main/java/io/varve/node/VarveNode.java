@@ -221,7 +221,7 @@ public final class VarveNode implements AutoCloseable {
             config.security().tls().map(NodeTls::own));
     Supplier<NodeReport> report =
         () -> NodeReports.of(cluster, timers, operations, config.dataDirectory());
-    var administration = new ClusterAdministration(cluster, addresses::told, report);
+    var administration = new ClusterAdministration(cluster, addresses::advertised, report);
     var purgeStatus = new PurgeStatus(cluster, config.nodeId(), leader, purge);
     var services =
         new ApiServer.Services(

@@ -68,7 +68,7 @@ public final class ReloadingTrustManager extends X509ExtendedTrustManager {
   }
 
   /** Returns a copy that passes each rejection message to the listener. */
-  public ReloadingTrustManager telling(Consumer<String> listener) {
+  public ReloadingTrustManager onRejection(Consumer<String> listener) {
     return new ReloadingTrustManager(authorities, rejection, listener);
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 public sealed interface AppendOutcome {
 
   /**
-   * The append landed, now or (if {@code replayed}) earlier with the same append id or origin.
+   * The append committed, now or (if {@code replayed}) earlier with the same append id or origin.
    *
    * @param firstPosition the position of its first event, or of an origin run's first new one; 0 =
    *     none
@@ -17,7 +17,7 @@ public sealed interface AppendOutcome {
    * @param versions the resulting version of each source written, in order of first appearance
    * @param recordedMicros the recorded time, microseconds since 1970-01-01T00:00:00Z
    * @param replayed whether this repeats the response to an earlier append with the same id, or the
-   *     whole origin run had already landed
+   *     whole origin run had already committed
    * @param originPositions the position of each sequence number of an origin run, 0 for a void;
    *     empty without an origin
    * @param uncompared whether a retry could not be compared, as events were erased or have expired

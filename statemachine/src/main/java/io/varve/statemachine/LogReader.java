@@ -60,8 +60,8 @@ public interface LogReader {
   /**
    * The original response to an append, marked as replayed, while its id is remembered.
    *
-   * <p>Empty means that the append had not landed at any head read before this call, or that its id
-   * was forgotten. In that case it started at or below a head read after this call, minus {@link
+   * <p>Empty means that the append had not committed at any head read before this call, or that its
+   * id was forgotten. In that case it started at or below a head read after this call, minus {@link
    * #dedupWindow()}.
    */
   Optional<AppendOutcome.Appended> append(UUID id);
@@ -104,16 +104,18 @@ public interface LogReader {
    */
   long positionAt(long recordedMicros);
 
-  /** The highest sequence number of a buffer that has landed, as an event or a void; 0 = none. */
+  /**
+   * The highest sequence number of a buffer that has committed, as an event or a void; 0 = none.
+   */
   long lastSequence(String clientId, String bufferId);
 
   /** How many numbers after a buffer's newest event are voids for events that a restore lost. */
   long lostEvents(String clientId, String bufferId);
 
-  /** Whether a buffer's sequence number has landed as an event that is now erased or expired. */
+  /** Whether a buffer's sequence number has committed as an event that is now erased or expired. */
   boolean isGone(String clientId, String bufferId, long sequence);
 
-  /** Whether a reaction to that event, or to a later one of its source, has landed. */
+  /** Whether a reaction to that event, or to a later one of its source, has committed. */
   default boolean hasReacted(Reaction reaction) {
     return mark(reaction) >= reaction.getVersion();
   }

@@ -159,7 +159,7 @@ public final class Aggregates<S> {
   }
 
   /**
-   * Like {@link #update(String, Function)}, but idempotent. If the append id has already landed,
+   * Like {@link #update(String, Function)}, but idempotent. If the append id has already committed,
    * the result has that append, marked as replayed, and the source's current state; {@code decide}
    * is not called.
    *
@@ -211,7 +211,7 @@ public final class Aggregates<S> {
         AppendResult result = client.append(reaction.map(append::reactingTo).orElse(append));
         if (result instanceof AppendResult.Appended appended) {
           return new UpdateResult.Updated<>(
-              landed(entry, decided.get(), appended), appended, attempt);
+              committed(entry, decided.get(), appended), appended, attempt);
         }
         if (!retries.mayFollow(attempt)) {
           return new UpdateResult.Conflict<>(((AppendResult.Conflict) result).failed(), attempt);
@@ -291,7 +291,7 @@ public final class Aggregates<S> {
   }
 
   /** The expected version held, so exactly these events follow the state. */
-  private AggregateState<S> landed(
+  private AggregateState<S> committed(
       StateCache.Entry<S> before, Decided<S> decided, AppendResult.Appended appended) {
     if (decided.events().isEmpty() || appended.doneBefore()) {
       return unchanged(before.state(), decided);

@@ -26,7 +26,7 @@ public sealed interface UpdateResult<S> {
   }
 
   /**
-   * The events landed directly after the state that was decided on.
+   * The events committed directly after the state that was decided on.
    *
    * @param after the state including the new events
    * @param appended the append result

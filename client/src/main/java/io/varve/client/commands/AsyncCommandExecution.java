@@ -54,7 +54,7 @@ final class AsyncCommandExecution {
       return unwrapped(attempt(context, model, command, appendId, new DecisionRetry(retry), 1));
     }
     return unwrapped(
-        landed(appendId.get())
+        committed(appendId.get())
             .thenCompose(
                 before ->
                     before
@@ -121,7 +121,7 @@ final class AsyncCommandExecution {
     return result.exceptionallyCompose(
         failure ->
             unwrap(failure) instanceof AppendIdReusedException
-                ? landed(appendId.get())
+                ? committed(appendId.get())
                     .thenCompose(
                         before ->
                             before
@@ -130,8 +130,8 @@ final class AsyncCommandExecution {
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<Optional<CommandResult>> landed(AppendId appendId) {
-    return client.getAppendAsync(appendId).thenApply(CommandAppend::landed);
+  private CompletableFuture<Optional<CommandResult>> committed(AppendId appendId) {
+    return client.getAppendAsync(appendId).thenApply(CommandAppend::committed);
   }
 
   private static CompletableFuture<Void> later(long nanos) {

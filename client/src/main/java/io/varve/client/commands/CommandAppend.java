@@ -74,8 +74,8 @@ final class CommandAppend {
         (AppendResult.Appended) answer, request.conditions(), decided.unit().firstSource());
   }
 
-  /** The result of an append that landed before, if it did. */
-  static Optional<CommandResult> landed(AppendLookup found) {
+  /** The result of an append that committed before, if it did. */
+  static Optional<CommandResult> committed(AppendLookup found) {
     return found
         .appended()
         .map(

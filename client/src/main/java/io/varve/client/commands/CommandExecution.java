@@ -40,7 +40,7 @@ final class CommandExecution {
     if (joined.isPresent()) {
       return joined.get();
     }
-    Optional<CommandResult> before = appendId.flatMap(this::landed);
+    Optional<CommandResult> before = appendId.flatMap(this::committed);
     if (before.isPresent()) {
       return before.get();
     }
@@ -59,14 +59,14 @@ final class CommandExecution {
           return result;
         }
       } catch (AppendIdReusedException reused) {
-        return appendId.flatMap(this::landed).orElseThrow(() -> reused);
+        return appendId.flatMap(this::committed).orElseThrow(() -> reused);
       }
       retries.pause("the command was retried");
     }
   }
 
-  private Optional<CommandResult> landed(AppendId appendId) {
-    return CommandAppend.landed(client.getAppend(appendId));
+  private Optional<CommandResult> committed(AppendId appendId) {
+    return CommandAppend.committed(client.getAppend(appendId));
   }
 
   /** Only concurrency violations are retried. */

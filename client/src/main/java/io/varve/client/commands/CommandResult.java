@@ -44,17 +44,18 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The events landed, adjacent and in order. If there were no events, timers or shares, nothing
+   * The events committed, adjacent and in order. If there were no events, timers or shares, nothing
    * was checked. Without events, the positions are those of the records of timers and shares.
    *
-   * @param checks the conditions checked. Also empty if the append id had already landed, so that
-   *     {@code handle()} was not called
+   * @param checks the conditions checked. Also empty if the append id had already committed, so
+   *     that {@code handle()} was not called
    * @param eventSourceId the source of the first event; empty without events
    * @param firstPosition the position of the first event; 0 without events
    * @param lastPosition the position of the last event; 0 without events
    * @param versions the new version of each source written to, in order of first appearance
    * @param recorded the recorded time; empty without events
-   * @param replayed whether the same append id, or a reaction to the same event, had already landed
+   * @param replayed whether the same append id, or a reaction to the same event, had already
+   *     committed
    */
   record Appended(
       List<Condition> checks,
@@ -106,7 +107,7 @@ public sealed interface CommandResult {
 
   /**
    * The command ran inside another command's {@code handle()} and joined its append. Its events
-   * land with the outer command's or not at all; see the outer result. A top-level command never
+   * commit with the outer command's or not at all; see the outer result. A top-level command never
    * has this result.
    *
    * @param checks the conditions it adds to the outer append

@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * one annotated with {@link Key}); the component annotated with {@link Key}; a generated one.
  *
  * <p><b>Concurrency.</b> Labels flagged with {@code concurrency = true} form one scope: no event
- * that carries all of them may have landed since the {@link Boundary}, which is taken before {@code
- * handle()} runs. The scope includes the source only with {@link Command#sourceConcurrency}. Reads
- * through a {@link Decision} are checked too. Without flags or reads, nothing is checked.
+ * that carries all of them may have committed since the {@link Boundary}, which is taken before
+ * {@code handle()} runs. The scope includes the source only with {@link Command#sourceConcurrency}.
+ * Reads through a {@link Decision} are checked too. Without flags or reads, nothing is checked.
  *
  * <p><b>Nested commands.</b> A command executed inside another's {@code handle()}, on the same
  * thread, joins its append ({@link CommandResult.Joined}). Its events precede the outer command's
@@ -164,9 +164,9 @@ public final class Commands {
   }
 
   /**
-   * Returns a copy for one command that reacts to a delivered event and must land once. If a
-   * reaction has already landed, the result is {@link CommandResult.Appended#replayed} and has no
-   * positions.
+   * Returns a copy for one command that reacts to a delivered event and must commit once. If a
+   * reaction has already committed, the result is {@link CommandResult.Appended#replayed} and has
+   * no positions.
    */
   public Commands reactingTo(Reaction to) {
     return new Commands(core, client, boundary, retry, Optional.of(to), conclusion);
@@ -204,7 +204,7 @@ public final class Commands {
   }
 
   /**
-   * Executes a command idempotently. If this append id has already landed, returns that result
+   * Executes a command idempotently. If this append id has already committed, returns that result
    * without calling {@code handle()}. The log remembers an append id for a million positions,
    * unless it was founded with a different window.
    *

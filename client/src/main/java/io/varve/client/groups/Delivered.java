@@ -95,11 +95,11 @@ public final class Delivered {
   }
 
   /**
-   * Appends in reaction to the event. The append lands once, even if the event is redelivered.
+   * Appends in reaction to the event. The append commits once, even if the event is redelivered.
    *
    * @param log a client of the target log
    * @return the result, with {@link AppendResult.Appended#doneBefore} set if a reaction had already
-   *     landed
+   *     committed
    * @throws ConflictException if a condition fails; unless it is caught, the event is redelivered
    * @throws IllegalStateException if the handler has already reacted in that log; put all events
    *     into one append
@@ -113,8 +113,8 @@ public final class Delivered {
   }
 
   /**
-   * Executes a command in reaction to the event. Its events land once, even if the event is
-   * redelivered. If a reaction had already landed, the result is {@link
+   * Executes a command in reaction to the event. Its events commit once, even if the event is
+   * redelivered. If a reaction had already committed, the result is {@link
    * CommandResult.Appended#replayed}, even if the command would now be rejected.
    *
    * <p>The events go to the log of {@code commands}. In a group of a prefix, pass {@code

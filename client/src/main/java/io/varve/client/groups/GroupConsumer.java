@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A handler acknowledges an event by returning and refuses it by throwing. Events of one source
  * are handled sequentially, in order. Delivery is at least once, so react with {@link
- * Delivered#append} or {@link Delivered#execute}, which land once.
+ * Delivered#append} or {@link Delivered#execute}, which commit once.
  *
  * <p>Each event's handler has the group's whole time to answer. Then it is {@linkplain
  * Delivered#isCancelled cancelled} and its event refused; until it ends it blocks its source in

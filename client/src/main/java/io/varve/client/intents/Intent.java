@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param id the id that the device assigned
  * @param client the id of the client that wrote it
  * @param user the logged-in user; empty for a client authenticated only by its key
- * @param rights the client's grants when the intent landed, without its shares
+ * @param rights the client's grants when the intent committed, without its shares
  * @param buildsOn the id of an earlier, accepted intent of the same client
  * @param log the log name
  * @param event the raw event

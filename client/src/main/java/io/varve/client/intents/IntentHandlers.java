@@ -31,7 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Decides intents by executing commands. A command's events and the verdict land once, in one
+ * Decides intents by executing commands. A command's events and the verdict commit once, in one
  * append, under the command's conditions. Thread-safe.
  *
  * <p>An intent is refused without running a command if it cannot be decoded, was erased, or builds
@@ -109,9 +109,9 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
       verdicts.refuse("builds on an intent that was not accepted");
       return;
     }
-    Optional<Object> wish;
+    Optional<Object> request;
     try {
-      wish = decode(intent.event());
+      request = decode(intent.event());
     } catch (NewerEventException notYet) {
       throw notYet;
     } catch (EventSerializationException e) {
@@ -119,7 +119,8 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
       return;
     }
     BiFunction<Object, Intent, Object> handler =
-        wish.map(value -> handlers.get(value.getClass()))
+        request
+            .map(value -> handlers.get(value.getClass()))
             .orElseThrow(
                 () -> new Refusal("no handler takes intents of the type " + intent.event().type()));
     CommandResult result =
@@ -127,7 +128,7 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
             .computeIfAbsent(log, commandsOf)
             .reactingTo(verdicts.reaction())
             .concluding(verdicts::conclude)
-            .execute(handler.apply(wish.get(), intent));
+            .execute(handler.apply(request.get(), intent));
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));
     }
@@ -212,7 +213,7 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
         throw new IllegalArgumentException(
             type.getName() + " is not registered in the EventTypes: add it there");
       }
-      if (handlers.putIfAbsent(type, (wish, intent) -> command.apply(type.cast(wish), intent))
+      if (handlers.putIfAbsent(type, (request, intent) -> command.apply(type.cast(request), intent))
           != null) {
         throw new IllegalArgumentException(type.getName() + " has two handlers: remove one");
       }

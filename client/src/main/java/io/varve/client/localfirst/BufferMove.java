@@ -6,7 +6,7 @@ import java.util.Objects;
  * Reports that a buffer switched to a new buffer id because its sequence numbers no longer match
  * the log. Either the log's identity changed (it was restored or replaced), the log has different
  * events under these numbers (the buffer's directory was copied or restored), or the log lacks some
- * numbers. Events that had not landed are renumbered under the new id, never under the old one.
+ * numbers. Events that had not committed are renumbered under the new id, never under the old one.
  *
  * @param reason the gateway's error code: {@code LOG_IDENTITY_MISMATCH}, {@code ORIGIN_DIVERGED} or
  *     {@code SEQUENCE_GAP}

@@ -1,6 +1,6 @@
 package io.varve.client.localfirst;
 
-import io.varve.client.localfirst.BufferStore.Landed;
+import io.varve.client.localfirst.BufferStore.Committed;
 import io.varve.shaded.h2.mvstore.Cursor;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,7 +47,7 @@ final class BufferMover {
   BufferMove changeLog(UUID log, Map<String, Long> through, long lostInRestore) {
     List<String> held = new ArrayList<>();
     long firstHeld = identity.lastNumber() + 1;
-    for (Landed landed : store.landed().values()) {
+    for (Committed landed : store.landed().values()) {
       if (landed.number() > through.getOrDefault(landed.bufferId(), 0L)) {
         held.add(landed.json());
         firstHeld =
@@ -58,14 +58,14 @@ final class BufferMover {
     }
     long known = through.getOrDefault(identity.bufferId(), 0L);
     firstHeld = Math.min(firstHeld, collectQueued(known, true, held));
-    store.landed().keySet().forEach(store::clearLanded);
+    store.landed().keySet().forEach(store::clearCommitted);
     store.logIdentity(log);
     sources.rereadFromStart();
     return move("LOG_IDENTITY_MISMATCH", held, lostInRestore + Math.max(0, firstHeld - 1 - known));
   }
 
   /**
-   * Requeues the events that have not landed under a new buffer id, after a divergence or gap.
+   * Requeues the events that have not committed under a new buffer id, after a divergence or gap.
    *
    * @param run the rejected run; nothing happens if its buffer id is no longer current
    * @param through the sequence number up to which the log has this buffer's events
@@ -76,12 +76,12 @@ final class BufferMover {
     }
     List<String> held = new ArrayList<>();
     long firstHeld = identity.lastNumber() + 1;
-    for (Map.Entry<Long, Landed> entry : store.landed().entrySet()) {
-      Landed landed = entry.getValue();
+    for (Map.Entry<Long, Committed> entry : store.landed().entrySet()) {
+      Committed landed = entry.getValue();
       if (landed.bufferId().equals(identity.bufferId()) && landed.number() > through) {
         held.add(landed.json());
         firstHeld = Math.min(firstHeld, landed.number());
-        store.clearLanded(entry.getKey());
+        store.clearCommitted(entry.getKey());
       }
     }
     firstHeld = Math.min(firstHeld, collectQueued(through, false, held));

@@ -8,7 +8,7 @@ import java.util.UUID;
  *
  * @param bufferId the id that scopes the sequence numbers
  * @param logIdentity the log's identity, once known
- * @param pending the number of events that have not landed
+ * @param pending the number of events that have not committed
  * @param rejected how many of those are permanently rejected
  * @param caughtUp whether every open source is caught up
  */

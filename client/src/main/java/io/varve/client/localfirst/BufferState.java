@@ -6,7 +6,7 @@ package io.varve.client.localfirst;
  *
  * @param identity the client, buffer and log identities
  * @param sources the open sources and their pulled events
- * @param outbox the local events that have not landed
+ * @param outbox the local events that have not committed
  * @param moving renumbers those events when the log and the buffer diverge
  * @param grants the client's grants and shares, which any thread may read
  */
@@ -20,7 +20,7 @@ record BufferState(
   /**
    * Loads the state from the file.
    *
-   * @param maxPending the maximum number of events waiting to land
+   * @param maxPending the maximum number of events waiting to commit
    */
   static BufferState open(BufferStore store, String clientId, long maxPending) {
     BufferIdentity identity = new BufferIdentity(store, clientId);

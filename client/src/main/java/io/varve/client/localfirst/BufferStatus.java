@@ -14,7 +14,7 @@ final class BufferStatus {
   private final LoopState push = new LoopState(this::mayHaveChanged);
   private final LoopState pull = new LoopState(this::mayHaveChanged);
   private final Listeners<LocalStatus> listeners;
-  private final AtomicReference<LocalStatus> told;
+  private final AtomicReference<LocalStatus> reported;
   private volatile BufferSnapshot facts;
   private volatile boolean offline;
   private volatile @Nullable LocalProblem fileProblem;
@@ -22,7 +22,7 @@ final class BufferStatus {
   BufferStatus(BufferSnapshot facts, Listeners<LocalStatus> listeners) {
     this.facts = facts;
     this.listeners = listeners;
-    this.told = new AtomicReference<>(now());
+    this.reported = new AtomicReference<>(now());
   }
 
   LoopState push() {
@@ -95,7 +95,7 @@ final class BufferStatus {
   /** Notifies the listeners if the status has changed since the last notification. */
   void mayHaveChanged() {
     LocalStatus now = now();
-    if (!now.equals(told.getAndSet(now))) {
+    if (!now.equals(reported.getAndSet(now))) {
       listeners.changed(this::now);
     }
   }

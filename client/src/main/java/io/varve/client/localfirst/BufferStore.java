@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>{@code problems}<td>sequence number → reason for a permanent rejection
  *   <tr><td>{@code invalid}<td>sequence number → event and its schema violation, and whether it is superseded; the number is
  *       voided
- *   <tr><td>{@code landed}<td>position → local event that has landed but was not pulled yet
+ *   <tr><td>{@code landed}<td>position → local event that has committed but was not pulled yet
  *   <tr><td>{@code sources}<td>source → local source number, fold kind, pulled position
  *   <tr><td>{@code states}<td>source number and key or position → event JSON
  *   <tr><td>{@code intents}<td>creation order → intent and its verdict
@@ -439,26 +439,26 @@ final class BufferStore implements AutoCloseable {
     }
   }
 
-  // --- landed but not yet pulled ---
+  // --- committed but not yet pulled ---
 
-  /** A local event that has landed. */
-  record Landed(String bufferId, long number, String json) {}
+  /** A local event that has committed. */
+  record Committed(String bufferId, long number, String json) {}
 
-  void landed(long position, Landed event) {
+  void landed(long position, Committed event) {
     landed.put(position, event.bufferId() + "\n" + event.number() + "\n" + event.json());
   }
 
-  void clearLanded(long position) {
+  void clearCommitted(long position) {
     landed.remove(position);
   }
 
-  /** Returns the landed events by position. */
-  Map<Long, Landed> landed() {
-    Map<Long, Landed> all = new LinkedHashMap<>();
+  /** Returns the committed events by position. */
+  Map<Long, Committed> landed() {
+    Map<Long, Committed> all = new LinkedHashMap<>();
     landed.forEach(
         (position, text) -> {
           String[] parts = text.split("\n", 3);
-          all.put(position, new Landed(parts[0], Long.parseLong(parts[1]), parts[2]));
+          all.put(position, new Committed(parts[0], Long.parseLong(parts[1]), parts[2]));
         });
     return all;
   }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks the buffer's intents and verdicts. Acts as the fold of the client's verdict source, and
- * decides which wishes (the intents' optimistic events) overlay each source. Store thread only.
+ * decides which intents' optimistic events overlay each source. Store thread only.
  */
 final class IntentTracker implements Fold<Boolean> {
   /** How many decided intents are kept; the oldest are dropped first. */
@@ -34,7 +34,7 @@ final class IntentTracker implements Fold<Boolean> {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** A landed intent whose verdict may have been missed. */
+  /** A committed intent whose verdict may have been missed. */
   record Question(String id, long position) {}
 
   private final BufferStore store;
@@ -72,7 +72,7 @@ final class IntentTracker implements Fold<Boolean> {
   }
 
   List<LocalIntent> all() {
-    return kept.values().stream().map(StoredIntent::told).toList();
+    return kept.values().stream().map(StoredIntent::snapshot).toList();
   }
 
   Optional<StoredIntent> find(String id) {
@@ -89,30 +89,30 @@ final class IntentTracker implements Fold<Boolean> {
   // --- creation ---
 
   /** Creates an intent without storing it. */
-  static StoredIntent draft(NewEvent wish, String buildsOn) {
+  static StoredIntent draft(NewEvent optimistic, String buildsOn) {
     StoredIntent intent = new StoredIntent();
     intent.id = UUID.randomUUID().toString();
-    intent.type = wish.type();
+    intent.type = optimistic.type();
     intent.createdMillis = System.currentTimeMillis();
     intent.buildsOn = buildsOn;
-    intent.wish = EventJson.writeExactly(wish);
+    intent.wish = EventJson.writeExactly(optimistic);
     return intent;
   }
 
   /** Returns the event to push for an intent. */
   NewEvent event(StoredIntent intent) {
-    NewEvent wish = EventJson.read(intent.wish);
+    NewEvent optimistic = EventJson.read(intent.wish);
     JsonNode metadata =
-        wish.metadata().isEmpty()
+        optimistic.metadata().isEmpty()
             ? JSON.createObjectNode()
-            : parse(wish.metadata().toUtf8(), JsonNode.class);
+            : parse(optimistic.metadata().toUtf8(), JsonNode.class);
     if (!(metadata instanceof ObjectNode object)) {
       throw new IllegalArgumentException("an intent's metadata must be a JSON object");
     }
     if (!intent.buildsOn.isEmpty()) {
       object.put(Intents.BUILDS_ON, intent.buildsOn);
     }
-    return wish.toBuilder()
+    return optimistic.toBuilder()
         .source(Intents.SOURCES + clientId)
         .key("")
         .tombstone(false)
@@ -144,7 +144,7 @@ final class IntentTracker implements Fold<Boolean> {
     return find(id).filter(StoredIntent::isPending);
   }
 
-  /** Records the position at which an intent landed. */
+  /** Records the position at which an intent committed. */
   void landed(String id, long position) {
     pending(id)
         .ifPresent(
@@ -252,7 +252,10 @@ final class IntentTracker implements Fold<Boolean> {
     decided.subList(0, Math.max(0, decided.size() - MAX_DECIDED)).forEach(one -> forget(one.id));
   }
 
-  /** Handles a pulled event: if it results from an intent, it replaces that intent's wish. */
+  /**
+   * Handles a pulled event: if it results from an intent, it replaces that intent's optimistic
+   * event.
+   */
   void came(Event event) {
     for (String tag : event.tags()) {
       if (tag.startsWith(Intents.TAG)) {
@@ -273,23 +276,23 @@ final class IntentTracker implements Fold<Boolean> {
   // --- overlay ---
 
   /** The accepted intents whose events have not been pulled yet, by source. */
-  Map<String, List<StoredIntent>> acceptedWishes() {
+  Map<String, List<StoredIntent>> acceptedWithOverlay() {
     return kept.values().stream()
         .filter(intent -> intent.state == LocalIntent.State.ACCEPTED && !intent.wish.isEmpty())
         .collect(Collectors.groupingBy(intent -> EventJson.read(intent.wish).source()));
   }
 
-  void dropWish(StoredIntent intent) {
+  void dropOverlay(StoredIntent intent) {
     intent.wish = "";
     save(intent);
   }
 
-  /** Overlays the wishes on the open sources, and drops those no longer needed. */
+  /** Overlays the optimistic events on the open sources, and drops those no longer needed. */
   void show(Map<String, LocalSourceState<?>> open, boolean anyway) {
     if (!anyway && !overlayStale) {
       return;
     }
-    Map<String, List<LocalEvent>> wishes = new HashMap<>();
+    Map<String, List<LocalEvent>> overlays = new HashMap<>();
     Set<String> takenBack = new HashSet<>();
     boolean waitsForASource = false;
     for (StoredIntent intent : kept.values()) {
@@ -299,27 +302,31 @@ final class IntentTracker implements Fold<Boolean> {
       if (intent.wish.isEmpty()) {
         continue;
       }
-      NewEvent wish = EventJson.read(intent.wish);
+      NewEvent optimistic = EventJson.read(intent.wish);
       boolean awaitsItsEvents =
           intent.state == LocalIntent.State.ACCEPTED
               && store
-                  .source(wish.source())
+                  .source(optimistic.source())
                   .filter(source -> source.position() < intent.verdictPosition)
                   .isPresent();
       if (!intent.replaced
           && !takenBack.contains(intent.id)
           && (intent.isPending() || awaitsItsEvents)) {
-        waitsForASource |= awaitsItsEvents && open.containsKey(wish.source());
-        wishes
-            .computeIfAbsent(wish.source(), any -> new ArrayList<>())
+        waitsForASource |= awaitsItsEvents && open.containsKey(optimistic.source());
+        overlays
+            .computeIfAbsent(optimistic.source(), any -> new ArrayList<>())
             .add(
                 new LocalEvent(
-                    wish.toBuilder().id(intent.id).build(), Optional.empty(), clientId, "", 0));
+                    optimistic.toBuilder().id(intent.id).build(),
+                    Optional.empty(),
+                    clientId,
+                    "",
+                    0));
       } else if (!intent.isPending()) {
-        dropWish(intent);
+        dropOverlay(intent);
       }
     }
-    open.forEach((name, source) -> source.wishes(wishes.getOrDefault(name, List.of())));
+    open.forEach((name, source) -> source.overlays(overlays.getOrDefault(name, List.of())));
     overlayStale = waitsForASource;
   }
 

@@ -26,12 +26,12 @@ final class ListenerThread implements AutoCloseable {
   }
 
   /** Runs a task asynchronously and logs any exception. */
-  void run(Runnable telling) {
+  void run(Runnable notification) {
     try {
       executor.execute(
           () -> {
             try {
-              telling.run();
+              notification.run();
             } catch (RuntimeException e) {
               LOG.error("a listener failed", e);
             }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 final class Listeners<T> {
 
   private final List<Consumer<T>> all = new CopyOnWriteArrayList<>();
-  private final AtomicBoolean telling = new AtomicBoolean();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
   private final ListenerThread thread;
 
   Listeners(ListenerThread thread) {
@@ -29,16 +29,16 @@ final class Listeners<T> {
   }
 
   /** Delivers a value without coalescing. */
-  void tell(T value) {
+  void publish(T value) {
     thread.run(() -> all.forEach(listener -> listener.accept(value)));
   }
 
   /** Delivers the newest value, coalescing changes made before the listeners run. */
   void changed(Supplier<? extends T> newest) {
-    if (!all.isEmpty() && telling.compareAndSet(false, true)) {
+    if (!all.isEmpty() && scheduled.compareAndSet(false, true)) {
       thread.run(
           () -> {
-            telling.set(false);
+            scheduled.set(false);
             T value = newest.get();
             all.forEach(listener -> listener.accept(value));
           });

@@ -71,7 +71,7 @@ public final class LocalBuffer implements AutoCloseable {
   private final Map<String, CompletableFuture<LocalIntent>> verdictWaiters =
       new ConcurrentHashMap<>();
   private final Map<String, LocalSource<?>> sources = new ConcurrentHashMap<>();
-  private final List<CompletableFuture<Void>> landedWaiters = new CopyOnWriteArrayList<>();
+  private final List<CompletableFuture<Void>> commitWaiters = new CopyOnWriteArrayList<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private LocalBuffer(Builder builder) {
@@ -287,12 +287,12 @@ public final class LocalBuffer implements AutoCloseable {
 
   /**
    * Returns a future that completes once all events, including those appended after this call, have
-   * landed or been discarded. It fails with {@link ClientClosedException} if the buffer is closed
-   * first.
+   * committed or been discarded. It fails with {@link ClientClosedException} if the buffer is
+   * closed first.
    */
   public CompletableFuture<Void> landed() {
     CompletableFuture<Void> landed = new CompletableFuture<>();
-    landedWaiters.add(landed);
+    commitWaiters.add(landed);
     // Trigger the check, queued behind earlier appends.
     var unused =
         storeThread
@@ -311,26 +311,26 @@ public final class LocalBuffer implements AutoCloseable {
    * Records an intent: a request that a service accepts or refuses once it reaches the log. Durable
    * on return; works offline.
    *
-   * @param wish the event whose type, data and metadata are sent to the service. Until the verdict,
-   *     it appears in its source, under its key, as a pending event with the intent's id
+   * @param optimistic the event whose type, data and metadata are sent to the service. Until the
+   *     verdict, it appears in its source, under its key, as a pending event with the intent's id
    * @throws IllegalArgumentException if the metadata is not a JSON object, or as for {@link
    *     #append}
    * @throws IllegalStateException if 64 sources are open, leaving no slot for the verdict source
    */
-  public LocalIntent intend(NewEvent wish) {
-    return intend(IntentTracker.draft(wish, ""), wish);
+  public LocalIntent intend(NewEvent optimistic) {
+    return intend(IntentTracker.draft(optimistic, ""), optimistic);
   }
 
   /** Like {@link #intend(NewEvent)}, but refused unless {@code buildsOn} is accepted. */
-  public LocalIntent intend(NewEvent wish, LocalIntent buildsOn) {
-    return intend(IntentTracker.draft(wish, buildsOn.id()), wish);
+  public LocalIntent intend(NewEvent optimistic, LocalIntent buildsOn) {
+    return intend(IntentTracker.draft(optimistic, buildsOn.id()), optimistic);
   }
 
-  private LocalIntent intend(StoredIntent intent, NewEvent wish) {
-    String unused = checked(wish);
+  private LocalIntent intend(StoredIntent intent, NewEvent optimistic) {
+    String unused = checked(optimistic);
     OpenSources open = ledger.sources();
     NewEvent event = open.intents().event(intent);
-    LocalIntent told = intent.told();
+    LocalIntent snapshot = intent.snapshot();
     boolean first =
         storeThread.call(
             true,
@@ -349,7 +349,7 @@ public final class LocalBuffer implements AutoCloseable {
     if (first) {
       pull.interrupt();
     }
-    return told;
+    return snapshot;
   }
 
   /** Returns all pending intents and the newest 1,000 decided ones, oldest first. */
@@ -378,7 +378,7 @@ public final class LocalBuffer implements AutoCloseable {
   private void notifyIntentListeners() {
     IntentTracker intents = ledger.sources().intents();
     if (intents.takeChanged()) {
-      intentListeners.tell(intents.all());
+      intentListeners.publish(intents.all());
     }
     verdictWaiters
         .entrySet()
@@ -391,7 +391,8 @@ public final class LocalBuffer implements AutoCloseable {
                       .completeExceptionally(
                           new IllegalArgumentException(
                               "id: this buffer has no intent " + waiter.getKey()))
-                  : !intent.get().isPending() && waiter.getValue().complete(intent.get().told());
+                  : !intent.get().isPending()
+                      && waiter.getValue().complete(intent.get().snapshot());
             });
     if (intents.question().isPresent()) {
       status.push().signal().raise();
@@ -454,7 +455,7 @@ public final class LocalBuffer implements AutoCloseable {
 
   /**
    * Stops pushing and pulling, finishes appends in progress and closes the file. Events that have
-   * not landed are pushed when the buffer is next opened. Idempotent.
+   * not committed are pushed when the buffer is next opened. Idempotent.
    */
   @Override
   public void close() {
@@ -470,7 +471,7 @@ public final class LocalBuffer implements AutoCloseable {
     gateways.close();
     ClientClosedException reason = new ClientClosedException("the buffer was closed");
     sources.values().forEach(source -> source.closed(reason));
-    landedWaiters.forEach(waiter -> waiter.completeExceptionally(reason));
+    commitWaiters.forEach(waiter -> waiter.completeExceptionally(reason));
     verdictWaiters.values().forEach(waiter -> waiter.completeExceptionally(reason));
   }
 
@@ -485,7 +486,7 @@ public final class LocalBuffer implements AutoCloseable {
       status.push().signal().raise();
     }
     if (now.pending() == 0) {
-      landedWaiters.removeIf(waiter -> waiter.complete(null) || waiter.isDone());
+      commitWaiters.removeIf(waiter -> waiter.complete(null) || waiter.isDone());
     }
     for (LocalSource<?> source : sources.values()) {
       if (source.sourceState().takeChanged()) {
@@ -506,7 +507,7 @@ public final class LocalBuffer implements AutoCloseable {
 
   private void moved(BufferMove move) {
     LOG.warn("{}: {} events moved to a new buffer id: {}", move.reason(), move.moved(), move);
-    moveListeners.tell(move);
+    moveListeners.publish(move);
   }
 
   Optional<LocalProblem> refusal(String source) {
@@ -644,7 +645,7 @@ public final class LocalBuffer implements AutoCloseable {
       return this;
     }
 
-    /** Limits the number of events waiting to land; 1 to 10,000,000, default 100,000. */
+    /** Limits the number of events waiting to commit; 1 to 10,000,000, default 100,000. */
     public Builder maxPending(int maxPending) {
       if (maxPending < 1 || maxPending > 10_000_000) {
         throw new IllegalArgumentException("maxPending: 1 to 10,000,000: " + maxPending);

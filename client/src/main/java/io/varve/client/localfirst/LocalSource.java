@@ -51,7 +51,7 @@ public final class LocalSource<S> implements AutoCloseable {
    *     pushed
    * @return the event's sequence number in the buffer, starting at 1
    * @throws IllegalArgumentException if the event belongs to another source or is too large
-   * @throws io.varve.client.OverloadedException if too many events have not landed yet
+   * @throws io.varve.client.OverloadedException if too many events have not committed yet
    * @throws io.varve.client.ClientClosedException if the buffer was closed
    * @throws LocalBufferException if the file cannot be written
    */
@@ -95,7 +95,7 @@ public final class LocalSource<S> implements AutoCloseable {
     return state.view();
   }
 
-  /** Returns the number of local events of this source that have not landed yet. */
+  /** Returns the number of local events of this source that have not committed yet. */
   public int pending() {
     return view().pending();
   }

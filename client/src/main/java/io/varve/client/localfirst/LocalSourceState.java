@@ -24,7 +24,7 @@ final class LocalSourceState<S> {
   private final ReentrantLock lock = new ReentrantLock();
   private final TreeMap<Long, LocalEvent> landed = new TreeMap<>();
   private final TreeMap<Long, LocalEvent> queued = new TreeMap<>();
-  private List<LocalEvent> wishes = List.of();
+  private List<LocalEvent> overlays = List.of();
   private long position;
   private boolean caughtUp;
   private @Nullable LocalView<S> view;
@@ -64,7 +64,7 @@ final class LocalSourceState<S> {
         List<LocalEvent> overlay = new ArrayList<>(landed.values());
         // Landed events precede queued ones.
         overlay.addAll(queued.values());
-        overlay.addAll(wishes);
+        overlay.addAll(overlays);
         known = new LocalView<>(fold.with(overlay), queued.size(), position, caughtUp);
         view = known;
       }
@@ -183,9 +183,9 @@ final class LocalSourceState<S> {
   }
 
   /** Sets the intents' optimistic events, which are applied last. */
-  void wishes(List<LocalEvent> now) {
-    if (!now.equals(wishes)) {
-      change(() -> wishes = now);
+  void overlays(List<LocalEvent> now) {
+    if (!now.equals(overlays)) {
+      change(() -> overlays = now);
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
  * The synchronization status of a buffer.
  *
  * @param state the overall state
- * @param pending the number of events that have not landed, including rejected ones
+ * @param pending the number of events that have not committed, including rejected ones
  * @param rejected the number of permanently rejected events; see {@link RejectedEvent}
  * @param lastError the current unresolved error, if any
  */
@@ -21,7 +21,7 @@ public record LocalStatus(
 
   /** The overall state of a buffer. */
   public enum State {
-    /** A gateway is reachable, all events have landed, and every open source is caught up. */
+    /** A gateway is reachable, all events have committed, and every open source is caught up. */
     ONLINE,
     /** A gateway is reachable, and there are events to push or pull. */
     SYNCING,

@@ -7,7 +7,7 @@ import java.util.Objects;
  *
  * @param <S> the state type
  * @param state the pulled state, overlaid with local events not yet pulled back from the log
- * @param pending the number of local events of this source that have not landed
+ * @param pending the number of local events of this source that have not committed
  * @param position the log position up to which the pulled state is complete
  * @param caughtUp whether that position was the last head reported to this process
  */

@@ -4,8 +4,8 @@ import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
+import io.varve.client.localfirst.BufferStore.Committed;
 import io.varve.client.localfirst.BufferStore.Kept;
-import io.varve.client.localfirst.BufferStore.Landed;
 import io.varve.shaded.h2.mvstore.Cursor;
 import io.varve.sources.Intents;
 import io.varve.sources.SystemType;
@@ -119,7 +119,7 @@ final class OpenSources {
   }
 
   /**
-   * Marks a local event as landed. It stays in the overlay until it is pulled.
+   * Marks a local event as committed. It stays in the overlay until it is pulled.
    *
    * @param cameBack whether it has been pulled already
    */
@@ -132,7 +132,7 @@ final class OpenSources {
     // A source that was never opened has no view, so it needs no overlay.
     long pulled = store.source(event.source()).map(Kept::position).orElse(Long.MAX_VALUE);
     if (!cameBack && position > pulled) {
-      store.landed(position, new Landed(identity.bufferId(), number, json));
+      store.landed(position, new Committed(identity.bufferId(), number, json));
       LocalSourceState<?> source = open.get(event.source());
       if (source != null) {
         source.landed(position, identity.own(event, number));
@@ -338,13 +338,13 @@ final class OpenSources {
     if (position == source.position()) {
       return;
     }
-    source.position(position).forEach(store::clearLanded);
+    source.position(position).forEach(store::clearCommitted);
     store.source(source.name(), new Kept(source.number(), source.fold().kind(), position));
   }
 
   /** The sources, open or not, of which the file has a copy that the grants do not cover. */
   Set<String> uncovered(LocalGrants grants) {
-    Set<String> names = new TreeSet<>(intents.acceptedWishes().keySet());
+    Set<String> names = new TreeSet<>(intents.acceptedWithOverlay().keySet());
     store.landed().values().forEach(landed -> names.add(EventJson.read(landed.json()).source()));
     // A client that may only write still sees its own work.
     names.removeIf(grants::isWriteOnly);
@@ -371,13 +371,13 @@ final class OpenSources {
         .forEach(
             (position, landed) -> {
               if (EventJson.read(landed.json()).source().equals(name)) {
-                store.clearLanded(position);
+                store.clearCommitted(position);
               }
             });
     store.scrubAtClose();
     together(
         () -> {
-          intents.acceptedWishes().getOrDefault(name, List.of()).forEach(intents::dropWish);
+          intents.acceptedWithOverlay().getOrDefault(name, List.of()).forEach(intents::dropOverlay);
           LocalSourceState<?> source = open.get(name);
           if (source != null) {
             source.reset();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The ordered queue of local events that have not landed, including rejected ones. Store thread
+ * The ordered queue of local events that have not committed, including rejected ones. Store thread
  * only.
  */
 final class Outbox {
@@ -121,8 +121,8 @@ final class Outbox {
     return before;
   }
 
-  /** Marks a run as landed, except for a range of numbers used by another copy of the buffer. */
-  void landedBut(PushRun run, long first, long last) {
+  /** Marks a run as committed, except for a range of numbers used by another copy of the buffer. */
+  void partlyCommitted(PushRun run, long first, long last) {
     supersedeThrough(run.last());
     for (long number = run.first();
         run.bufferId().equals(identity.bufferId()) && number <= run.last();
@@ -135,7 +135,7 @@ final class Outbox {
   }
 
   /**
-   * Marks a run's events as landed, up to sequence number {@code through}.
+   * Marks a run's events as committed, up to sequence number {@code through}.
    *
    * @param positions the log position for each sequence number; 0 for a void
    * @return whether the log has numbers that this buffer never assigned, so a copy must have used

@@ -71,7 +71,7 @@ final class PushRound implements SyncLoop.Round {
       // The log has numbers that this file never sent, so the file is an outdated copy.
       sync.change(
           ledger -> {
-            ledger.outbox().landedBut(run, sent + 1, uncompared);
+            ledger.outbox().partlyCommitted(run, sent + 1, uncompared);
             return true;
           });
       sync.changeBuffer(run, "ORIGIN_DIVERGED", sent);
@@ -130,7 +130,7 @@ final class PushRound implements SyncLoop.Round {
         sync.changeBuffer(run, e.code(), expected - 1);
       }
       case "ORIGIN_DIVERGED" -> {
-        // Bisect to find the first diverging event; the earlier ones have landed.
+        // Bisect to find the first diverging event; the earlier ones have committed.
         if (run.size() > 1) {
           limit = run.size() / 2;
         } else {

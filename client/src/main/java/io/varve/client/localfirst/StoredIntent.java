@@ -21,10 +21,10 @@ final class StoredIntent {
   /** The application's event; empty once the intent is decided and has left the overlay. */
   String wish = "";
 
-  /** The intent's log position; 0 until it has landed. */
+  /** The intent's log position; 0 until it has committed. */
   long position;
 
-  /** Whether a resulting event has been pulled in the wish's source. */
+  /** Whether a resulting event has been pulled in the optimistic event's source. */
   boolean replaced;
 
   LocalIntent.State state = LocalIntent.State.PENDING;
@@ -37,7 +37,7 @@ final class StoredIntent {
     return state == LocalIntent.State.PENDING;
   }
 
-  LocalIntent told() {
+  LocalIntent snapshot() {
     return new LocalIntent(
         id,
         type,

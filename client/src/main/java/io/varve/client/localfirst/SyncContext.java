@@ -100,7 +100,7 @@ final class SyncContext {
     }
   }
 
-  /** Fetches a buffer's last landed sequence number, whatever the log's current identity. */
+  /** Fetches a buffer's last committed sequence number, whatever the log's current identity. */
   ResponseParser.Fields origin(String bufferId) throws GatewayException, InterruptedException {
     return ResponseParser.fields(
         gateways.get(

@@ -364,7 +364,7 @@ final class FakeGateway implements AutoCloseable {
     List<FakeLog.Element> run = elements(push.get("events"));
     runs.add(run.size());
     String bufferId = push.get("bufferId").textValue();
-    FakeLog.Landing result = log.push(clientId, bufferId, run);
+    FakeLog.PushResult result = log.push(clientId, bufferId, run);
     if (!result.code().isEmpty()) {
       Refusal refusal = new Refusal(409, result.code(), "refused");
       refusal.problem.put("expectedSeq", result.expectedSeq());

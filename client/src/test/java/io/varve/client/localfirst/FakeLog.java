@@ -22,7 +22,7 @@ final class FakeLog {
   record Element(long clientSeq, @Nullable NewEvent event) {}
 
   /** The result of a push. */
-  record Landing(long landedThrough, Map<Long, Long> positions, String code, long expectedSeq) {}
+  record PushResult(long landedThrough, Map<Long, Long> positions, String code, long expectedSeq) {}
 
   private record Taken(@Nullable NewEvent event, long position) {}
 
@@ -72,17 +72,17 @@ final class FakeLog {
     return origins.getOrDefault(clientId + "|" + bufferId, List.of()).size();
   }
 
-  synchronized Landing push(String clientId, String bufferId, List<Element> run) {
+  synchronized PushResult push(String clientId, String bufferId, List<Element> run) {
     List<Taken> taken = origins.getOrDefault(clientId + "|" + bufferId, new ArrayList<>());
     long known = taken.size();
     if (run.get(0).clientSeq() > known + 1) {
-      return new Landing(known, Map.of(), "SEQUENCE_GAP", known + 1);
+      return new PushResult(known, Map.of(), "SEQUENCE_GAP", known + 1);
     }
     for (Element element : run) {
       if (element.clientSeq() <= known) {
         NewEvent before = taken.get((int) element.clientSeq() - 1).event();
         if (!Optional.ofNullable(before).equals(Optional.ofNullable(element.event()))) {
-          return new Landing(known, Map.of(), "ORIGIN_DIVERGED", 0);
+          return new PushResult(known, Map.of(), "ORIGIN_DIVERGED", 0);
         }
       }
     }
@@ -96,7 +96,7 @@ final class FakeLog {
       }
       positions.put(element.clientSeq(), taken.get((int) element.clientSeq() - 1).position());
     }
-    return new Landing(taken.size(), positions, "", 0);
+    return new PushResult(taken.size(), positions, "", 0);
   }
 
   private long record(NewEvent event, String clientId, String bufferId, long clientSeq) {

@@ -103,7 +103,7 @@ final class S3Stores {
     int attempts = environment.positive("AWS_MAX_ATTEMPTS").orElse(ATTEMPTS);
     BackoffStrategy growing =
         BackoffStrategy.exponentialDelayWithoutJitter(FIRST_PAUSE, LONGEST_PAUSE);
-    BackoffStrategy told =
+    BackoffStrategy reporting =
         attempt -> {
           Duration pause = growing.computeDelay(attempt);
           if (attempt > 1) {
@@ -122,8 +122,8 @@ final class S3Stores {
         .retryStrategy(
             AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(attempts)
-                .backoffStrategy(told)
-                .throttlingBackoffStrategy(told)
+                .backoffStrategy(reporting)
+                .throttlingBackoffStrategy(reporting)
                 // The breaker would stop all retries after about a hundred failures.
                 .circuitBreakerEnabled(false)
                 .build())

@@ -36,7 +36,7 @@ final class AcknowledgedDigests {
   }
 
   /** Notes an acknowledged append of the events with these digests. */
-  void landed(Appended appended, List<byte[]> events) {
+  void committed(Appended appended, List<byte[]> events) {
     check(
         appended.lastPosition() - appended.firstPosition() + 1 == events.size(),
         "an append of " + events.size() + " events returned " + appended);

@@ -49,7 +49,7 @@ final class Importer {
     }
   }
 
-  /** Appends the history and waits until it has landed. */
+  /** Appends the history and waits until it has committed. */
   Tally run(Iterator<List<NewEvent>> history) {
     OrderedAppends appends = new OrderedAppends(client, IN_FLIGHT);
     AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -62,7 +62,7 @@ final class Importer {
       var unused =
           appends
               .append(conditional(together))
-              .thenAccept(result -> ledger.landed(landed(result), digests))
+              .thenAccept(result -> ledger.committed(committed(result), digests))
               .whenComplete(
                   (nothing, error) -> {
                     if (error != null) {
@@ -100,7 +100,7 @@ final class Importer {
     return emptyLog ? 0 : client.version(source);
   }
 
-  private static Appended landed(AppendResult result) {
+  private static Appended committed(AppendResult result) {
     check(result instanceof Appended, "an append conflicted during the import: " + result);
     return (Appended) result;
   }

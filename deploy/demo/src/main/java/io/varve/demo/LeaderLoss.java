@@ -42,7 +42,7 @@ final class LeaderLoss {
   private final AcknowledgedDigests ledger;
 
   private final long versionBefore;
-  private final AtomicLong landed = new AtomicLong();
+  private final AtomicLong committed = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
   private final AtomicBoolean enough = new AtomicBoolean();
   private final List<Event> delivered = new ArrayList<>();
@@ -59,7 +59,7 @@ final class LeaderLoss {
   /**
    * The result of a run.
    *
-   * @param beats heartbeats that landed
+   * @param beats heartbeats that committed
    * @param longestGapMillis the longest time between two heartbeats
    * @param newLeader index of the node that took over
    */
@@ -71,11 +71,11 @@ final class LeaderLoss {
     CompletableFuture<Void> following = started("subscriber", () -> follow(writing));
     List<CompletableFuture<Void>> parts = List.of(writing, following);
     try {
-      await("heartbeats to be committed", parts, () -> landed.get() >= BEATS);
+      await("heartbeats to be committed", parts, () -> committed.get() >= BEATS);
       cluster.stop(leader);
       whenStopped.run();
-      long atLoss = landed.get();
-      await("heartbeats without the leader", parts, () -> landed.get() >= atLoss + BEATS);
+      long atLoss = committed.get();
+      await("heartbeats without the leader", parts, () -> committed.get() >= atLoss + BEATS);
       final int newLeader =
           cluster
               .awaitLeader(LIMIT)
@@ -84,14 +84,14 @@ final class LeaderLoss {
       cluster.start(leader);
       cluster.awaitReady(LIMIT);
       whenBack.run();
-      long atReturn = landed.get();
-      await("heartbeats with three nodes", parts, () -> landed.get() >= atReturn + BEATS);
+      long atReturn = committed.get();
+      await("heartbeats with three nodes", parts, () -> committed.get() >= atReturn + BEATS);
       enough.set(true);
       join(writing);
       join(following);
       checkDelivered();
       return new Seen(
-          landed.get(), TimeUnit.NANOSECONDS.toMillis(longestGapNanos.get()), newLeader);
+          committed.get(), TimeUnit.NANOSECONDS.toMillis(longestGapNanos.get()), newLeader);
     } finally {
       enough.set(true);
     }
@@ -104,22 +104,22 @@ final class LeaderLoss {
       NewEvent beat =
           NewEvent.builder(SOURCE, "HeartBeat")
               .sourceType("Heart")
-              .data("{\"beat\":" + (landed.get() + 1) + "}")
+              .data("{\"beat\":" + (committed.get() + 1) + "}")
               .build();
       List<NewEvent> events = List.of(beat);
       AppendResult result =
           writer.append(
               AppendRequest.builder()
                   .events(events)
-                  .expectVersion(SOURCE, versionBefore + landed.get())
+                  .expectVersion(SOURCE, versionBefore + committed.get())
                   .deadline(LIMIT)
                   .build());
       check(result instanceof Appended, "a heartbeat append conflicted: " + result);
-      ledger.landed((Appended) result, AcknowledgedDigests.digests(events));
+      ledger.committed((Appended) result, AcknowledgedDigests.digests(events));
       long now = System.nanoTime();
       longestGapNanos.accumulateAndGet(now - last, Math::max);
       last = now;
-      landed.incrementAndGet();
+      committed.incrementAndGet();
       pause();
     }
   }
@@ -130,7 +130,7 @@ final class LeaderLoss {
     try (SubscriptionStream stream =
         subscriber.follow(
             SubscribeOptions.builder().source(SOURCE).afterVersion(versionBefore).build())) {
-      while (!(writing.isDone() && delivered.size() >= landed.get())) {
+      while (!(writing.isDone() && delivered.size() >= committed.get())) {
         Optional<SubscriptionItem> item = stream.poll(POLL);
         if (item.isPresent() && item.get() instanceof Event event) {
           delivered.add(event);
@@ -140,15 +140,15 @@ final class LeaderLoss {
         }
         check(
             due == 0 || System.nanoTime() - due < 0,
-            "the subscriber got " + delivered.size() + " of " + landed.get() + " heartbeats");
+            "the subscriber got " + delivered.size() + " of " + committed.get() + " heartbeats");
       }
     }
   }
 
   private void checkDelivered() {
     check(
-        delivered.size() == landed.get(),
-        landed.get() + " heartbeats were committed but " + delivered.size() + " were delivered");
+        delivered.size() == committed.get(),
+        committed.get() + " heartbeats were committed but " + delivered.size() + " were delivered");
     for (int i = 0; i < delivered.size(); i++) {
       long version = versionBefore + i + 1;
       check(

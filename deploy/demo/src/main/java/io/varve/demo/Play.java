@@ -358,7 +358,7 @@ public final class Play {
               + " of two appends expecting version "
               + version
               + " succeeded");
-      ledger.landed(
+      ledger.committed(
           (Appended) (leftWon ? leftResult : rightResult).join(),
           AcknowledgedDigests.digests(leftWon ? left : right));
       check(client.version(source) == version + 1, "the version is not " + (version + 1));
@@ -497,11 +497,11 @@ public final class Play {
     }
   }
 
-  /** Appends, and records the events in the ledger if they landed. */
+  /** Appends, and records the events in the ledger if they committed. */
   private AppendResult append(AppendRequest request) {
     AppendResult result = client.append(request);
     if (result instanceof Appended appended) {
-      ledger.landed(appended, AcknowledgedDigests.digests(request.events()));
+      ledger.committed(appended, AcknowledgedDigests.digests(request.events()));
     }
     return result;
   }

@@ -31,8 +31,8 @@ final class SeatStory {
     cluster.openTheatres();
     try (LocalBuffer ada = device(cluster, "ada");
         LocalBuffer grace = device(cluster, "grace")) {
-      LocalIntent hers = ada.intend(wish("Ada"));
-      LocalIntent theOthers = grace.intend(wish("Grace"));
+      LocalIntent hers = ada.intend(seatRequest("Ada"));
+      LocalIntent theOthers = grace.intend(seatRequest("Grace"));
       stage.held("each request is saved on its device's disk as an intent");
 
       cluster.startGateway(config -> Diagnosis.NONE);
@@ -69,7 +69,7 @@ final class SeatStory {
         .open();
   }
 
-  private static NewEvent wish(String name) {
+  private static NewEvent seatRequest(String name) {
     return NewEvent.builder("seats", "SeatWanted")
         .key(SEAT)
         .data("{\"seat\":\"" + SEAT + "\",\"name\":\"" + name + "\"}")

@@ -73,21 +73,21 @@ class AcknowledgedDigestsTest {
   void detectsInconsistentAcknowledgements() {
     AcknowledgedDigests ledger = ledger();
     assertThatThrownBy(
-            () -> ledger.landed(appended(3, 3), AcknowledgedDigests.digests(List.of(one))))
+            () -> ledger.committed(appended(3, 3), AcknowledgedDigests.digests(List.of(one))))
         .hasMessageContaining("position 3 was acknowledged for two appends");
     assertThatThrownBy(
-            () -> ledger.landed(appended(9, 10), AcknowledgedDigests.digests(List.of(one))))
+            () -> ledger.committed(appended(9, 10), AcknowledgedDigests.digests(List.of(one))))
         .hasMessageContaining("an append of 1 events returned");
 
-    ledger.landed(appended(5, 5), AcknowledgedDigests.digests(List.of(one)));
+    ledger.committed(appended(5, 5), AcknowledgedDigests.digests(List.of(one)));
     assertThatThrownBy(ledger::written)
         .hasMessageContaining("the event at position 4 was never acknowledged");
   }
 
   private AcknowledgedDigests ledger() {
     AcknowledgedDigests ledger = new AcknowledgedDigests(0);
-    ledger.landed(appended(3, 3), AcknowledgedDigests.digests(List.of(three)));
-    ledger.landed(appended(1, 2), AcknowledgedDigests.digests(List.of(one, two)));
+    ledger.committed(appended(3, 3), AcknowledgedDigests.digests(List.of(three)));
+    ledger.committed(appended(1, 2), AcknowledgedDigests.digests(List.of(one, two)));
     return ledger;
   }
 

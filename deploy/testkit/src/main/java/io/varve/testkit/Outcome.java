@@ -55,7 +55,7 @@ public final class Outcome {
   }
 
   /**
-   * Asserts that exactly these events landed, in this order. They are read back from the log and
+   * Asserts that exactly these events committed, in this order. They are read back from the log and
    * compared with {@code equals}.
    *
    * @param expected event objects; wrap one in {@link EventForEventSourceId} to compare its source
@@ -65,14 +65,14 @@ public final class Outcome {
   public List<Event> thenEvents(Object... expected) {
     List<Object> wanted = List.of(expected);
     CommandResult.Appended appended = expect(CommandResult.Appended.class, "events", wanted);
-    List<Event> landed = landed(appended);
+    List<Event> committed = committed(appended);
     EventCodec codec = classes.with(wanted).codec();
     List<Object> found = new ArrayList<>();
-    for (int i = 0; i < landed.size(); i++) {
+    for (int i = 0; i < committed.size(); i++) {
       found.add(
           i < expected.length
-              ? inFormOf(expected[i], landed.get(i), codec)
-              : value(landed.get(i), codec));
+              ? inFormOf(expected[i], committed.get(i), codec)
+              : value(committed.get(i), codec));
     }
     List<Object> comparable = wanted.stream().map(Outcome::comparable).toList();
     if (!found.equals(comparable)) {
@@ -81,7 +81,7 @@ public final class Outcome {
           comparable,
           found);
     }
-    return landed;
+    return committed;
   }
 
   /**
@@ -223,7 +223,7 @@ public final class Outcome {
     return error;
   }
 
-  private List<Event> landed(CommandResult.Appended appended) {
+  private List<Event> committed(CommandResult.Appended appended) {
     if (appended.firstPosition() == 0) {
       return List.of();
     }

@@ -154,8 +154,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Registers a callback for log identity changes. It must return quickly. */
-  public void onReplaced(Runnable told) {
-    connection.replaced.add(told);
+  public void onReplaced(Runnable listener) {
+    connection.replaced.add(listener);
   }
 
   /** Closes the client. Idempotent. */

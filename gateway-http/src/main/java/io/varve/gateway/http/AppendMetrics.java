@@ -37,7 +37,7 @@ final class AppendMetrics {
         "varve_gateway_appends_total", "Live appends, by outcome.", "outcome", outcome);
   }
 
-  /** Counts a pushed run that has landed. */
+  /** Counts a pushed run that has committed. */
   void pushed(int events, int voids, Appended result) {
     runs.inc();
     pushedEvents.inc(events);

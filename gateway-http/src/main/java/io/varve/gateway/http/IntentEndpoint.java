@@ -78,7 +78,7 @@ final class IntentEndpoint implements Endpoint {
                 !expired
                     && event.position() == position
                     && (event.isErased() || event.id().equals(id)));
-    // The mark is read before the verdict, which lands with it.
+    // The mark is read before the verdict, which commits with it.
     boolean decided = expired || intent.filter(event -> isDecided(log, event)).isPresent();
     Optional<Event> verdict =
         verdict(log, source, id)

@@ -8,7 +8,7 @@ import io.varve.gateway.web.HttpResponses;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/origin}: the last sequence number that has landed from a client's buffer. */
+/** {@code GET /v1/origin}: the last sequence number that has committed from a client's buffer. */
 final class OriginEndpoint implements Endpoint {
 
   @Override

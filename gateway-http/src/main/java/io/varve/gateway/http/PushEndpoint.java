@@ -131,7 +131,7 @@ final class PushEndpoint implements Endpoint {
               out.writeNumberField("head", head);
               if (appended.uncompared()) {
                 out.writeNumberField(
-                    "uncomparedThrough", body.firstSequence() + landedBefore(appended) - 1);
+                    "uncomparedThrough", body.firstSequence() + committedBefore(appended) - 1);
               }
               out.writeArrayFieldStart("positions");
               long number = body.firstSequence();
@@ -145,8 +145,10 @@ final class PushEndpoint implements Endpoint {
             }));
   }
 
-  /** Returns the length of the run's prefix that had already landed, excluding trailing voids. */
-  private static int landedBefore(Appended appended) {
+  /**
+   * Returns the length of the run's prefix that had already committed, excluding trailing voids.
+   */
+  private static int committedBefore(Appended appended) {
     List<Long> positions = appended.originPositions();
     int count = positions.size();
     while (count > 0

@@ -67,7 +67,7 @@ final class ClientStream {
   @Nullable Feed feed;
   @Nullable Session session;
   final Backoff backoff = new Backoff(Retries.POLICY);
-  private boolean toldOfExpiry;
+  private boolean expiryNoticeSent;
   private long askedToRenewNanos = System.nanoTime();
 
   // Guarded by this.
@@ -75,8 +75,8 @@ final class ClientStream {
   private Mode mode = Mode.BEHIND;
   private Optional<String> grantsTag;
   private long upTo;
-  private long told;
-  private long toldNanos = System.nanoTime();
+  private long reported;
+  private long reportedNanos = System.nanoTime();
   private boolean wantsCaughtUp = true;
   private long liveAfter = Long.MAX_VALUE;
   private boolean scheduled;
@@ -113,7 +113,7 @@ final class ClientStream {
     this.takesMissing = query.missing();
     this.grantsTag = query.grantsTag();
     this.upTo = after;
-    this.told = after;
+    this.reported = after;
     this.head = head;
     this.loop = loop;
     this.out = out;
@@ -191,7 +191,7 @@ final class ClientStream {
         typicalBytes = (int) (size / page.frames().size());
       }
       upTo = Math.max(upTo, page.upTo());
-      tellPassed(System.nanoTime());
+      sendCheckpointIfDue(System.nanoTime());
       mode = Mode.BEHIND;
     }
     schedule();
@@ -212,7 +212,7 @@ final class ClientStream {
       liveAfter = upTo;
       mode = Mode.LIVE;
       if (feedCaughtUp) {
-        tellCaughtUp();
+        sendCaughtUp();
       }
     }
     schedule();
@@ -278,7 +278,7 @@ final class ClientStream {
         return false;
       }
       upTo = Math.max(upTo, position);
-      tellCaughtUp();
+      sendCaughtUp();
     }
     schedule();
     return true;
@@ -291,7 +291,7 @@ final class ClientStream {
         return false;
       }
       upTo = Math.max(upTo, position);
-      tellPassed(nowNanos);
+      sendCheckpointIfDue(nowNanos);
     }
     if (hasWork()) {
       schedule();
@@ -303,37 +303,37 @@ final class ClientStream {
     return mode == Mode.LIVE;
   }
 
-  private void tellCaughtUp() {
+  private void sendCaughtUp() {
     if (wantsCaughtUp) {
       wantsCaughtUp = false;
       add(Frame.caughtUp(upTo));
-      told(upTo, System.nanoTime());
+      reported(upTo, System.nanoTime());
     }
   }
 
-  private void tellPassed(long nowNanos) {
-    long skipped = upTo - told;
+  private void sendCheckpointIfDue(long nowNanos) {
+    long skipped = upTo - reported;
     boolean due =
         skipped >= Math.max(1, streams.options().checkpointPositions() / 2)
             || (skipped > 0
-                && nowNanos - toldNanos >= streams.options().checkpointInterval().toNanos());
+                && nowNanos - reportedNanos >= streams.options().checkpointInterval().toNanos());
     // Wait for an empty queue, so that checkpoints do not pile up for a stalled client.
     if (due && !queue.hasWaiting()) {
       add(Frame.checkpoint(upTo));
-      told(upTo, nowNanos);
+      reported(upTo, nowNanos);
     }
   }
 
-  private void told(long position, long nowNanos) {
-    told = position;
-    toldNanos = nowNanos;
+  private void reported(long position, long nowNanos) {
+    reported = position;
+    reportedNanos = nowNanos;
   }
 
   private void add(Frame frame) {
     Optional<Frame> sent = omissions.apply(frame);
     sent.ifPresent(queue::add);
     if (sent.isPresent() && frame.position() > 0) {
-      told(frame.position(), System.nanoTime());
+      reported(frame.position(), System.nanoTime());
     }
   }
 
@@ -369,8 +369,8 @@ final class ClientStream {
           askedToRenewNanos = nowNanos;
           addUnlessEnding(Frame.renew(expires));
         }
-      } else if (!toldOfExpiry && left.compareTo(options.expiryNotice()) <= 0) {
-        toldOfExpiry = true;
+      } else if (!expiryNoticeSent && left.compareTo(options.expiryNotice()) <= 0) {
+        expiryNoticeSent = true;
         addUnlessEnding(Frame.reauthenticate(expires));
       }
     }
@@ -408,7 +408,7 @@ final class ClientStream {
                 });
   }
 
-  /** Notifies a client that wants to hear of changes, if it knows other grants than these. */
+  /** Notifies a client that asked for change notices, if it knows other grants than these. */
   synchronized void reportGrants(Permissions grants) {
     Optional<String> current = grantsTag.map(any -> grants.tag());
     if (!current.equals(grantsTag)) {
@@ -420,7 +420,7 @@ final class ClientStream {
 
   /** Suppresses the expiry notice, for a token that was already about to expire at the start. */
   void expectExpiry() {
-    toldOfExpiry = true;
+    expiryNoticeSent = true;
   }
 
   // ---- ending ----

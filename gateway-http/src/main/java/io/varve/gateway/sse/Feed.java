@@ -155,7 +155,7 @@ final class Feed {
   void sweep(long nowNanos) {
     sweptUpTo = upTo;
     if (ring != null) {
-      members.tell(stream -> stream.passed(upTo, nowNanos));
+      members.retainIf(stream -> stream.passed(upTo, nowNanos));
     }
   }
 
@@ -222,7 +222,7 @@ final class Feed {
     } else if (item instanceof SubscriptionItem.CaughtUp caught) {
       upTo = Math.max(upTo, caught.position());
       caughtUp = true;
-      members.tell(stream -> stream.caughtUp(upTo));
+      members.retainIf(stream -> stream.caughtUp(upTo));
     } else if (item instanceof SubscriptionItem.Checkpoint checkpoint) {
       upTo = Math.max(upTo, checkpoint.position());
     }
@@ -249,11 +249,11 @@ final class Feed {
       waiting.clear();
       close();
       // The expired events may not affect every stream; each finds out when it reads again.
-      Throwable told =
+      Throwable reported =
           Problems.unwrap(failure) instanceof EventsGoneException
               ? new UnavailableException("the feed fell behind", failure)
               : failure;
-      followers.forEach(stream -> fetcher.fail(stream, told));
+      followers.forEach(stream -> fetcher.fail(stream, reported));
     }
   }
 

@@ -96,11 +96,11 @@ final class FeedMembers {
     full.forEach(this::remove);
   }
 
-  /** Calls {@code told} on every stream and removes those for which it returns false. */
-  void tell(Predicate<ClientStream> told) {
+  /** Calls {@code keep} on every stream and removes those for which it returns false. */
+  void retainIf(Predicate<ClientStream> keep) {
     List<ClientStream> gone = new ArrayList<>(0);
     for (ClientStream stream : all) {
-      if (!told.test(stream)) {
+      if (!keep.test(stream)) {
         gone.add(stream);
       }
     }

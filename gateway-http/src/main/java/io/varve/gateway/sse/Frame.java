@@ -38,11 +38,11 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
 
   /** Encodes an event. Its JSON fits on one line, since line breaks in strings are escaped. */
   static Frame of(Event event) {
-    boolean tellsOfGone = event.isErased() || event.isErasureNotice() || event.isMissing();
+    boolean reportsRemoval = event.isErased() || event.isErasureNotice() || event.isMissing();
     return new Frame(
         event.position(),
         Optional.of(event.recorded()),
-        tellsOfGone
+        reportsRemoval
             ? Optional.empty()
             : Optional.of(
                 new Subject(

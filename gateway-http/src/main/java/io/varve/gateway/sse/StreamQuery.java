@@ -25,7 +25,7 @@ import java.util.UUID;
  * @param afterField the parameter or header that supplied {@code after}, for error messages
  * @param logIdentity the expected log identity; empty accepts any
  * @param missing whether to send gap markers for expired events
- * @param grantsTag the tag of the grants that the client knows, if it wants to hear of changes
+ * @param grantsTag the tag of the grants that the client knows, if it asked for change notices
  */
 record StreamQuery(
     FeedSelection selection,

@@ -56,7 +56,7 @@ public enum ProblemCode {
    * other gateways.
    */
   LOG_MOVED(503, "The log has moved to another cluster"),
-  /** The append may have landed or may still land. Retry with the same key, or look it up. */
+  /** The append may have committed or may still commit. Retry with the same key, or look it up. */
   OUTCOME_UNKNOWN(504, "The outcome is unknown"),
   /** The deadline passed before anything was appended. */
   DEADLINE_EXCEEDED(504, "The request timed out"),

@@ -94,8 +94,8 @@ class ClusterTokenTest {
         .isInstanceOf(PermissionDeniedException.class)
         .hasMessageContaining("append.origin")
         .hasMessageContaining("only gateways may");
-    try (EventStream landed = service.read(ReadOptions.ofSource(source))) {
-      assertThat(landed.stream()).extracting(Event::type).containsExactly("Painted");
+    try (EventStream committed = service.read(ReadOptions.ofSource(source))) {
+      assertThat(committed.stream()).extracting(Event::type).containsExactly("Painted");
     }
   }
 

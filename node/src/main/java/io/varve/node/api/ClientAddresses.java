@@ -54,7 +54,7 @@ public final class ClientAddresses {
   }
 
   /** Rewrites each HOST:PORT in a space- or comma-separated list to its advertised form. */
-  public String told(String addresses) {
+  public String advertised(String addresses) {
     return domain.isEmpty() || !certificateFits() ? addresses : lengthened.getUnchecked(addresses);
   }
 

@@ -62,30 +62,30 @@ public final class ClusterHeaders implements ServerInterceptor {
         new SimpleForwardingServerCall<>(call) {
           @Override
           public void sendHeaders(Metadata answerHeaders) {
-            tell(answerHeaders);
+            addTo(answerHeaders);
             super.sendHeaders(Feature.announceAll(answerHeaders));
           }
 
           @Override
           public void close(Status status, Metadata trailers) {
-            tell(trailers);
+            addTo(trailers);
             super.close(status, trailers);
           }
         },
         headers);
   }
 
-  private void tell(Metadata metadata) {
+  private void addTo(Metadata metadata) {
     metadata.discardAll(LAGGING);
     metadata.put(LAGGING, Boolean.toString(lagging.getAsBoolean()));
     metadata.discardAll(MEMBERS);
-    metadata.put(MEMBERS, addresses.told(cluster.memberAddresses()));
+    metadata.put(MEMBERS, addresses.advertised(cluster.memberAddresses()));
     router
         .leader()
         .ifPresent(
             leader -> {
               metadata.discardAll(LEADER);
-              metadata.put(LEADER, addresses.told(leader.address()));
+              metadata.put(LEADER, addresses.advertised(leader.address()));
             });
   }
 }

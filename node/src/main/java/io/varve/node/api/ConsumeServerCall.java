@@ -56,7 +56,7 @@ final class ConsumeServerCall implements StreamObserver<ConsumeRequest> {
     if (joined == null) {
       joined = open.apply(request.getJoin());
     }
-    joined.hear(request, () -> call.request(1));
+    joined.onRequest(request, () -> call.request(1));
   }
 
   @Override

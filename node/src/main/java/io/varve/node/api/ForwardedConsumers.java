@@ -33,7 +33,7 @@ final class ForwardedConsumers implements AutoCloseable {
         start(leader, GroupServiceGrpc.getConsumeMethod(), caller);
     return new GroupManager.Call() {
       @Override
-      public void hear(ConsumeRequest request, Runnable taken) {
+      public void onRequest(ConsumeRequest request, Runnable taken) {
         if (request.getJoin().getResumable()) {
           relay.resumable = true;
         }

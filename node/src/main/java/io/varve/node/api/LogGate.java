@@ -114,7 +114,7 @@ final class LogGate {
     return id.getId().isEmpty() ? Optional.empty() : lineage.checkMemory(id, field);
   }
 
-  /** Accepts an earlier identity if the append landed before the restore. */
+  /** Accepts an earlier identity if the append committed before the restore. */
   private Optional<Error> checkIdentity(ByteString expected, AppendId id) {
     return checkIdentity(expected)
         .filter(error -> id.getId().isEmpty() || !lineage.has(expected, id));

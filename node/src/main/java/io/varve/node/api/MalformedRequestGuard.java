@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Rejects unparsable requests with INVALID_ARGUMENT. By default gRPC would log each one verbosely
- * and return UNKNOWN, which for an append means that it may have landed.
+ * and return UNKNOWN, which for an append means that it may have committed.
  */
 final class MalformedRequestGuard {
 

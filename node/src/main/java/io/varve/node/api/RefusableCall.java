@@ -102,11 +102,11 @@ class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         end(refused ? service::onCancel : service::onComplete);
       }
 
-      private void end(Runnable tell) {
+      private void end(Runnable callback) {
         if (!over) {
           over = true;
           onEnd.run();
-          tell.run();
+          callback.run();
         }
       }
     };

@@ -61,7 +61,7 @@ final class RestoreHistory {
   }
 
   /**
-   * Returns an error if it is unknown whether an append landed. A point-in-time restore leaves a
+   * Returns an error if it is unknown whether an append committed. A point-in-time restore leaves a
    * shorter deduplication window than the head implies.
    */
   Optional<Error> checkMemory(AppendId id, String field) {

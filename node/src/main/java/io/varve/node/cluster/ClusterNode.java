@@ -405,7 +405,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         asking ->
             members
                 .member(asking.getFrom())
-                .ifPresent(peer -> peerClocks.heard(peer.id(), asking.getClockMillis())));
+                .ifPresent(peer -> peerClocks.observe(peer.id(), asking.getClockMillis())));
   }
 
   /** Returns the {@link ClusterClock} that timestamps entries. */
@@ -441,7 +441,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /** Sets the purge progress that this node reports to its peers. */
-  public void tell(PurgeProgress progress) {
+  public void setPurgeProgress(PurgeProgress progress) {
     purge = progress;
   }
 

@@ -56,7 +56,7 @@ final class ClusterWatch implements AutoCloseable {
   /** The nanoTime of the last attempt to transfer leadership. */
   private long offeredNanos = Time.SYSTEM.nanoTime() - OFFER_NANOS;
 
-  private DiskSpaceMonitor.Level told = DiskSpaceMonitor.Level.AMPLE;
+  private DiskSpaceMonitor.Level loggedLevel = DiskSpaceMonitor.Level.AMPLE;
 
   /**
    * @param raft the running Raft server, if there is one
@@ -130,7 +130,7 @@ final class ClusterWatch implements AutoCloseable {
       members.refresh();
       storeCheck.run();
       DiskSpaceMonitor.State own = diskSpace.look();
-      tell(own);
+      logDiskLevel(own);
       full = judge(own);
       if (own.level() != DiskSpaceMonitor.Level.AMPLE && full.isEmpty()) {
         raft.get().ifPresent(member -> makeWay(member, own));
@@ -146,12 +146,12 @@ final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  private void tell(DiskSpaceMonitor.State own) {
-    if (own.level() == told) {
+  private void logDiskLevel(DiskSpaceMonitor.State own) {
+    if (own.level() == loggedLevel) {
       return;
     }
-    told = own.level();
-    switch (told) {
+    loggedLevel = own.level();
+    switch (loggedLevel) {
       case AMPLE -> LOG.info("enough disk space is free again: {}", own.text());
       case LOW -> LOG.warn("not enough disk space for more appends: {}", own.text());
       case OUT -> LOG.error("the disk is almost full: {}", own.text());

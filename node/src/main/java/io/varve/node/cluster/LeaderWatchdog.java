@@ -189,7 +189,7 @@ final class LeaderWatchdog {
     leader.resign(handover.successor());
   }
 
-  /** The time to hear from enough voters for a majority with this node. */
+  /** The time to get responses from enough voters for a majority with this node. */
   private static Duration majorityRoundTrip(
       List<String> voters, Function<String, Optional<Duration>> roundTrip) {
     return Stream.concat(

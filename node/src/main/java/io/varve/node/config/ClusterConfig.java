@@ -94,7 +94,7 @@ public record ClusterConfig(
   /** Whether a join contact is not a founding member, which implies that the cluster exists. */
   public boolean joinsLaterMembers() {
     return joining.stream()
-        .flatMap(told -> told.contacts().stream())
+        .flatMap(configured -> configured.contacts().stream())
         .anyMatch(
             contact ->
                 members.stream()

@@ -18,8 +18,8 @@ public final class DiskDamage implements DamageListener {
   private volatile Runnable listener = () -> {};
 
   /** Sets the callback for detected corruption. It must return quickly. */
-  public void tell(Runnable heard) {
-    listener = heard;
+  public void onDamage(Runnable callback) {
+    listener = callback;
   }
 
   @Override

@@ -164,7 +164,7 @@ public final class Formation {
   }
 
   public void start() {
-    damage.tell(waits::wake);
+    damage.onDamage(waits::wake);
     thread.start();
   }
 

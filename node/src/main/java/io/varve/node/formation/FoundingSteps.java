@@ -109,7 +109,7 @@ final class FoundingSteps {
    * @return false if a member has yet to be notified
    */
   boolean takePart(NodeIdentity now) {
-    if (config.founder().equals(config.nodeId()) && !haveHeard(now)) {
+    if (config.founder().equals(config.nodeId()) && !peersConfirmFounding(now)) {
       return false;
     }
     own.format(now);
@@ -124,16 +124,16 @@ final class FoundingSteps {
    *
    * @return whether all were notified, or a majority is already running
    */
-  private boolean haveHeard(NodeIdentity now) {
+  private boolean peersConfirmFounding(NodeIdentity now) {
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
-    List<ProbeResponse> told =
+    List<ProbeResponse> responses =
         answers.values().stream()
             .filter(answer -> answer.getClusterId().equals(now.clusterIdBytes()))
             .toList();
-    if (told.stream().anyMatch(answer -> answer.getTerm() > 0)) {
+    if (responses.stream().anyMatch(answer -> answer.getTerm() > 0)) {
       return true;
     }
-    if (told.stream().anyMatch(answer -> answer.getRole() == MemberRole.MEMBER_ROLE_WAITING)) {
+    if (responses.stream().anyMatch(answer -> answer.getRole() == MemberRole.MEMBER_ROLE_WAITING)) {
       // That member's Raft server is not running yet, so its term is unknown.
       return false;
     }
@@ -162,7 +162,7 @@ final class FoundingSteps {
   }
 
   /** Handles the founder's request. The new identity is durable on return. */
-  void heard(FoundRequest request) {
+  void onFoundRequest(FoundRequest request) {
     UUID clusterId = NodeIdentity.uuid(request.getClusterId());
     synchronized (progress) {
       Optional<NodeIdentity> now = progress.identity();

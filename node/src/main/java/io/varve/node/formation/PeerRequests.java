@@ -92,7 +92,7 @@ public final class PeerRequests {
   }
 
   void found(FoundRequest request) {
-    founding.heard(request);
+    founding.onFoundRequest(request);
   }
 
   /** Drops a node's old membership if its disk is empty, or else adds it as a listener. */

@@ -37,7 +37,7 @@ final class ConsumerSession {
   /** Whether it has stopped answering for several sources, as if it had crashed. */
   boolean frozen;
 
-  long heardNanos;
+  long receivedNanos;
 
   /** The suspect among its open deliveries, if any. */
   @Nullable PendingSource suspect;
@@ -49,7 +49,7 @@ final class ConsumerSession {
   long unreservedUntilNanos;
 
   /** Whether the consumer was notified of the current idle period. */
-  boolean toldIdle;
+  boolean idleReported;
 
   /** Whether the call ends after the next message. */
   boolean leaves;
@@ -94,13 +94,13 @@ final class ConsumerSession {
   }
 
   /** Returns the pending message, sent once the round is durable. */
-  ConsumeResponse.Builder tell() {
+  ConsumeResponse.Builder nextResponse() {
     hasNews = true;
     return next;
   }
 
   void deliver(Delivery delivery, int eventBytes) {
-    tell().addDeliveries(delivery);
+    nextResponse().addDeliveries(delivery);
     bytes += eventBytes;
     credit--;
   }
@@ -121,7 +121,7 @@ final class ConsumerSession {
 
   void cancel(long delivery) {
     if (resumable) {
-      tell().addCancelled(delivery);
+      nextResponse().addCancelled(delivery);
     }
   }
 

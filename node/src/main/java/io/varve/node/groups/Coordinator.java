@@ -74,7 +74,7 @@ final class Coordinator {
   // ---- consumers ----
 
   /** Handles a consumer's message. A rejected message fails the call. */
-  void hear(ConsumerSession worker, ConsumeRequest request) {
+  void onRequest(ConsumerSession worker, ConsumeRequest request) {
     if (worker.isOver()) {
       return;
     }
@@ -82,7 +82,7 @@ final class Coordinator {
       if (request.hasJoin()) {
         groupToJoin(worker).join(worker, request.getJoin().getClaimsList(), now());
       }
-      groupOf(worker).ifPresent(group -> group.hear(worker, request, now()));
+      groupOf(worker).ifPresent(group -> group.onRequest(worker, request, now()));
     } catch (ErrorException refused) {
       worker.fail(refused.error());
       lose(worker);
@@ -227,12 +227,12 @@ final class Coordinator {
   /**
    * Makes all progress durable.
    *
-   * @param tells whether responses follow, so that leadership must be confirmed
+   * @param responsesFollow whether responses follow, so that leadership must be confirmed
    */
-  void write(boolean tells) {
+  void write(boolean responsesFollow) {
     List<NewEvent> records = new ArrayList<>();
     running.values().forEach(group -> group.lanes().takeRecords(records));
-    if (tells || !records.isEmpty()) {
+    if (responsesFollow || !records.isEmpty()) {
       journal().commit(records);
       hasWritten |= !records.isEmpty();
     }

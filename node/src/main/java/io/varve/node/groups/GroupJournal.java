@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Writes to the groups log and numbers deliveries for one leader. A new journal first writes a
- * fencing record; its later writes land only if no other journal has started since. Not
+ * fencing record; its later writes commit only if no other journal has started since. Not
  * thread-safe.
  *
  * <p>Methods block. After any failure, discard all state loaded under this journal.

@@ -67,7 +67,7 @@ public final class GroupManager implements AutoCloseable {
      *
      * @param taken run when the leader is ready for another
      */
-    void hear(ConsumeRequest request, Runnable taken);
+    void onRequest(ConsumeRequest request, Runnable taken);
 
     /** Signals that the consumer has finished sending. */
     void leave();
@@ -116,7 +116,7 @@ public final class GroupManager implements AutoCloseable {
       FetchRequest request, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
     long until = Time.SYSTEM.nanoTime() + GroupRequests.nanos(request.getWait());
     open(new ConsumerSession(request.getJoin(), mayUse, OptionalLong.of(until), sink), sink)
-        .hear(
+        .onRequest(
             ConsumeRequest.newBuilder()
                 .setJoin(request.getJoin())
                 .setCredit(Math.max(1, request.getLimit()))
@@ -134,7 +134,7 @@ public final class GroupManager implements AutoCloseable {
       MessageSink<ConsumeResponse> sink) {
     Join join = Join.newBuilder().setGroup(request.getGroup()).build();
     Call call = consume(join, mayUse, sink);
-    call.hear(
+    call.onRequest(
         ConsumeRequest.newBuilder().setJoin(join).addAllAnswers(request.getAnswersList()).build(),
         () -> {});
     call.leave();
@@ -145,10 +145,10 @@ public final class GroupManager implements AutoCloseable {
     sink.onCancel(() -> thread.submit(() -> coordinator.lose(worker), error -> {}));
     return new Call() {
       @Override
-      public void hear(ConsumeRequest request, Runnable taken) {
+      public void onRequest(ConsumeRequest request, Runnable taken) {
         thread.submit(
             () -> {
-              coordinator.hear(worker, request);
+              coordinator.onRequest(worker, request);
               taken.run();
             },
             worker::fail);

@@ -146,7 +146,7 @@ final class OpenDeliveries {
 
   private void keep(Open delivery, long nowNanos) {
     delivery.worker.opened(delivery.source);
-    delivery.worker.tell().addKept(delivery.number);
+    delivery.worker.nextResponse().addKept(delivery.number);
     startTimeout(delivery, nowNanos);
   }
 
@@ -154,7 +154,7 @@ final class OpenDeliveries {
   void answer(ConsumerSession worker, Answer answer, int index, long nowNanos) {
     Open delivery = open.get(answer.getDelivery());
     if (delivery == null || !worker.reach.includes(delivery.lane.logName())) {
-      worker.tell().addLate(answer.getDelivery());
+      worker.nextResponse().addLate(answer.getDelivery());
       return;
     }
     int events = delivery.firstVersions.size();
@@ -163,7 +163,7 @@ final class OpenDeliveries {
           "answers[" + index + "].handled",
           "is " + answer.getHandled() + "; it must be below the delivery's " + events + " events");
     }
-    worker.tell().addConfirmed(delivery.number);
+    worker.nextResponse().addConfirmed(delivery.number);
     if (answer.getVerdict() == Verdict.VERDICT_MORE_TIME) {
       startTimeout(delivery, nowNanos);
       return;
@@ -252,7 +252,7 @@ final class OpenDeliveries {
   private void timeOut(Open delivery, long nowNanos) {
     ConsumerSession worker = delivery.worker;
     worker.frozen |=
-        (worker.open > 1 && nowNanos - worker.heardNanos >= answerNanos / 2)
+        (worker.open > 1 && nowNanos - worker.receivedNanos >= answerNanos / 2)
             || (worker.isSilent() && !delivery.source.equals(worker.timedOut));
     worker.timedOut = delivery.source;
     worker.cancel(delivery.number);

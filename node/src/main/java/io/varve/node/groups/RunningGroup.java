@@ -116,15 +116,15 @@ final class RunningGroup {
     workers.add(worker);
     worker.unreservedUntilNanos = nowNanos;
     if (worker.fetchesUntil.isEmpty()) {
-      worker.tell().setGroup(group);
+      worker.nextResponse().setGroup(group);
     }
     claims.forEach(claim -> deliveries.claim(worker, claim, nowNanos));
   }
 
-  void hear(ConsumerSession worker, ConsumeRequest request, long nowNanos) {
+  void onRequest(ConsumerSession worker, ConsumeRequest request, long nowNanos) {
     worker.timedOut = null;
     worker.frozen = false;
-    worker.heardNanos = nowNanos;
+    worker.receivedNanos = nowNanos;
     if (worker.credit + request.getCredit() > GroupRequests.MAX_CREDIT) {
       throw Fields.invalid(
           "credit",
@@ -151,7 +151,7 @@ final class RunningGroup {
     }
   }
 
-  /** Takes the time in which the leader could not hear its consumers out of their timeouts. */
+  /** Takes the time in which the leader could not serve its consumers out of their timeouts. */
   void stalled(long nanos) {
     holdsUntilNanos += nanos;
     deliveries.stalled(nanos);
@@ -280,13 +280,13 @@ final class RunningGroup {
           || (worker.fetchesUntil.getAsLong() - nowNanos <= 0
               && !lanes.hasWork(worker.reach::includes))) {
         worker.leaves = true;
-        ConsumeResponse.Builder unused = worker.tell();
+        ConsumeResponse.Builder unused = worker.nextResponse();
       }
     } else if (worker.open > 0 || !lanes.areIdleFor(worker)) {
-      worker.toldIdle = false;
-    } else if (!worker.toldIdle && worker.credit > 0) {
-      worker.toldIdle = true;
-      worker.tell().setIdle(true);
+      worker.idleReported = false;
+    } else if (!worker.idleReported && worker.credit > 0) {
+      worker.idleReported = true;
+      worker.nextResponse().setIdle(true);
     }
   }
 

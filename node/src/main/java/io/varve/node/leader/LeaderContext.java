@@ -185,7 +185,7 @@ public final class LeaderContext {
 
   /**
    * Appends a system record if its source is still at {@code version}. This fences an earlier
-   * change that timed out but may still land.
+   * change that timed out but may still commit.
    */
   public void append(SystemRecords<?> source, long version, NewEvent event) {
     if (!(replicate(CommandFactory.append(source.fenced(version, List.of(event)), now())).get(0)

@@ -65,10 +65,10 @@ public final class Members {
     answers.forEach(answer -> learn(answer.getRoster()));
   }
 
-  private synchronized void learn(Roster told) {
+  private synchronized void learn(Roster reported) {
     boolean first = newest.getEntriesCount() == 0 && config.members().isEmpty();
-    if (told.getVersion() > newest.getVersion() || (first && told.getEntriesCount() > 0)) {
-      newest = told;
+    if (reported.getVersion() > newest.getVersion() || (first && reported.getEntriesCount() > 0)) {
+      newest = reported;
     }
   }
 

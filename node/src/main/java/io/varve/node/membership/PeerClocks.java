@@ -48,7 +48,7 @@ public final class PeerClocks {
   private final Map<String, List<Duration>> roundTrips = new ConcurrentHashMap<>();
 
   /** A peer's reported time, and the local nanoTime at which it arrived. */
-  private record Reading(long millis, long heardNanos) {}
+  private record Reading(long millis, long receivedNanos) {}
 
   /**
    * How far a peer's clock is ahead, when that was measured, and whether it exceeds {@link #FAR}.
@@ -92,7 +92,7 @@ public final class PeerClocks {
                         .toList());
             // Older releases report no time.
             if (answer.getClockMillis() != 0) {
-              heard(peer, answer.getClockMillis());
+              observe(peer, answer.getClockMillis());
               answered(peer, roundTrip, answer.getClockMillis());
             }
           }
@@ -106,7 +106,7 @@ public final class PeerClocks {
   }
 
   /** Records a peer's reported time; 0 means none. */
-  public void heard(String peer, long millis) {
+  public void observe(String peer, long millis) {
     if (millis != 0) {
       readings.put(peer, new Reading(millis, time.nanoTime()));
     }
@@ -117,7 +117,8 @@ public final class PeerClocks {
     return Optional.ofNullable(readings.get(peer))
         .map(
             read ->
-                Instant.ofEpochMilli(read.millis()).plusNanos(time.nanoTime() - read.heardNanos()));
+                Instant.ofEpochMilli(read.millis())
+                    .plusNanos(time.nanoTime() - read.receivedNanos()));
   }
 
   /**
@@ -147,13 +148,13 @@ public final class PeerClocks {
           // Keep the previous state when within measurement error of the threshold.
           boolean far = Math.abs(offset) + (wasFar ? half : -half) > FAR.toMillis();
           if (far != wasFar) {
-            tell(peer, offset, far);
+            logOffset(peer, offset, far);
           }
           return new Offset(offset, time.nanoTime(), far);
         });
   }
 
-  private static void tell(String peer, long offsetMillis, boolean far) {
+  private static void logOffset(String peer, long offsetMillis, boolean far) {
     String seconds = String.format(Locale.ROOT, "%.1f s", Math.abs(offsetMillis) / 1_000.0);
     if (far) {
       LOG.warn(

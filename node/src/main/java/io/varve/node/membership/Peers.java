@@ -143,13 +143,13 @@ public final class Peers implements PeerCalls, AutoCloseable {
     Map<String, ProbeResponse> answers = new LinkedHashMap<>();
     for (Asked one : asked) {
       boolean wasSilent = silentBefore.contains(one.address);
-      hear(one, wasSilent ? SILENT_MILLIS : timeoutMillis(deadline), answers);
+      awaitResponse(one, wasSilent ? SILENT_MILLIS : timeoutMillis(deadline), answers);
     }
     forgetOthers(addresses);
     return answers;
   }
 
-  private void hear(Asked asked, long millis, Map<String, ProbeResponse> answers) {
+  private void awaitResponse(Asked asked, long millis, Map<String, ProbeResponse> answers) {
     String label = asked.id.isEmpty() ? asked.address : asked.id;
     try {
       ProbeResponse answer = get(asked.answer, millis);

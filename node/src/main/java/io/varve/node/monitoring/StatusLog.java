@@ -49,20 +49,20 @@ public final class StatusLog implements AutoCloseable {
 
   // Confined to the polling thread.
   private Optional<RaftStatus> seenStanding = Optional.empty();
-  private Optional<RaftStatus> toldStanding = Optional.empty();
+  private Optional<RaftStatus> loggedStanding = Optional.empty();
   private boolean seenReady;
-  private boolean toldReady;
+  private boolean loggedReady;
   private boolean everReady;
-  private final Set<String> toldReasons = new HashSet<>();
-  private long toldReasonNanos;
+  private final Set<String> loggedReasons = new HashSet<>();
+  private long loggedReasonNanos;
   private final Map<String, Long> absentSinceNanos = new HashMap<>();
-  private final Set<String> toldAbsent = new HashSet<>();
+  private final Set<String> loggedAbsent = new HashSet<>();
 
   StatusLog(String nodeId, Supplier<Optional<String>> notReady, Time time) {
     this.nodeId = nodeId;
     this.notReady = notReady;
     this.time = time;
-    this.toldReasonNanos = time.nanoTime();
+    this.loggedReasonNanos = time.nanoTime();
   }
 
   /**
@@ -102,10 +102,10 @@ public final class StatusLog implements AutoCloseable {
 
   /** Logs role and leader changes. A missing leader is logged as a readiness change instead. */
   private void lookAtStanding(Optional<RaftStatus> now) {
-    boolean settled = now.equals(seenStanding) && !now.equals(toldStanding);
+    boolean settled = now.equals(seenStanding) && !now.equals(loggedStanding);
     seenStanding = now;
-    if (settled && now.filter(this::isTelling).isPresent()) {
-      toldStanding = now;
+    if (settled && now.filter(this::isWorthLogging).isPresent()) {
+      loggedStanding = now;
       RaftStatus standing = now.get();
       String leader = standing.leader().orElse(nodeId);
       LOG.atInfo()
@@ -117,7 +117,7 @@ public final class StatusLog implements AutoCloseable {
   }
 
   /** Filters out a leader that has just stepped down and still names itself as the leader. */
-  private boolean isTelling(RaftStatus standing) {
+  private boolean isWorthLogging(RaftStatus standing) {
     return standing.role() == MemberRole.MEMBER_ROLE_LEADER
         || standing.leader().filter(leader -> !leader.equals(nodeId)).isPresent();
   }
@@ -138,27 +138,27 @@ public final class StatusLog implements AutoCloseable {
       return;
     }
     long now = time.nanoTime();
-    if (ready && !toldReady) {
+    if (ready && !loggedReady) {
       LOG.atInfo().addKeyValue("node", nodeId).log("{} is ready", nodeId);
-      toldReady = true;
+      loggedReady = true;
       everReady = true;
-      toldReasons.clear();
-    } else if (!ready && (toldReady || isAnother(reason.get(), now))) {
+      loggedReasons.clear();
+    } else if (!ready && (loggedReady || isAnother(reason.get(), now))) {
       // Not being ready is normal during start-up.
       LOG.atLevel(everReady ? Level.WARN : Level.INFO)
           .addKeyValue("node", nodeId)
           .addKeyValue("reason", reason.get())
           .log("{} is not ready: {}", nodeId, reason.get());
-      toldReady = false;
-      toldReasons.add(reason.get());
-      toldReasonNanos = now;
+      loggedReady = false;
+      loggedReasons.add(reason.get());
+      loggedReasonNanos = now;
     }
   }
 
   private boolean isAnother(String reason, long now) {
-    return now - toldReasonNanos >= REASONS_APART.toNanos()
-        && toldReasons.size() < MAX_REASONS
-        && !toldReasons.contains(reason);
+    return now - loggedReasonNanos >= REASONS_APART.toNanos()
+        && loggedReasons.size() < MAX_REASONS
+        && !loggedReasons.contains(reason);
   }
 
   /** Warns of unresponsive members only while ready; otherwise the not-ready reason names them. */
@@ -168,13 +168,13 @@ public final class StatusLog implements AutoCloseable {
     missing.forEach(
         (id, why) -> {
           long since = absentSinceNanos.computeIfAbsent(id, any -> now);
-          if (toldReady && now - since >= ABSENT_AFTER.toNanos() && toldAbsent.add(id)) {
+          if (loggedReady && now - since >= ABSENT_AFTER.toNanos() && loggedAbsent.add(id)) {
             LOG.atWarn().addKeyValue("node", nodeId).addKeyValue("member", id).log(why);
           }
         });
-    for (String id : List.copyOf(toldAbsent)) {
+    for (String id : List.copyOf(loggedAbsent)) {
       if (!missing.containsKey(id)) {
-        toldAbsent.remove(id);
+        loggedAbsent.remove(id);
         LOG.atInfo()
             .addKeyValue("node", nodeId)
             .addKeyValue("member", id)

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Checks each append against its log's quota and the {@link AppendCheck}, and records the result on
- * it. Events that have already landed are exempt. Thread-safe; never throws.
+ * it. Events that have already committed are exempt. Thread-safe; never throws.
  */
 final class AdmissionCheck {
 
@@ -90,19 +90,19 @@ final class AdmissionCheck {
    */
   Optional<PipelineAnswer> refusal(PendingAppend append) {
     AppendRejection rejection = Objects.requireNonNull(append.rejection());
-    int landed;
+    int committed;
     try {
-      landed = landedEvents(append);
+      committed = committedEvents(append);
     } catch (RuntimeException e) {
       return Optional.of(fault(e).answer());
     }
-    if (landed == RetryDetection.ALL) {
+    if (committed == RetryDetection.ALL) {
       append.screened(revision(), null);
       return Optional.empty();
     }
     boolean outdated =
         rejection.event() != AppendRejection.WHOLE_APPEND
-            && (landed > rejection.event() || append.screenedAt() != revision());
+            && (committed > rejection.event() || append.screenedAt() != revision());
     return Optional.of(outdated ? OUTDATED : rejection.answer());
   }
 
@@ -112,9 +112,9 @@ final class AdmissionCheck {
       long revision = check.revision();
       Optional<AppendRejection> rejection = check.check(append.log(), append.append(), 0, budget);
       if (rejection.isPresent()) {
-        int landed = landedEvents(append);
-        if (landed > rejection.get().event()) {
-          rejection = check.check(append.log(), append.append(), landed, budget);
+        int committed = committedEvents(append);
+        if (committed > rejection.get().event()) {
+          rejection = check.check(append.log(), append.append(), committed, budget);
         }
       }
       append.screened(revision, rejection.orElse(null));
@@ -130,7 +130,7 @@ final class AdmissionCheck {
     return append.screenedAt() == UNCHECKED;
   }
 
-  private int landedEvents(PendingAppend append) {
+  private int committedEvents(PendingAppend append) {
     return replicator
         .readerOf(append.log())
         .map(log -> RetryDetection.events(append.append(), log))

@@ -152,7 +152,7 @@ public final class AppendPipeline implements AutoCloseable {
         batcher.turn();
         turnStartNanos = null;
         doorbell.await(
-            batcher.hearsArrivals(),
+            batcher.wakesOnArrival(),
             batcher.sleepNanos(),
             () -> closeByNanos != null || batcher.hasNews());
       }

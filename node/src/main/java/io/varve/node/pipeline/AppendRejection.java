@@ -8,6 +8,6 @@ package io.varve.node.pipeline;
  */
 public record AppendRejection(int event, PipelineAnswer answer) {
 
-  /** No single event is at fault, so only an append that has landed completely is exempt. */
+  /** No single event is at fault, so only an append that has committed completely is exempt. */
   public static final int WHOLE_APPEND = -1;
 }

@@ -221,7 +221,7 @@ final class Batcher {
   private boolean mayHandOver() {
     InFlightEntry last = inFlight.peekLast();
     return last == null
-        || (hearsArrivals()
+        || (wakesOnArrival()
             && (queue.size() >= last.appends().size() || queue.bytes() >= last.bytes()));
   }
 
@@ -337,7 +337,7 @@ final class Batcher {
   }
 
   /** Whether another entry may be in flight, so that new appends should wake the driver. */
-  boolean hearsArrivals() {
+  boolean wakesOnArrival() {
     return inFlight.size() < options.maxInFlight();
   }
 

@@ -17,7 +17,7 @@ final class Doorbell {
   private static final int LISTENING = 1;
 
   /** Parked; only {@link #ring} wakes the thread. */
-  private static final int DEAF_TO_ARRIVALS = 2;
+  private static final int IGNORING_ARRIVALS = 2;
 
   private final AtomicInteger state = new AtomicInteger(AWAKE);
   private volatile @Nullable Thread sleeper;
@@ -39,13 +39,13 @@ final class Doorbell {
   /**
    * Parks until a signal or the timeout; may return spuriously.
    *
-   * @param hearArrivals whether {@link #ringForArrival()} wakes the thread
+   * @param wakeOnArrival whether {@link #ringForArrival()} wakes the thread
    * @param timeoutNanos 0 = no timeout
    * @param somethingToDo checked just before parking, so that no wake-up is lost
    */
-  void await(boolean hearArrivals, long timeoutNanos, BooleanSupplier somethingToDo) {
+  void await(boolean wakeOnArrival, long timeoutNanos, BooleanSupplier somethingToDo) {
     sleeper = Thread.currentThread();
-    state.set(hearArrivals ? LISTENING : DEAF_TO_ARRIVALS);
+    state.set(wakeOnArrival ? LISTENING : IGNORING_ARRIVALS);
     if (!somethingToDo.getAsBoolean()) {
       if (timeoutNanos == 0) {
         LockSupport.park(this);

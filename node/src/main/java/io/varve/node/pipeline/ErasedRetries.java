@@ -96,7 +96,9 @@ final class ErasedRetries {
   private static boolean isDecidedById(AppendId id, LogReader log) {
     long edge = log.head() - log.dedupWindow();
     return log.append(RetryDetection.uuid(id))
-        .map(landed -> landed.uncompared() && id.getKnownPosition() < landed.firstPosition())
+        .map(
+            committed ->
+                committed.uncompared() && id.getKnownPosition() < committed.firstPosition())
         .orElse(id.getKnownPosition() < edge);
   }
 

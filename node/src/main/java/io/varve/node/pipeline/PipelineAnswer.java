@@ -14,8 +14,8 @@ public sealed interface PipelineAnswer {
   record NotAppended(Reason reason, String message) implements PipelineAnswer {}
 
   /**
-   * The append was proposed but its outcome is unknown: it may have landed, or may still land. The
-   * message is human-readable.
+   * The append was proposed but its outcome is unknown: it may have committed, or may still commit.
+   * The message is human-readable.
    */
   record Unknown(String message) implements PipelineAnswer {}
 

@@ -140,8 +140,8 @@ final class PipelineMetrics {
   }
 
   private void decided(AppendOutcome outcome) {
-    if (outcome instanceof AppendOutcome.Appended landed) {
-      (landed.replayed() ? replayed : appended).inc();
+    if (outcome instanceof AppendOutcome.Appended result) {
+      (result.replayed() ? replayed : appended).inc();
     } else if (outcome instanceof AppendOutcome.Conflict conflicting) {
       conflict.inc();
       for (AppendOutcome.FailedCondition condition : conflicting.failed()) {

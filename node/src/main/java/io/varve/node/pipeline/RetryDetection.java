@@ -7,7 +7,7 @@ import io.varve.statemachine.LogReader;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Detects retries: how much of an append has already landed, by its id, origin or reaction. */
+/** Detects retries: how much of an append has already committed, by its id, origin or reaction. */
 final class RetryDetection {
 
   /** The whole append is a duplicate, so applying it writes nothing. */
@@ -21,16 +21,16 @@ final class RetryDetection {
       return ofRun(append.getOrigin(), append.getEventsCount(), log);
     }
     boolean repeated =
-        (append.hasAppendId() && mayHaveLanded(append.getAppendId(), log))
+        (append.hasAppendId() && mayHaveCommitted(append.getAppendId(), log))
             || (append.hasReaction() && log.hasReacted(append.getReaction()));
     return repeated ? ALL : 0;
   }
 
   /**
    * Also true of an id that may have left the dedup window. The state machine must answer that
-   * case, because a rejection would claim that the append never landed.
+   * case, because a rejection would claim that the append never committed.
    */
-  private static boolean mayHaveLanded(AppendId id, LogReader log) {
+  private static boolean mayHaveCommitted(AppendId id, LogReader log) {
     return log.append(uuid(id)).isPresent()
         || id.getKnownPosition() < log.head() - log.dedupWindow();
   }

@@ -147,7 +147,7 @@ public final class Purge implements AutoCloseable {
 
   private void publish(PurgeProgress.Builder next) {
     progress = next.build();
-    cluster.tell(progress);
+    cluster.setPurgeProgress(progress);
   }
 
   @Override

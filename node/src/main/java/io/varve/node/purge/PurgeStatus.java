@@ -64,10 +64,10 @@ public final class PurgeStatus {
             .setState(
                 progress
                     .map(
-                        told ->
-                            told.getState().isEmpty()
+                        reported ->
+                            reported.getState().isEmpty()
                                 ? "it has not checked for erasures yet"
-                                : told.getState())
+                                : reported.getState())
                     .orElse("it does not answer"));
       }
     }

@@ -26,7 +26,7 @@ final class MemberLinks {
   private final Map<String, TrackedAppender> senders = new HashMap<>();
 
   /** Each member's last reply in this term or, without one, when it was first tracked. */
-  private final Map<String, Timestamp> heard = new HashMap<>();
+  private final Map<String, Timestamp> lastResponses = new HashMap<>();
 
   private long term;
 
@@ -41,16 +41,16 @@ final class MemberLinks {
     if (newTerm > term) {
       term = newTerm;
       senders.clear();
-      heard.clear();
+      lastResponses.clear();
     }
   }
 
   private Timestamp noteAnswer(String id) {
     TrackedAppender sender = senders.get(id);
     if (sender != null) {
-      sender.lastAnswer().ifPresent(time -> heard.put(id, time));
+      sender.lastAnswer().ifPresent(time -> lastResponses.put(id, time));
     }
-    return heard.computeIfAbsent(id, missed -> Timestamp.currentTime());
+    return lastResponses.computeIfAbsent(id, missed -> Timestamp.currentTime());
   }
 
   /** Returns the members' replication state in {@code leaderTerm}, by id. */

@@ -235,7 +235,7 @@ public final class RaftLogFiles {
     public void check(LongConsumer onRead) throws IOException {
       long whole;
       try (InputStream file = Files.newInputStream(path);
-          InputStream from = new BufferedInputStream(told(file, onRead), BUFFER_BYTES)) {
+          InputStream from = new BufferedInputStream(counting(file, onRead), BUFFER_BYTES)) {
         whole = copyEntries(path, first, from, OutputStream.nullOutputStream());
       } catch (FileSystemException | ClosedChannelException e) {
         throw e;
@@ -247,7 +247,7 @@ public final class RaftLogFiles {
       }
     }
 
-    private static InputStream told(InputStream file, LongConsumer onRead) {
+    private static InputStream counting(InputStream file, LongConsumer onRead) {
       return new FilterInputStream(file) {
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {

@@ -98,7 +98,7 @@ final class TrackedAppender extends GrpcLogAppender {
   private long composedCallId;
 
   /** The commit index last sent to the follower. Heartbeats repeat it in case it is lost. */
-  private volatile long toldCommitIndex = NONE;
+  private volatile long sentCommitIndex = NONE;
 
   private volatile long heldUntilNanos = Time.SYSTEM.nanoTime();
   private volatile long entriesAnsweredNanos = Time.SYSTEM.nanoTime();
@@ -257,7 +257,7 @@ final class TrackedAppender extends GrpcLogAppender {
     }
     // A heartbeat sent alongside entries has no previous log index, and so commits nothing.
     if (entries > 0 || request.hasPreviousLog()) {
-      toldCommitIndex =
+      sentCommitIndex =
           Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + entries);
     }
   }
@@ -398,7 +398,7 @@ final class TrackedAppender extends GrpcLogAppender {
   /** Whether a new commit index is due, and is all that there is to send. */
   boolean owesCommitIndex() {
     return heldUntilNanos - Time.SYSTEM.nanoTime() <= 0
-        && Math.max(toldCommitIndex, getFollower().getCommitIndex())
+        && Math.max(sentCommitIndex, getFollower().getCommitIndex())
             < getRaftLog().getLastCommittedIndex()
         && !hasAppendEntries()
         && !hasPendingDataRequests();

@@ -26,7 +26,7 @@ final class HeadNotifier {
   private final AtomicInteger waiting = new AtomicInteger();
 
   /** The Raft index of the last notification. Confined to the notifier. */
-  private long told;
+  private long notifiedIndex;
 
   HeadNotifier(LogCatalog logs, Executor workers) {
     this.logs = logs;
@@ -34,7 +34,7 @@ final class HeadNotifier {
         new SerialTask(workers) {
           @Override
           void work() {
-            tell();
+            notifyListeners();
           }
         };
   }
@@ -52,7 +52,7 @@ final class HeadNotifier {
    */
   CompletableFuture<Void> reached(String log, LogReader reader, long position) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
-    Runnable look =
+    Runnable check =
         () -> {
           try {
             if (reader.head() >= position) {
@@ -62,10 +62,10 @@ final class HeadNotifier {
             reached.completeExceptionally(e);
           }
         };
-    look.run();
+    check.run();
     if (!reached.isDone()) {
       waiting.incrementAndGet();
-      Runnable forget = follow(log, look);
+      Runnable forget = follow(log, check);
       var unused =
           reached.whenComplete(
               (done, failure) -> {
@@ -73,7 +73,7 @@ final class HeadNotifier {
                 waiting.decrementAndGet();
               });
       // The position may have been applied before the listener was registered.
-      look.run();
+      check.run();
     }
     return reached;
   }
@@ -112,15 +112,15 @@ final class HeadNotifier {
     return () -> watchers.remove(watcher);
   }
 
-  private void tell() {
+  private void notifyListeners() {
     long applied = logs.defaultLog().appliedIndex();
-    Optional<Set<String>> changed = logs.changedAfter(told);
-    told = applied;
-    changed.orElse(listeners.keySet()).forEach(this::tell);
+    Optional<Set<String>> changed = logs.changedAfter(notifiedIndex);
+    notifiedIndex = applied;
+    changed.orElse(listeners.keySet()).forEach(this::notifyListeners);
     watchers.forEach(watcher -> watcher.accept(changed));
   }
 
-  private void tell(String log) {
+  private void notifyListeners(String log) {
     listeners.getOrDefault(log, Set.of()).forEach(Runnable::run);
   }
 }

@@ -347,7 +347,7 @@ public final class LogReads implements AutoCloseable {
         log -> log.points().position(request));
   }
 
-  /** Returns the last sequence number that landed from a client's buffer. */
+  /** Returns the last sequence number that committed from a client's buffer. */
   public CompletableFuture<GetOriginResponse> origin(GetOriginRequest request, long deadlineNanos) {
     return answer(
         request.getLog(),
@@ -513,7 +513,7 @@ public final class LogReads implements AutoCloseable {
   private void sendWatchHeartbeats() {
     for (ServerStream<?> stream : streams) {
       if (stream instanceof LogWatchStream watch) {
-        watch.reassure(
+        watch.sendHeartbeat(
             checked(
                 () ->
                     defaultLog.freshness().linearizable(Time.SYSTEM.nanoTime() + IDLE.toNanos())));

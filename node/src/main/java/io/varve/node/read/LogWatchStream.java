@@ -21,13 +21,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * names; if they are too many or unknown, lists all logs again.
  */
 final class LogWatchStream extends ServerStream<WatchLogsResponse> {
-  private static final int MAX_UNTOLD = 16_384;
+  private static final int MAX_UNREPORTED = 16_384;
   private static final int MAX_PER_MESSAGE = 1_000;
 
   private final LogLists lists;
   private final ListLogsRequest firstPage;
   private final List<String> visible;
-  private final Set<String> untold = ConcurrentHashMap.newKeySet();
+  private final Set<String> unreported = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean lostTrack = new AtomicBoolean();
   private final AtomicBoolean owesHeartbeat = new AtomicBoolean();
 
@@ -51,12 +51,12 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
 
   /** Records which logs an applied entry changed; empty if unknown. */
   void changed(Optional<Set<String>> names) {
-    if (names.isEmpty() || untold.size() > MAX_UNTOLD) {
+    if (names.isEmpty() || unreported.size() > MAX_UNREPORTED) {
       lostTrack.set(true);
     } else {
-      names.get().stream().filter(this::isWatched).forEach(untold::add);
+      names.get().stream().filter(this::isWatched).forEach(unreported::add);
     }
-    if (lostTrack.get() || !untold.isEmpty()) {
+    if (lostTrack.get() || !unreported.isEmpty()) {
       schedule();
     }
   }
@@ -65,7 +65,7 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
    * Sends a heartbeat if {@code inTouch} confirms contact with the cluster; otherwise fails the
    * stream.
    */
-  void reassure(CompletableFuture<Void> inTouch) {
+  void sendHeartbeat(CompletableFuture<Void> inTouch) {
     var unused =
         inTouch.whenComplete(
             (done, failure) -> {
@@ -93,18 +93,18 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
       nextPage = Optional.of(firstPage);
     }
     WatchLogsResponse.Builder message = nextPage.map(this::list).orElseGet(this::changes);
-    boolean saysSomething =
+    boolean hasContent =
         message.getLogsCount() + message.getDroppedCount() > 0 || message.getListed();
-    if (owesHeartbeat.getAndSet(false) || saysSomething) {
+    if (owesHeartbeat.getAndSet(false) || hasContent) {
       sink().next(message.build());
     }
-    return nextPage.isPresent() || !untold.isEmpty() || lostTrack.get();
+    return nextPage.isPresent() || !unreported.isEmpty() || lostTrack.get();
   }
 
   private WatchLogsResponse.Builder list(ListLogsRequest request) {
     if (request.getAfterLog().isEmpty()) {
       lostTrack.set(false);
-      untold.clear();
+      unreported.clear();
     }
     ListLogsResponse page = lists.page(request, visible);
     nextPage =
@@ -124,8 +124,8 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
 
   private WatchLogsResponse.Builder changes() {
     WatchLogsResponse.Builder message = WatchLogsResponse.newBuilder();
-    for (String name : untold.stream().limit(MAX_PER_MESSAGE).toList()) {
-      untold.remove(name);
+    for (String name : unreported.stream().limit(MAX_PER_MESSAGE).toList()) {
+      unreported.remove(name);
       Optional<LogInfo> log = lists.info(name);
       if (log.isPresent()) {
         message.addLogs(log.get());

@@ -120,7 +120,7 @@ final class PointReads {
         .setLogIdentity(logIdentity.get())
         .setLastSequence(reader.lastSequence(request.getClientId(), request.getBufferId()))
         .setLostEvents(reader.lostEvents(request.getClientId(), request.getBufferId()))
-        // Reread the head, to cover a sequence number that landed meanwhile.
+        // Reread the head, to cover a sequence number that committed meanwhile.
         .setHead(Math.max(head, reader.head()))
         .build();
   }

@@ -176,7 +176,8 @@ final class ReadPages {
       maxBytes -= cached.size();
     }
     ServerStream.Batch batch =
-        new ServerStream.Batch(options.batchEvents() - page.size(), maxBytes, range.tellsMissing());
+        new ServerStream.Batch(
+            options.batchEvents() - page.size(), maxBytes, range.sendsGapMarkers());
     boolean searching = false;
     int leftOut = 0;
     while (!batch.isFull() && left > 0 && !exhausted && leftOut < options.checkpointPositions()) {

@@ -19,7 +19,7 @@ record ReadRange(
     long from,
     boolean byVersion,
     long limit,
-    boolean tellsMissing) {
+    boolean sendsGapMarkers) {
 
   /** Parses a request; throws an {@link ErrorException} if it is malformed. */
   static ReadRange of(ReadRequest request, Selections selections) {
@@ -44,13 +44,13 @@ record ReadRange(
 
   /** The same read, from another position. */
   ReadRange fromPosition(long position) {
-    return new ReadRange(selection, direction, position, false, limit, tellsMissing);
+    return new ReadRange(selection, direction, position, false, limit, sendsGapMarkers);
   }
 
   /** The same forward read, from the end of its history. */
   ReadRange after(History history) {
     return selection instanceof Selection.OneSource
-        ? new ReadRange(selection, direction, history.size() + 1L, true, limit, tellsMissing)
+        ? new ReadRange(selection, direction, history.size() + 1L, true, limit, sendsGapMarkers)
         : fromPosition(history.upTo() + 1);
   }
 

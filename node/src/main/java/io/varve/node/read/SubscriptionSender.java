@@ -29,7 +29,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   final String subscriber;
 
   private final Selection selection;
-  private final boolean tellsMissing;
+  private final boolean sendsGapMarkers;
   private final LogReader reader;
   private final RecentEvents window;
   private final Supplier<ByteString> logIdentity;
@@ -44,10 +44,10 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   private volatile long sentUpTo;
 
   /** The last position sent in an event, checkpoint or caught-up message. */
-  private long told;
+  private long reportedUpTo;
 
-  private long toldAtNanos = Time.SYSTEM.nanoTime();
-  private boolean toldCaughtUp;
+  private long reportedNanos = Time.SYSTEM.nanoTime();
+  private boolean caughtUpSent;
 
   /** Whether the filter has skipped positions not yet reported to the caller. */
   private volatile boolean owesCheckpoint;
@@ -58,7 +58,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
       String subscriber,
       Runnable whenOver,
       Selection selection,
-      boolean tellsMissing,
+      boolean sendsGapMarkers,
       LogReader reader,
       RecentEvents window,
       Supplier<ByteString> logIdentity,
@@ -67,7 +67,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
     super(workers, reader, sink, whenOver);
     this.subscriber = subscriber;
     this.selection = selection;
-    this.tellsMissing = tellsMissing;
+    this.sendsGapMarkers = sendsGapMarkers;
     this.reader = reader;
     this.window = window;
     this.logIdentity = logIdentity;
@@ -78,7 +78,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   /** Begins to send the events after a position. */
   void startAfter(long position) {
     upTo = position;
-    told = position;
+    reportedUpTo = position;
     sentUpTo = position;
     start();
   }
@@ -114,7 +114,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
     }
     Optional<List<StoredEvent>> recent = window.after(upTo, options.batchEvents());
     if (recent.isEmpty()) {
-      toldCaughtUp = false;
+      caughtUpSent = false;
       cursor().hold(selection.open(reader, upTo + 1, Direction.FORWARD));
       return true;
     }
@@ -168,40 +168,40 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   }
 
   private boolean atTheHead() {
-    if (!toldCaughtUp) {
-      toldCaughtUp = true;
-      tell(notice().setCaughtUp(CaughtUp.newBuilder().setPosition(upTo)).build());
+    if (!caughtUpSent) {
+      caughtUpSent = true;
+      sendNotice(notice().setCaughtUp(CaughtUp.newBuilder().setPosition(upTo)).build());
       return true;
     }
-    if (upTo > told
-        && Time.SYSTEM.nanoTime() - toldAtNanos > options.checkpointInterval().toNanos()) {
+    if (upTo > reportedUpTo
+        && Time.SYSTEM.nanoTime() - reportedNanos > options.checkpointInterval().toNanos()) {
       checkpoint();
     }
-    owesCheckpoint = upTo > told;
+    owesCheckpoint = upTo > reportedUpTo;
     return false;
   }
 
   private void send(Batch batch) {
     if (!batch.isEmpty()) {
       sent.accept(batch.events().size());
-      tell(
+      sendNotice(
           notice()
               .setUnknownFields(
                   Events.asBatch(SubscribeResponse.BATCH_FIELD_NUMBER, batch.events()))
               .build());
-      told = batch.events().get(batch.events().size() - 1).position();
-    } else if (upTo - told >= options.checkpointPositions()) {
+      reportedUpTo = batch.events().get(batch.events().size() - 1).position();
+    } else if (upTo - reportedUpTo >= options.checkpointPositions()) {
       checkpoint();
     }
   }
 
   private void checkpoint() {
-    tell(notice().setCheckpoint(Checkpoint.newBuilder().setPosition(upTo)).build());
+    sendNotice(notice().setCheckpoint(Checkpoint.newBuilder().setPosition(upTo)).build());
   }
 
-  private void tell(SubscribeResponse message) {
-    told = upTo;
-    toldAtNanos = Time.SYSTEM.nanoTime();
+  private void sendNotice(SubscribeResponse message) {
+    reportedUpTo = upTo;
+    reportedNanos = Time.SYSTEM.nanoTime();
     sink().next(message);
   }
 
@@ -210,6 +210,6 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   }
 
   private Batch batch() {
-    return new Batch(options.subscriptionEvents(), options.subscriptionBytes(), tellsMissing);
+    return new Batch(options.subscriptionEvents(), options.subscriptionBytes(), sendsGapMarkers);
   }
 }

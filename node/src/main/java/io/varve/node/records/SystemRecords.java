@@ -155,7 +155,7 @@ public final class SystemRecords<T> {
     return NewEvent.newBuilder().setSource(source).setType(type);
   }
 
-  /** Builds an append that lands only if the source is still at {@code version}. */
+  /** Builds an append that commits only if the source is still at {@code version}. */
   public Append.Builder fenced(long version, List<NewEvent> events) {
     Append.Builder append = Append.newBuilder().addAllEvents(events);
     append.addConditionsBuilder().getExpectedVersionBuilder().setSource(source).setExactly(version);

@@ -79,7 +79,7 @@ public final class RetentionJob implements AutoCloseable {
   // Confined to the job's thread.
   private long rulesVersion;
   private long dueNanos;
-  private long stintBegan;
+  private long sliceStartNanos;
   private long seenIndex;
   private long workedNanos;
   private long roundBegan;
@@ -179,7 +179,7 @@ public final class RetentionJob implements AutoCloseable {
 
   /** Returns the time spent scanning, less the time spent expiring. */
   private Duration round(Instant now) {
-    stintBegan = job.nanoTime();
+    sliceStartNanos = job.nanoTime();
     seenIndex = leader.defaultLog().appliedIndex();
     workedNanos = 0;
     Map<String, List<Rule>> rules = new LinkedHashMap<>(RuleRecords.all(leader.defaultLog()));
@@ -265,7 +265,7 @@ public final class RetentionJob implements AutoCloseable {
   }
 
   private void rest(BooleanSupplier aheadOfAppends) {
-    long worked = job.nanoTime() - stintBegan;
+    long worked = job.nanoTime() - sliceStartNanos;
     if (worked < STINT_NANOS) {
       return;
     }
@@ -275,7 +275,7 @@ public final class RetentionJob implements AutoCloseable {
     seenIndex = leader.defaultLog().appliedIndex();
     boolean yields = othersAppend && aheadOfAppends.getAsBoolean();
     job.sleep(Duration.ofNanos(yields ? worked * REST_BESIDE_APPENDS : 0));
-    stintBegan = job.nanoTime();
+    sliceStartNanos = job.nanoTime();
   }
 
   private void requireCurrent() {

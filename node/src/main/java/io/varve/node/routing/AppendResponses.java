@@ -52,7 +52,7 @@ final class AppendResponses {
   /** Converts the response to a forwarded append. */
   RouteResult of(AppendStreamResponse response) {
     if (response.hasAppended()) {
-      return new Answered(response, Effect.LANDED);
+      return new Answered(response, Effect.COMMITTED);
     }
     if (response.hasError()) {
       ErrorCode code = response.getError().getCode();
@@ -66,7 +66,7 @@ final class AppendResponses {
     return new Answered(response, Effect.NONE);
   }
 
-  /** Builds an error for an append that definitely did not land. */
+  /** Builds an error for an append that definitely did not commit. */
   Answered error(Error error) {
     return new Answered(response().setError(error).build(), Effect.NONE);
   }
@@ -75,7 +75,7 @@ final class AppendResponses {
     return error(Errors.of(code, message));
   }
 
-  /** Builds an error for an append that may have landed or may still land. */
+  /** Builds an error for an append that may have committed or may still commit. */
   Answered unknown(String message) {
     return new Answered(
         response().setError(Errors.of(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN, message)).build(),
@@ -101,7 +101,7 @@ final class AppendResponses {
   private Answered decided(AppendOutcome outcome) {
     if (outcome instanceof AppendOutcome.Appended appended) {
       return new Answered(
-          response().setAppended(Outcomes.message(appended)).build(), Effect.LANDED);
+          response().setAppended(Outcomes.message(appended)).build(), Effect.COMMITTED);
     }
     if (outcome instanceof AppendOutcome.Conflict conflict) {
       return new Answered(response().setConflict(Outcomes.message(conflict)).build(), Effect.NONE);

@@ -315,7 +315,7 @@ public final class AppendSession implements RouteFactory.Results {
 
   /**
    * Handles returned appends. Withdraws or awaits all appends in flight, then queues the returned
-   * ones for retry, unless a later one may have landed: a retry would then break the caller's
+   * ones for retry, unless a later one may have committed: a retry would then break the caller's
    * order.
    */
   private void requeueReturned() {

@@ -19,7 +19,7 @@ sealed interface RouteResult {
   /** What an answered append did to the log. */
   enum Effect {
     NONE,
-    LANDED,
+    COMMITTED,
     UNKNOWN
   }
 }

@@ -82,7 +82,7 @@ final class Slot {
     return isOut() && attempt instanceof ForwardStream;
   }
 
-  /** Tries to withdraw the append; true if it definitely will not land. */
+  /** Tries to withdraw the append; true if it definitely will not commit. */
   boolean withdraw() {
     return attempt == null || attempt.withdraw();
   }
@@ -95,7 +95,7 @@ final class Slot {
 
   /** One dispatch of an append. */
   interface Attempt {
-    /** Tries to withdraw the append; true if it definitely will not land. */
+    /** Tries to withdraw the append; true if it definitely will not commit. */
     boolean withdraw();
   }
 }

@@ -81,7 +81,7 @@ public final class SchemaGuard implements AppendCheck {
       }
       if (steps > MAX_STEPS) {
         failed++;
-        // Object to the first event: if it has already landed, the rest may fit the limit.
+        // Object to the first event: if it has already committed, the rest may fit the limit.
         rejection = refuses ? rejection(fromEvent, TOO_COSTLY, List.of()) : Optional.empty();
         break;
       }

@@ -64,7 +64,7 @@ public final class NodeTls {
   public ReloadingTrustManager nodes() {
     return anybody
         .except(this::lacksNodeName)
-        .telling(why -> LOG.warn("Refused as a node: {}", why));
+        .onRejection(why -> LOG.warn("Refused as a node: {}", why));
   }
 
   /**

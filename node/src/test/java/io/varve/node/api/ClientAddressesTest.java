@@ -21,12 +21,12 @@ class ClientAddressesTest {
           0 10.0.0.1:4520,[fd00::a:1]:45 | 0 10.0.0.1:4520,[fd00::a:1]:45
           ''                             | ''
           """)
-  void domainIsAppendedOnlyToUnqualifiedLocalHostNames(String configured, String told) {
+  void domainIsAppendedOnlyToUnqualifiedLocalHostNames(String configured, String advertised) {
     for (String own : List.of("a-1.nodes", "a-1.nodes.shop.svc")) {
-      assertThat(new ClientAddresses("shop.svc", own, Optional.empty()).told(configured))
-          .isEqualTo(told);
+      assertThat(new ClientAddresses("shop.svc", own, Optional.empty()).advertised(configured))
+          .isEqualTo(advertised);
     }
-    assertThat(new ClientAddresses("", "a", Optional.empty()).told(configured))
+    assertThat(new ClientAddresses("", "a", Optional.empty()).advertised(configured))
         .isEqualTo(configured);
   }
 }

@@ -62,7 +62,7 @@ final class SimulatedProcess {
                 cluster.time().random(),
                 this::halt),
             Optional.ofNullable(disk.identity));
-    damage.tell(waits::wake);
+    damage.onDamage(waits::wake);
     waits.begin(formation::run);
     watch();
   }

@@ -120,7 +120,7 @@ final class SimulatedLeader implements Replicator {
     }
 
     private void send(ConsumeRequest.Builder request) {
-      if (!node.attempt(() -> node.coordinator.hear(worker, request.build()))) {
+      if (!node.attempt(() -> node.coordinator.onRequest(worker, request.build()))) {
         worker.fail(UNAVAILABLE);
       }
     }

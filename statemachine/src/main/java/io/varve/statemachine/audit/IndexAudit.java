@@ -146,7 +146,7 @@ final class IndexAudit {
   /**
    * Checks that every origin has a unique number and the correct last sequence number.
    *
-   * @param inUse the number of origins with sequence numbers that landed
+   * @param inUse the number of origins with sequence numbers that committed
    */
   void origins(long inUse) {
     Numbers numbers = new Numbers("origins");

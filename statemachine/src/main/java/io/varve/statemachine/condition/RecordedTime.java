@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * The recorded time that an append's events get if they land: the current time, or one imported
+ * The recorded time that an append's events get if they commit: the current time, or one imported
  * from another log.
  *
  * @param micros microseconds since the epoch

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides one append after the other: structure, then append id or origin, then the mark of a
- * reaction, then conditions, and only then its events land. An append that does not land changes
- * nothing.
+ * reaction, then conditions, and only then its events commit. An append that does not commit
+ * changes nothing.
  */
 final class AppendDecision {
 
@@ -83,8 +83,10 @@ final class AppendDecision {
     if (settings.isEmpty()) {
       return NOT_FOUNDED;
     }
-    if (plain.read(bytes) && !log.fields().mayRefuse(bytes.size()) && plainLands(settings.get())) {
-      return landPlain(recordedMicros);
+    if (plain.read(bytes)
+        && !log.fields().mayRefuse(bytes.size())
+        && plainCommits(settings.get())) {
+      return commitPlain(recordedMicros);
     }
     Append append = bytes.parse();
     if (!Capability.INDEXES.isIn(log.formatLevel()) && FieldFilters.hasFields(append)) {
@@ -101,14 +103,14 @@ final class AppendDecision {
    * The fast path, which avoids parsing. It never refuses: an append that fails here is decided
    * again on the general path.
    */
-  private boolean plainLands(LogSettings settings) {
+  private boolean plainCommits(LogSettings settings) {
     return (!plain.hasId()
             || memory.isNew(
                 plain.idHigh(), plain.idLow(), plain.knownPosition(), settings.dedupWindow()))
         && plain.holdsIn(log);
   }
 
-  private Appended landPlain(long stampMicros) {
+  private Appended commitPlain(long stampMicros) {
     Appended appended =
         log.append(encoded, RecordedTime.now(stampMicros, log.recordedMicros()).micros());
     if (plain.hasId()) {

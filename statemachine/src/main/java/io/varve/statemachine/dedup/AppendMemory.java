@@ -78,12 +78,12 @@ public final class AppendMemory {
     return Optional.empty();
   }
 
-  /** Remembers an append that landed. */
+  /** Remembers an append that committed. */
   public void remember(AppendId id, Appended appended, EncodedEvents events) {
     remember(high(id.getId()), low(id.getId()), appended, events);
   }
 
-  /** Remembers an append that landed, given the two halves of its id. */
+  /** Remembers an append that committed, given the two halves of its id. */
   public void remember(long idHigh, long idLow, Appended appended, EncodedEvents events) {
     int count = (int) (appended.lastPosition() - appended.firstPosition() + 1);
     AppendRow row =
@@ -106,7 +106,7 @@ public final class AppendMemory {
           "append.append_id.id",
           "this append id was used at position " + row.firstPosition() + " for other events");
     }
-    return row.originalAnswer(log::landing);
+    return row.originalAnswer(log::location);
   }
 
   private static long high(ByteString id) {

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deduplicates origin runs. Sequence numbers that have landed are compared and skipped, and the
- * rest land. A run that leaves a gap or differs from the stored events is refused entirely.
+ * Deduplicates origin runs. Sequence numbers that have committed are compared and skipped, and the
+ * rest commit. A run that leaves a gap or differs from the stored events is refused entirely.
  * Sequence numbers are remembered forever. Not thread-safe.
  */
 public final class OriginMemory {
@@ -52,20 +52,21 @@ public final class OriginMemory {
     boolean more = run.next();
     for (; more && run.number() <= last; more = run.next()) {
       long position = known.position(run.number());
-      StoredEvent landed = position > 0 ? log.event(position) : null;
-      boolean gone = position == StagedOrigin.EXPIRED || (landed != null && landed.isErased());
+      StoredEvent committed = position > 0 ? log.event(position) : null;
+      boolean gone =
+          position == StagedOrigin.EXPIRED || (committed != null && committed.isErased());
       boolean same =
           run.isVoid()
               ? position == 0
               : gone
-                  || (landed != null
-                      && (encoded.isIn(landed, run.event())
-                          || isSameIntent(landed, append.getEvents(run.event()))));
+                  || (committed != null
+                      && (encoded.isIn(committed, run.event())
+                          || isSameIntent(committed, append.getEvents(run.event()))));
       if (!same) {
         return diverged(run, position);
       }
       uncompared |= gone;
-      recordedBefore = landed == null ? recordedBefore : landed.recordedMicros();
+      recordedBefore = committed == null ? recordedBefore : committed.recordedMicros();
       positions.add(position);
     }
     if (uncompared) {
@@ -79,7 +80,7 @@ public final class OriginMemory {
     if (refused.isPresent()) {
       return refused.get();
     }
-    Appended appended = land(append, encoded, recorded.micros(), known, run, positions);
+    Appended appended = commit(append, encoded, recorded.micros(), known, run, positions);
     return new Appended(
         appended.firstPosition(),
         appended.lastPosition(),
@@ -94,13 +95,13 @@ public final class OriginMemory {
    * The gateway writes the client's rights into an intent, and they may change between two
    * attempts.
    */
-  private boolean isSameIntent(StoredEvent landed, NewEvent again) {
-    return Intents.areIn(landed.source())
+  private boolean isSameIntent(StoredEvent committed, NewEvent again) {
+    return Intents.areIn(committed.source())
         && Capability.INTENTS.isIn(log.formatLevel())
-        && landed.source().equals(again.getSource())
-        && landed.id().equals(again.getId())
-        && landed.type().equals(again.getType())
-        && landed.data().equals(again.getData());
+        && committed.source().equals(again.getSource())
+        && committed.id().equals(again.getId())
+        && committed.type().equals(again.getType())
+        && committed.data().equals(again.getData());
   }
 
   private static Refused gap(Origin origin, long expected) {
@@ -116,7 +117,7 @@ public final class OriginMemory {
   }
 
   private static Refused diverged(OriginRun run, long position) {
-    String landed =
+    String committed =
         position == 0
             ? "a void"
             : position == StagedOrigin.EXPIRED
@@ -125,7 +126,7 @@ public final class OriginMemory {
     return new Refused(
         Refusal.ORIGIN_DIVERGED,
         run.field(),
-        "number " + run.number() + " of this origin was already committed as " + landed);
+        "number " + run.number() + " of this origin was already committed as " + committed);
   }
 
   /**
@@ -144,7 +145,7 @@ public final class OriginMemory {
   }
 
   /** Appends the run from its current sequence number on, and adds to {@code positions}. */
-  private Appended land(
+  private Appended commit(
       Append append,
       EncodedEvents encoded,
       long recordedMicros,
@@ -154,18 +155,18 @@ public final class OriginMemory {
     int firstEvent = run.event();
     int events = append.getEventsCount() - firstEvent;
     long[] sequences = new long[events];
-    long[] landing = new long[run.length() - positions.size()];
+    long[] newPositions = new long[run.length() - positions.size()];
     long position = log.head();
-    for (int i = 0; i < landing.length; i++) {
+    for (int i = 0; i < newPositions.length; i++) {
       if (!run.isVoid()) {
         sequences[run.event() - firstEvent] = run.number();
-        landing[i] = ++position;
+        newPositions[i] = ++position;
       }
-      positions.add(landing[i]);
+      positions.add(newPositions[i]);
       run.next();
     }
     Appended appended = log.append(encoded, firstEvent, recordedMicros, known, sequences);
-    log.take(known, landing);
+    log.take(known, newPositions);
     return appended;
   }
 }

@@ -75,14 +75,14 @@ final class Generations implements AutoCloseable {
   <T> T read(Function<StoreCore, T> query) {
     Generation generation = acquire();
     try {
-      return telling(generation, () -> query.apply(generation.core));
+      return reportingDamage(generation, () -> query.apply(generation.core));
     } finally {
       generation.release();
     }
   }
 
   /** Runs a read, and reports corruption to the listener. */
-  private <T> T telling(Generation generation, Supplier<T> read) {
+  private <T> T reportingDamage(Generation generation, Supplier<T> read) {
     try {
       return read.get();
     } catch (CorruptStoreException e) {
@@ -96,7 +96,8 @@ final class Generations implements AutoCloseable {
   EventCursor open(Function<StoreCore, EventCursor> query) {
     Generation generation = acquire();
     try {
-      return new HoldingCursor(telling(generation, () -> query.apply(generation.core)), generation);
+      return new HoldingCursor(
+          reportingDamage(generation, () -> query.apply(generation.core)), generation);
     } catch (RuntimeException | Error e) {
       generation.release();
       throw e;
@@ -159,12 +160,12 @@ final class Generations implements AutoCloseable {
 
     @Override
     public Optional<StoredEvent> next() {
-      return telling(generation, cursor::next);
+      return reportingDamage(generation, cursor::next);
     }
 
     @Override
     public boolean look() {
-      return telling(generation, cursor::look);
+      return reportingDamage(generation, cursor::look);
     }
 
     @Override

@@ -7,11 +7,11 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.column.AppendIdsColumn;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
+import io.varve.statemachine.store.column.EventLocation;
 import io.varve.statemachine.store.column.EventsColumn;
+import io.varve.statemachine.store.column.ExpiredLocationsColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.IndexesColumn;
-import io.varve.statemachine.store.column.Landing;
-import io.varve.statemachine.store.column.LandingsColumn;
 import io.varve.statemachine.store.column.LatestColumn;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.MarksColumn;
@@ -49,7 +49,7 @@ public record LogColumns(
     MetaColumn meta,
     RemovalsColumn gone,
     MarksColumn marks,
-    LandingsColumn landings,
+    ExpiredLocationsColumn locations,
     TimersColumn timers,
     IndexesColumn indexes) {
 
@@ -68,7 +68,7 @@ public record LogColumns(
         new MetaColumn(families.get(MetaColumn.NAME), number),
         new RemovalsColumn(families.get(MetaColumn.NAME), number),
         new MarksColumn(families.get(MetaColumn.NAME), number),
-        new LandingsColumn(families.get(AppendsColumn.NAME), number),
+        new ExpiredLocationsColumn(families.get(AppendsColumn.NAME), number),
         new TimersColumn(families.get(MetaColumn.NAME), number),
         new IndexesColumn(families.get(MetaColumn.NAME), number));
   }
@@ -130,10 +130,13 @@ public record LogColumns(
     }
   }
 
-  /** The landing at a position; empty if the event has expired and its append is forgotten. */
-  public Optional<Landing> landing(long position) {
+  /**
+   * The location of the event at a position; empty if the event has expired and its append is
+   * forgotten.
+   */
+  public Optional<EventLocation> location(long position) {
     return event(position) instanceof StoredEvent event
-        ? Optional.of(Landing.of(event))
-        : landings.find(position, store.listReads());
+        ? Optional.of(EventLocation.of(event))
+        : locations.find(position, store.listReads());
   }
 }

@@ -4,7 +4,7 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
-import io.varve.statemachine.store.column.LandingsColumn;
+import io.varve.statemachine.store.column.ExpiredLocationsColumn;
 import io.varve.statemachine.store.column.MetaColumn;
 import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.column.OriginName;
@@ -36,7 +36,7 @@ enum LogSection {
     return switch (this) {
       case EVENTS -> log.events();
       case APPENDS -> log.appends();
-      case LANDINGS -> log.landings();
+      case LANDINGS -> log.locations();
       case APPEND_IDS -> log.appendIds();
       case SOURCES -> log.sources();
       case NAMES -> log.names();
@@ -74,7 +74,7 @@ enum LogSection {
       case APPENDS ->
           key.length == Long.BYTES
               && AppendsColumn.decode(key, value).stream().allMatch(append -> append.count() > 0);
-      case LANDINGS -> key.length == Long.BYTES && !LandingsColumn.decode(value).isEmpty();
+      case LANDINGS -> key.length == Long.BYTES && !ExpiredLocationsColumn.decode(value).isEmpty();
       case APPEND_IDS -> key.length == 2 * Long.BYTES && isNumber;
       case SOURCES -> key.length > 0 && isNumber && startsWithList;
       case NAMES -> !NamesColumn.label(key).value().isEmpty() && isNumber && startsWithList;

@@ -521,7 +521,7 @@ public final class StoreContents implements AutoCloseable {
   /** The position of a key's newest event in a source, which is given by number. */
   public record LatestRow(long source, String key, long position) {}
 
-  /** An origin's ids, its number, and the last sequence number that landed. */
+  /** An origin's ids, its number, and the last sequence number that committed. */
   public record OriginRow(String client, String buffer, long number, long last) {}
 
   /** The position of an origin's sequence number; 0 for a void. */

@@ -98,13 +98,13 @@ class LogModel {
   record Numbered(long number, Optional<NewEvent> event, String field) {}
 
   /** A committed append that has an id. */
-  record Landed(ByteString id, List<NewEvent> events, Appended answer) {}
+  record Committed(ByteString id, List<NewEvent> events, Appended answer) {}
 
   private boolean founded;
   private ByteString logIdentity = ByteString.EMPTY;
   private long dedupWindow;
   private final List<StoredEvent> events = new ArrayList<>();
-  private final List<Landed> committed = new ArrayList<>();
+  private final List<Committed> committed = new ArrayList<>();
 
   /** Each buffer's committed sequence numbers, from 1. */
   private final Map<Buffer, List<Taken>> taken = new LinkedHashMap<>();
@@ -577,7 +577,7 @@ class LogModel {
 
   /** Returns the outcome if the append id alone decides it. Checked before any condition. */
   protected Optional<AppendOutcome> decideById(Append append) {
-    for (Landed earlier : committed) {
+    for (Committed earlier : committed) {
       if (earlier.id().equals(append.getAppendId().getId()) && remembered(earlier)) {
         return Optional.of(
             sameEvents(earlier, append)
@@ -596,7 +596,7 @@ class LogModel {
   }
 
   /** An id is remembered while its first position is greater than head − N. */
-  protected boolean remembered(Landed earlier) {
+  protected boolean remembered(Committed earlier) {
     return earlier.answer().firstPosition() > head() - dedupWindow;
   }
 
@@ -606,12 +606,12 @@ class LogModel {
   }
 
   /** Deduplication compares events and ignores conditions. */
-  protected boolean sameEvents(Landed earlier, Append append) {
+  protected boolean sameEvents(Committed earlier, Append append) {
     return earlier.events().equals(append.getEventsList()) || isGone(earlier.answer());
   }
 
   /** Returns the original result, marked as replayed. */
-  protected Appended replayed(Landed earlier) {
+  protected Appended replayed(Committed earlier) {
     Appended original = earlier.answer();
     return new Appended(
         original.firstPosition(),
@@ -746,7 +746,7 @@ class LogModel {
     long first = last - append.getEventsCount() + 1;
     Appended answer = new Appended(first, last, touched, recordedMicros, false);
     if (append.hasAppendId()) {
-      committed.add(new Landed(append.getAppendId().getId(), append.getEventsList(), answer));
+      committed.add(new Committed(append.getAppendId().getId(), append.getEventsList(), answer));
     }
     return answer;
   }
@@ -880,7 +880,7 @@ class LogModel {
   }
 
   /** Returns all committed appends with an id, oldest first, even outside the dedup window. */
-  protected final List<Landed> committed() {
+  protected final List<Committed> committed() {
     return committed;
   }
 
@@ -897,7 +897,7 @@ class LogModel {
 
   /** Returns an append's original result, marked as replayed, within the dedup window. */
   final Optional<Appended> findAppend(ByteString id) {
-    for (Landed earlier : committed) {
+    for (Committed earlier : committed) {
       if (earlier.id().equals(id) && remembered(earlier)) {
         return Optional.of(replayed(earlier));
       }

@@ -57,8 +57,8 @@ enum Mutant {
   DIVERGENCE_IS_SKIPPED(Model.DivergenceIsSkipped::new),
   DIVERGENCE_GOES_BY_TYPE(Model.DivergenceGoesByType::new),
   VOIDS_EQUAL_EVENTS(Model.VoidsEqualEvents::new),
-  DIVERGED_RUNS_LAND_THEIR_REST(Model.DivergedRunsLandTheirRest::new),
-  RUNS_LAND_AGAIN(Model.RunsLandAgain::new),
+  DIVERGED_RUNS_LAND_THEIR_REST(Model.DivergedRunsCommitTheirRest::new),
+  RUNS_LAND_AGAIN(Model.RunsCommitAgain::new),
   OVERLAPPING_RUNS_ARE_ONLY_SKIPPED(Model.OverlappingRunsAreOnlySkipped::new),
   ORIGINS_ARE_FORGOTTEN(Model.OriginsAreForgotten::new),
   BUFFERS_ARE_ONE(Model.BuffersAreOne::new),
@@ -96,7 +96,7 @@ enum Mutant {
       }
 
       @Override
-      protected boolean remembered(Landed earlier) {
+      protected boolean remembered(Committed earlier) {
         return earlier.answer().firstPosition() >= head() - dedupWindow();
       }
     }
@@ -107,7 +107,7 @@ enum Mutant {
       }
 
       @Override
-      protected boolean remembered(Landed earlier) {
+      protected boolean remembered(Committed earlier) {
         return earlier.answer().firstPosition() > head() - dedupWindow() + 1;
       }
     }
@@ -151,7 +151,7 @@ enum Mutant {
       }
 
       @Override
-      protected boolean sameEvents(Landed earlier, Append append) {
+      protected boolean sameEvents(Committed earlier, Append append) {
         return true;
       }
     }
@@ -174,7 +174,7 @@ enum Mutant {
       }
 
       @Override
-      protected Appended replayed(Landed earlier) {
+      protected Appended replayed(Committed earlier) {
         Appended a = super.replayed(earlier);
         List<SourceVersion> now =
             a.versions().stream()
@@ -196,7 +196,7 @@ enum Mutant {
         if (append.hasAppendId() && outcome.filter(o -> o instanceof Conflict).isPresent()) {
           committed()
               .add(
-                  new Landed(
+                  new Committed(
                       append.getAppendId().getId(),
                       append.getEventsList(),
                       new Appended(head(), head(), List.of(), recordedMicros(), false)));
@@ -501,8 +501,8 @@ enum Mutant {
       }
     }
 
-    private static final class DivergedRunsLandTheirRest extends Model {
-      DivergedRunsLandTheirRest(LogModel state) {
+    private static final class DivergedRunsCommitTheirRest extends Model {
+      DivergedRunsCommitTheirRest(LogModel state) {
         super(state);
       }
 
@@ -523,8 +523,8 @@ enum Mutant {
       }
     }
 
-    private static final class RunsLandAgain extends Model {
-      RunsLandAgain(LogModel state) {
+    private static final class RunsCommitAgain extends Model {
+      RunsCommitAgain(LogModel state) {
         super(state);
       }
 

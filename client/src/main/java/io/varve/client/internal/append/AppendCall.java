@@ -73,7 +73,7 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
     return answeredAny;
   }
 
-  /** Whether the node closed the call with OK, so that no unanswered append has landed. */
+  /** Whether the node closed the call with OK, so that no unanswered append has committed. */
   boolean endedNormally() {
     return endedNormally;
   }

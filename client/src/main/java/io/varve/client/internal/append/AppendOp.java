@@ -68,9 +68,9 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
 
   /**
    * Whether an attempt had an unknown outcome. If so, only a definite response to a later attempt
-   * can show that the append did not land.
+   * can show that the append did not commit.
    */
-  boolean maybeLanded;
+  boolean maybeCommitted;
 
   /** Why the last attempt failed. */
   @Nullable Failure lastFailure;

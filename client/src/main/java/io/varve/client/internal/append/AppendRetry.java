@@ -18,7 +18,7 @@ final class AppendRetry {
   enum Next {
     /** Retry with the same identity. */
     SEND_AGAIN,
-    /** Another attempt, under a new append id: nothing can have landed under the old one. */
+    /** Another attempt, under a new append id: nothing can have committed under the old one. */
     SEND_AGAIN_RENAMED,
     /** No further attempt. */
     GIVE_UP
@@ -35,7 +35,7 @@ final class AppendRetry {
       AppendOp op, Failure failure, boolean isBehindOneOfItsBuffer, int maxAttempts) {
     if (failure.exception() instanceof FateUnknownException
         && op.naming == AppendOp.Naming.AUTOMATIC
-        && !op.maybeLanded) {
+        && !op.maybeCommitted) {
       // Our known head was older than the deduplication window, because the client idled while
       // others appended. Every attempt definitely appended nothing, so a new id is safe.
       return Next.SEND_AGAIN_RENAMED;
@@ -69,12 +69,12 @@ final class AppendRetry {
    */
   static VarveException givenUp(AppendOp op, VarveException cause) {
     // These errors are definite for this attempt. That suffices for a buffer's run, because events
-    // that have landed are skipped when it is resent.
+    // that have committed are skipped when it is resent.
     boolean certain =
         cause instanceof FateUnknownException
             || cause instanceof SequenceGapException
             || cause instanceof OriginDivergedException;
-    if (!op.maybeLanded || certain) {
+    if (!op.maybeCommitted || certain) {
       return cause;
     }
     boolean asIs = cause instanceof OutcomeUnknownException || cause instanceof InternalException;
@@ -91,7 +91,7 @@ final class AppendRetry {
     Failure last = op.lastFailure == null ? trouble : op.lastFailure;
     VarveException cause = last == null ? null : last.exception();
     String why = cause == null ? "" : ": " + cause.getMessage();
-    if (op.maybeLanded) {
+    if (op.maybeCommitted) {
       return op.outcomeUnknown(
           "no answer within the deadline" + (cause == null ? "" : ": " + ofOneAttempt(cause)),
           cause);
@@ -104,7 +104,7 @@ final class AppendRetry {
         : new UnavailableException("not appended within the deadline" + why, cause);
   }
 
-  /** Strips the node's "nothing was appended", because an earlier attempt may have landed. */
+  /** Strips the node's "nothing was appended", because an earlier attempt may have committed. */
   private static String ofOneAttempt(VarveException failure) {
     return String.valueOf(failure.getMessage()).replace("; nothing was appended", "");
   }

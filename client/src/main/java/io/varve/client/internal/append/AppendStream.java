@@ -19,7 +19,7 @@ final class AppendStream {
     /** Called with the response to the oldest in-flight append. */
     void answered(AppendStreamResponse response);
 
-    /** Called when the stream ends. Unanswered appends may or may not have landed. */
+    /** Called when the stream ends. Unanswered appends may or may not have committed. */
     void ended(AppendStream stream, Failure failure);
   }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * {@link AppendRetry} decides on retries, and {@link AppendResults} completes the futures. No newer
  * append is sent while a retry is pending.
  *
- * <p>An append sent without a definite response is {@code maybeLanded} until a later attempt is
+ * <p>An append sent without a definite response is {@code maybeCommitted} until a later attempt is
  * answered. It never fails as "not appended".
  *
  * <table>
@@ -102,7 +102,7 @@ public final class Appender implements AppendStream.Owner {
 
   // The append thread only.
   private final UuidSource uuids = new UuidSource();
-  private final AppendQueues line;
+  private final AppendQueues queues;
   private final AppendResults results;
   private final AppendChannel channel;
   private final Alarm alarm;
@@ -157,7 +157,7 @@ public final class Appender implements AppendStream.Owner {
     this.clock = network.clock();
     this.completions = completions;
     this.thread = network.appendThread();
-    this.line = new AppendQueues(settings.appendWindow(), MAX_SENT_BYTES);
+    this.queues = new AppendQueues(settings.appendWindow(), MAX_SENT_BYTES);
     OpenAppends open =
         new OpenAppends(
             settings.appendWindow() + settings.appendQueue(), MAX_SENT_BYTES + MAX_QUEUED_BYTES);
@@ -206,7 +206,7 @@ public final class Appender implements AppendStream.Owner {
    */
   public void restIfIdle() {
     boolean idle =
-        !used && line.sent().isEmpty() && line.waiting().isEmpty() && line.again().isEmpty();
+        !used && queues.sent().isEmpty() && queues.waiting().isEmpty() && queues.again().isEmpty();
     used = false;
     if (idle && state == State.OPEN && stream != null && !draining && pause == null) {
       stream.abandon("idle");
@@ -254,7 +254,7 @@ public final class Appender implements AppendStream.Owner {
         results.fail(op, new ClientClosedException("the client is closed"));
       } else {
         used = true;
-        line.waiting().add(op);
+        queues.waiting().add(op);
         alarm.ringBy(op.deadlineNanos);
       }
     }
@@ -266,7 +266,7 @@ public final class Appender implements AppendStream.Owner {
     switch (state) {
       case IDLE -> {
         connecting.removeIf(CompletableFuture::isDone);
-        if (!line.waiting().isEmpty() || !connecting.isEmpty()) {
+        if (!queues.waiting().isEmpty() || !connecting.isEmpty()) {
           search();
         }
       }
@@ -297,12 +297,12 @@ public final class Appender implements AppendStream.Owner {
 
   private void send() {
     AppendStream to = stream;
-    if (to == null || line.waiting().isEmpty()) {
+    if (to == null || queues.waiting().isEmpty()) {
       return;
     }
     if (log.knownHead() == LogState.UNKNOWN || needsHead) {
       // Append ids need a recent head. Ours was reset or is outside the deduplication window.
-      if (line.sent().isEmpty()) {
+      if (queues.sent().isEmpty()) {
         needsHead = false;
         stream = null;
         to.abandon("asking for the head");
@@ -311,7 +311,7 @@ public final class Appender implements AppendStream.Owner {
       return;
     }
     long now = clock.nanoTime();
-    if (to.isShared() && !sharing.allows(line, now)) {
+    if (to.isShared() && !sharing.allows(queues, now)) {
       // Reopen with a call of its own.
       moveTo = to.address();
       draining = true;
@@ -320,7 +320,7 @@ public final class Appender implements AppendStream.Owner {
     }
     byte[] logOfAll = encodedLog();
     AppendOp op;
-    while ((op = line.next()) != null) {
+    while ((op = queues.next()) != null) {
       if (!results.stillWanted(op, now, connectFailure)) {
         continue;
       }
@@ -328,11 +328,11 @@ public final class Appender implements AppendStream.Owner {
       int millis = timeouts.begin(op, now);
       op.sends++;
       op.attempts++;
-      if (line.sent().isEmpty()) {
+      if (queues.sent().isEmpty()) {
         lastAnswerNanos = now;
         alarm.ringBy(now + SILENCE_NANOS);
       }
-      line.sent(op);
+      queues.sent(op);
       to.send(logOfAll, op, millis);
     }
     to.call().flush();
@@ -354,7 +354,7 @@ public final class Appender implements AppendStream.Owner {
 
   @Override
   public void answered(AppendStreamResponse response) {
-    AppendOp op = Objects.requireNonNull(line.pollSent());
+    AppendOp op = Objects.requireNonNull(queues.pollSent());
     lastAnswerNanos = clock.nanoTime();
     try {
       settle(op, response);
@@ -364,10 +364,10 @@ public final class Appender implements AppendStream.Owner {
       results.fail(op, op.outcomeUnknown("invalid response from the node: " + fault, fault));
     }
     if (draining) {
-      if (line.sent().isEmpty()) {
+      if (queues.sent().isEmpty()) {
         afterDrain();
       }
-    } else if (!line.waiting().isEmpty()) {
+    } else if (!queues.waiting().isEmpty()) {
       // Defer sending: the other responses of this batch will free more of the window.
       intake.wake();
     }
@@ -396,7 +396,7 @@ public final class Appender implements AppendStream.Owner {
         reported.exception() instanceof OverloadedException && error.getField().equals("log");
     boolean streamIsEnding =
         endReason != null && reported.exception() instanceof UnavailableException;
-    if ((moved || sealed || streamIsEnding) && !op.maybeLanded) {
+    if ((moved || sealed || streamIsEnding) && !op.maybeCommitted) {
       // The node appended nothing, so even an append without an id can be sent again.
       op.sends = 0;
     }
@@ -408,13 +408,13 @@ public final class Appender implements AppendStream.Owner {
     op.lastFailure = failure;
     boolean unknown = error.getCode() == ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN;
     // An internal error also leaves the outcome unknown.
-    op.maybeLanded |= unknown || error.getCode() == ErrorCode.ERROR_CODE_INTERNAL;
+    op.maybeCommitted |= unknown || error.getCode() == ErrorCode.ERROR_CODE_INTERNAL;
     if (unknown) {
       // The node answers the appends it has dispatched, rejects later ones, and ends the stream.
       endReason = failure;
       draining = true;
     }
-    switch (AppendRetry.refused(op, failure, line.isBehindOneOfItsBuffer(op), maxAttempts)) {
+    switch (AppendRetry.refused(op, failure, queues.isBehindOneOfItsBuffer(op), maxAttempts)) {
       case SEND_AGAIN -> sendAgain(op, failure.retryAfter().toNanos());
       case SEND_AGAIN_RENAMED -> {
         op.unname();
@@ -430,14 +430,14 @@ public final class Appender implements AppendStream.Owner {
   }
 
   private void sendAgain(AppendOp op, long retryAfterNanos) {
-    line.again().add(op);
+    queues.again().add(op);
     draining = true;
     minPauseNanos = Math.max(minPauseNanos, retryAfterNanos);
   }
 
   /** Once nothing is in flight, starts the pending retries or switches nodes. */
   private void afterDrain() {
-    if (!line.sent().isEmpty() || pause != null) {
+    if (!queues.sent().isEmpty() || pause != null) {
       return;
     }
     AppendStream from = stream;
@@ -449,18 +449,18 @@ public final class Appender implements AppendStream.Owner {
     }
     Address to = moveTo;
     if (to != null && from != null) {
-      line.requeue();
+      queues.requeue();
       draining = false;
       from.abandon("moving to " + to);
       open(to, true);
       return;
     }
-    if (line.again().isEmpty()) {
+    if (queues.again().isEmpty()) {
       draining = false;
       send();
       return;
     }
-    line.requeue();
+    queues.requeue();
     // The stream stays open during the backoff; if it ends, reconnecting takes over.
     pause = thread.schedule(this::resume, backoff.nextNanos(minPauseNanos));
     minPauseNanos = 0;
@@ -533,7 +533,7 @@ public final class Appender implements AppendStream.Owner {
     }
     moveTo = null;
     state = State.OPENING;
-    boolean shared = leads && sharing.allows(line, clock.nanoTime());
+    boolean shared = leads && sharing.allows(queues, clock.nanoTime());
     AppendCall call = channel.to(nodes, address).call(shared, nodes, network);
     AppendStream opened = new AppendStream(call, leads, shared, this);
     stream = opened;
@@ -571,7 +571,7 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
-  /** Handles the end of the stream. Unanswered appends may or may not have landed. */
+  /** Handles the end of the stream. Unanswered appends may or may not have committed. */
   private void streamEnded(Failure failure) {
     AppendStream ended = stream;
     if (ended == null) {
@@ -589,29 +589,29 @@ public final class Appender implements AppendStream.Owner {
             && !failure.retriable()
             && !(failure.exception() instanceof InternalException);
     AppendOp op;
-    while ((op = line.pollSent()) != null) {
+    while ((op = queues.pollSent()) != null) {
       if (!op.open) {
         continue;
       }
       op.lastFailure = failure;
-      if (turnedDown && !op.maybeLanded) {
+      if (turnedDown && !op.maybeCommitted) {
         // The node refused the whole call, for example as an unknown method, and read no append.
         results.fail(op, failure.exception());
         continue;
       }
-      op.maybeLanded |= !ended.call().endedNormally();
-      if (!op.maybeLanded) {
+      op.maybeCommitted |= !ended.call().endedNormally();
+      if (!op.maybeCommitted) {
         op.sends = 0;
       }
       if (AppendRetry.unanswered(op, maxAttempts) == AppendRetry.Next.SEND_AGAIN) {
-        line.again().add(op);
+        queues.again().add(op);
       } else {
         results.fail(op, AppendRetry.givenUp(op, failure.exception()));
       }
     }
-    line.requeue();
+    queues.requeue();
     if (state == State.OPEN) {
-      timeouts.extendTo(line.waiting(), clock.nanoTime());
+      timeouts.extendTo(queues.waiting(), clock.nanoTime());
     }
     attemptFailed(failure);
   }
@@ -624,7 +624,8 @@ public final class Appender implements AppendStream.Owner {
     moveTo = null;
     if (opening) {
       // This counts as an attempt of every waiting append, although nothing was sent.
-      line.waiting()
+      queues
+          .waiting()
           .removeIf(
               op -> {
                 op.lastFailure = failure;
@@ -677,7 +678,7 @@ public final class Appender implements AppendStream.Owner {
   }
 
   private long silentSince(long now) {
-    return line.sent().isEmpty() ? 0 : now - lastAnswerNanos;
+    return queues.sent().isEmpty() ? 0 : now - lastAnswerNanos;
   }
 
   // ---- deadlines ----
@@ -686,13 +687,13 @@ public final class Appender implements AppendStream.Owner {
   private void checkDeadlines() {
     long now = clock.nanoTime();
     long never = now + TimeUnit.DAYS.toNanos(1);
-    long wake = endExpired(line.waiting(), now, never);
-    line.waiting().removeIf(op -> !op.open);
-    wake = earlier(wake, endExpired(line.again(), now, never));
-    line.sent().forEach(op -> op.maybeLanded |= op.deadlineNanos - now <= 0);
-    wake = earlier(wake, endExpired(line.sent(), now, never));
+    long wake = endExpired(queues.waiting(), now, never);
+    queues.waiting().removeIf(op -> !op.open);
+    wake = earlier(wake, endExpired(queues.again(), now, never));
+    queues.sent().forEach(op -> op.maybeCommitted |= op.deadlineNanos - now <= 0);
+    wake = earlier(wake, endExpired(queues.sent(), now, never));
     AppendStream on = stream;
-    if (!line.sent().isEmpty() && on != null) {
+    if (!queues.sent().isEmpty() && on != null) {
       wake = earlier(wake, checkSilence(on, now, never));
     }
     if (wake != never) {
@@ -704,7 +705,7 @@ public final class Appender implements AppendStream.Owner {
   private long endExpired(Iterable<AppendOp> ops, long now, long never) {
     long wake = never;
     for (AppendOp op : ops) {
-      boolean isUnanswered = stream != null && op.maybeLanded && op.deadlineNanos - now <= 0;
+      boolean isUnanswered = stream != null && op.maybeCommitted && op.deadlineNanos - now <= 0;
       results.failIfExpired(
           op,
           now,
@@ -737,11 +738,11 @@ public final class Appender implements AppendStream.Owner {
    * first have been silent for as long as they can wait.
    */
   private boolean isOverdue(long now) {
-    if (now - line.sent().element().answerDueNanos < OVERDUE_NANOS) {
+    if (now - queues.sent().element().answerDueNanos < OVERDUE_NANOS) {
       return false;
     }
     long silent = silentSince(now);
-    return line.sent().stream()
+    return queues.sent().stream()
         .filter(op -> !op.isDone())
         .filter(op -> AppendRetry.unanswered(op, maxAttempts) == AppendRetry.Next.GIVE_UP)
         .allMatch(op -> silent >= op.deadlineNanos - op.sentNanos);
@@ -767,12 +768,12 @@ public final class Appender implements AppendStream.Owner {
     }
     channel.release();
     AppendOp op;
-    while ((op = line.pollSent()) != null) {
-      op.maybeLanded = true;
+    while ((op = queues.pollSent()) != null) {
+      op.maybeCommitted = true;
       results.fail(op, AppendRetry.givenUp(op, new ClientClosedException("the client was closed")));
     }
-    line.requeue();
-    while ((op = line.waiting().poll()) != null) {
+    queues.requeue();
+    while ((op = queues.waiting().poll()) != null) {
       results.fail(op, AppendRetry.givenUp(op, new ClientClosedException("the client was closed")));
     }
     takeArrivals();

@@ -121,7 +121,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   /** Resends the conditions, with the events unless a conflict was already found. */
   private void sendAgain(SentConditions conditions, Optional<VarveException> refusedInParts) {
     // After a conflict, only the other conditions remain to be checked. The caller's append id is
-    // still sent, in case another attempt has landed.
+    // still sent, in case another attempt has committed.
     AppendOp op = op(conditions, found.isEmpty());
     lastSent = op;
     if (!isCancelled()) {
@@ -181,7 +181,8 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
       looks++;
       look(0, tooWide);
     } else if (refused instanceof AppendIdReusedException && !found.isEmpty()) {
-      // Another attempt has landed, and may be the match that the scan found. Resend in full: the
+      // Another attempt has committed, and may be the match that the scan found. Resend in full:
+      // the
       // log deduplicates before it checks conditions.
       forget();
       sendAgain(SentConditions.inParts(conditions()), Optional.empty());

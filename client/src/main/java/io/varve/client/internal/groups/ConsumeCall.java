@@ -52,11 +52,11 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   private final Join join;
 
   // Guarded by this.
-  private final Deque<ConsumeResponse> heard = new ArrayDeque<>();
+  private final Deque<ConsumeResponse> responses = new ArrayDeque<>();
   private ConsumeRequest.Builder unsent;
   private boolean isFlushDue;
   private boolean leaves;
-  private long heardNanos = System.nanoTime();
+  private long receivedNanos = System.nanoTime();
   private @Nullable VarveException end;
 
   private ConsumeCall(Route route, Nodes nodes, Executor sender, OpenReads open, Join join) {
@@ -117,9 +117,9 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   private synchronized Optional<ConsumeResponse> next(long timeoutNanos)
       throws InterruptedException {
     long began = System.nanoTime();
-    while (heard.isEmpty()) {
+    while (responses.isEmpty()) {
       long now = System.nanoTime();
-      if (now - heardNanos >= SILENCE_NANOS && end == null) {
+      if (now - receivedNanos >= SILENCE_NANOS && end == null) {
         nodes.failed(address);
         cut(
             new UnavailableException(
@@ -132,9 +132,9 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
         return Optional.empty();
       }
       TimeUnit.NANOSECONDS.timedWait(
-          this, Math.min(timeoutNanos - (now - began), SILENCE_NANOS - (now - heardNanos)));
+          this, Math.min(timeoutNanos - (now - began), SILENCE_NANOS - (now - receivedNanos)));
     }
-    ConsumeResponse first = heard.remove();
+    ConsumeResponse first = responses.remove();
     // Deliveries that cannot be claimed end with the call; its confirmations remain valid.
     return Optional.of(
         end == null || join.getResumable() ? first : first.toBuilder().clearDeliveries().build());
@@ -230,9 +230,9 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
 
   @Override
   public synchronized void onMessage(ConsumeResponse response) {
-    heardNanos = System.nanoTime();
+    receivedNanos = System.nanoTime();
     if (!response.equals(ConsumeResponse.getDefaultInstance())) {
-      heard.add(response);
+      responses.add(response);
       notifyAll();
     }
   }

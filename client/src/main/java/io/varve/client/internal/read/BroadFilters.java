@@ -17,7 +17,7 @@ public final class BroadFilters {
    * Returns the error to report. An older node sees such a filter as having no items and rejects it
    * as invalid, which this translates to "unimplemented".
    */
-  static Throwable told(Optional<Filter> filter, Throwable error) {
+  static Throwable explained(Optional<Filter> filter, Throwable error) {
     if (filter.isPresent() && filter.get().hasFields() && error instanceof VarveException failure) {
       return explainFields(failure);
     }

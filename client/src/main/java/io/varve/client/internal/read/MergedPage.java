@@ -35,7 +35,9 @@ public final class MergedPage {
           for (ReadOptions part : parts(options)) {
             int index = parts.size();
             parts.add(
-                reader.read(part, position).handle((page, error) -> told(page, error, index)));
+                reader
+                    .read(part, position)
+                    .handle((page, error) -> pageOrThrow(page, error, index)));
           }
           return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
               .thenApply(
@@ -67,7 +69,8 @@ public final class MergedPage {
     return parts;
   }
 
-  private static EventsPage told(@Nullable EventsPage page, @Nullable Throwable error, int part) {
+  private static EventsPage pageOrThrow(
+      @Nullable EventsPage page, @Nullable Throwable error, int part) {
     if (error instanceof VarveException refused) {
       throw new CompletionException(WideFilters.refused(refused, part));
     }

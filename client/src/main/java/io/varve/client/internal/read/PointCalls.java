@@ -396,7 +396,7 @@ public final class PointCalls {
         deadline);
   }
 
-  /** Reads a buffer's last landed sequence number. */
+  /** Reads a buffer's last committed sequence number. */
   public CompletableFuture<OriginProgress> origin(
       String clientId, String bufferId, ReadConsistency consistency) {
     Objects.requireNonNull(clientId, "clientId");

@@ -232,8 +232,8 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
 
   @Override
   void failed(Throwable error) {
-    Throwable told = BroadFilters.told(options.filter(), error);
-    headFuture.completeExceptionally(told);
-    sink.failed(told);
+    Throwable explained = BroadFilters.explained(options.filter(), error);
+    headFuture.completeExceptionally(explained);
+    sink.failed(explained);
   }
 }

@@ -304,12 +304,12 @@ abstract class ResumableStream<Q, R> {
       from.nodes.failed(from.address);
     }
     lastFailure = failure.exception();
-    tell(from.address, failure);
+    reportFailure(from.address, failure);
     retry(failure);
   }
 
   /** Logs a retry. Subscriptions keep retrying, so their trouble is visible only here. */
-  private void tell(Address address, Failure failure) {
+  private void reportFailure(Address address, Failure failure) {
     String why = failure.exception().getMessage();
     if (endless() && backoff.failures() == 0) {
       LOG.info("subscription lost node {}, resuming on another: {}", address, why);

@@ -35,7 +35,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
   private final long silenceNanos;
 
   // Guarded by this.
-  private long heardNanos = System.nanoTime();
+  private long receivedNanos = System.nanoTime();
   private long afterPosition = NONE;
   private long afterVersion = NONE;
   private long lastPosition = NONE;
@@ -96,7 +96,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     }
     long position;
     synchronized (this) {
-      long silent = System.nanoTime() - heardNanos;
+      long silent = System.nanoTime() - receivedNanos;
       if (!isWaitingForNode() || silent < silenceNanos) {
         watchLater(silent < silenceNanos ? silenceNanos - silent : silenceNanos);
         return;
@@ -156,7 +156,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
   boolean accept(SubscribeMessage message) {
     SubscribeResponse response = message.envelope();
     log.learn(response.getLogIdentity(), 0);
-    heardNanos = System.nanoTime();
+    receivedNanos = System.nanoTime();
     switch (response.getNoticeCase()) {
       case BATCH -> {
         List<Event> events = message.events();
@@ -232,6 +232,6 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
 
   @Override
   void failed(Throwable error) {
-    sink.failed(BroadFilters.told(options.filter(), error));
+    sink.failed(BroadFilters.explained(options.filter(), error));
   }
 }

@@ -41,7 +41,7 @@ public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogs
   private final Set<String> notListedYet = new HashSet<>();
   private final Map<String, LogDescription> moved = new LinkedHashMap<>();
   private final List<String> dropped = new ArrayList<>();
-  private boolean heard;
+  private boolean responded;
   private @Nullable VarveException end;
 
   private WatchCall(
@@ -71,10 +71,10 @@ public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogs
 
   private synchronized void checkSilence() {
     if (!isOver()) {
-      if (!heard) {
+      if (!responded) {
         restart("silent");
       }
-      heard = false;
+      responded = false;
       thread.schedule(this::checkSilence, SILENCE_NANOS);
     }
   }
@@ -106,7 +106,7 @@ public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogs
 
   @Override
   synchronized boolean accept(WatchLogsResponse response) {
-    heard = true;
+    responded = true;
     if (response.getBegins()) {
       notListedYet.addAll(known.keySet());
     }
@@ -161,8 +161,8 @@ public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogs
   synchronized void failed(Throwable error) {
     if (end == null) {
       end =
-          error instanceof VarveException told
-              ? told
+          error instanceof VarveException typed
+              ? typed
               : new InternalException("the watch of logs failed", error);
     }
     open.remove(this);

@@ -53,18 +53,18 @@ public final class OrderedAppends {
     for (String source : sources) {
       newest.put(source, result);
     }
-    forgetLanded();
+    forgetCommitted();
     return result;
   }
 
-  /** Waits until all appends have landed or failed. */
+  /** Waits until all appends have committed or failed. */
   public void await() {
     places.acquireUninterruptibly(inFlight);
     places.release(inFlight);
   }
 
   /** Only pending and failed appends affect later ones. */
-  private void forgetLanded() {
+  private void forgetCommitted() {
     if (newest.size() > 8 * inFlight + 1_024) {
       newest.values().removeIf(append -> append.isDone() && !append.isCompletedExceptionally());
     }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class ResultText {
   private ResultText() {}
 
-  /** One line for an append that landed; for a conflict one more for every condition. */
+  /** One line for an append that committed; for a conflict one more for every condition. */
   public static String of(AppendResult result) {
     if (result instanceof Appended appended) {
       return appended(appended);

@@ -145,7 +145,7 @@ public final class LeaderSearch {
               settled();
               return;
             }
-            heard(address, leader);
+            onResponse(address, leader);
           }
 
           @Override
@@ -165,7 +165,7 @@ public final class LeaderSearch {
         });
   }
 
-  private void heard(Address address, Optional<Address> leader) {
+  private void onResponse(Address address, Optional<Address> leader) {
     boolean first;
     synchronized (this) {
       first = answering == null;

@@ -110,7 +110,7 @@ public final class Nodes implements Route {
   private volatile boolean namesLeaders;
 
   /** The last value of the members header. */
-  private volatile String toldMembers = "";
+  private volatile String membersHeader = "";
 
   /** The newest membership version applied. Guarded by this. */
   private long membersVersion = -1;
@@ -327,10 +327,10 @@ public final class Nodes implements Route {
     if (headers == null || !learnAddresses) {
       return Optional.empty();
     }
-    String told = headers.get(MEMBERS);
-    if (told != null && !told.equals(toldMembers)) {
-      toldMembers = told;
-      learnMembers(told);
+    String header = headers.get(MEMBERS);
+    if (header != null && !header.equals(membersHeader)) {
+      membersHeader = header;
+      learnMembers(header);
     }
     String named = headers.get(LEADER);
     if (named == null) {
@@ -361,16 +361,16 @@ public final class Nodes implements Route {
   }
 
   /** Applies only newer membership versions: a partitioned node reports a stale one. */
-  private synchronized void learnMembers(String told) {
-    int blank = told.indexOf(' ');
+  private synchronized void learnMembers(String header) {
+    int blank = header.indexOf(' ');
     try {
-      long version = Long.parseLong(told.substring(0, Math.max(blank, 0)));
-      if (version > membersVersion && blank + 1 < told.length()) {
+      long version = Long.parseLong(header.substring(0, Math.max(blank, 0)));
+      if (version > membersVersion && blank + 1 < header.length()) {
         membersVersion = version;
-        members(List.of(told.substring(blank + 1).split(",", -1)));
+        members(List.of(header.substring(blank + 1).split(",", -1)));
       }
     } catch (NumberFormatException e) {
-      LOG.debug("ignoring a malformed members header: {}", told);
+      LOG.debug("ignoring a malformed members header: {}", header);
     }
   }
 

@@ -103,10 +103,10 @@ class AppendRetryTest {
     "EXPLICIT, 1, false, GIVE_UP",
   })
   void staleIdIsRenewedOnlyIfAutomaticAndUncommitted(
-      AppendOp.Naming naming, int sends, boolean maybeLanded, Next expected) {
+      AppendOp.Naming naming, int sends, boolean maybeCommitted, Next expected) {
     AppendOp op = sent(naming);
     op.sends = sends;
-    op.maybeLanded = maybeLanded;
+    op.maybeCommitted = maybeCommitted;
 
     assertThat(AppendRetry.refused(op, TOO_OLD, false, MAX)).isEqualTo(expected);
   }
@@ -125,7 +125,7 @@ class AppendRetryTest {
     VarveException busy = BUSY.exception();
     assertThat(AppendRetry.givenUp(op, busy)).isSameAs(busy);
 
-    op.maybeLanded = true;
+    op.maybeCommitted = true;
 
     assertThat(AppendRetry.givenUp(op, busy))
         .isInstanceOf(OutcomeUnknownException.class)
@@ -165,7 +165,7 @@ class AppendRetryTest {
     op.lastFailure = nonRetriable(overloaded);
     assertThat(AppendRetry.expired(op, BUSY)).isSameAs(overloaded);
 
-    op.maybeLanded = true;
+    op.maybeCommitted = true;
     assertThat(AppendRetry.expired(op, null))
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessage("no answer within the deadline: full");
@@ -174,7 +174,7 @@ class AppendRetryTest {
   @Test
   void unknownOutcomeMessageNeverClaimsNothingWasAppended() {
     AppendOp op = sent(AppendOp.Naming.AUTOMATIC);
-    op.maybeLanded = true;
+    op.maybeCommitted = true;
     Failure refused = Failure.local("no leader is known; nothing was appended");
 
     assertThat(AppendRetry.expired(op, refused))

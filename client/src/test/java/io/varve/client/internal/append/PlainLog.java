@@ -43,10 +43,10 @@ final class PlainLog {
   /** The maximum number of events scanned for one append. */
   long maxSteps = Long.MAX_VALUE;
 
-  private final Map<UUID, Landed> committed = new HashMap<>();
+  private final Map<UUID, Committed> committed = new HashMap<>();
   private final Map<String, Long> versions = new HashMap<>();
 
-  private record Landed(List<io.varve.proto.v1.NewEvent> events, AppendResult.Appended answer) {}
+  private record Committed(List<io.varve.proto.v1.NewEvent> events, AppendResult.Appended answer) {}
 
   void add(String source, String type, List<String> tags) {
     long version = versions.merge(source, 1L, Long::sum);
@@ -180,7 +180,8 @@ final class PlainLog {
   AppendOp append(AppendOp op) {
     try {
       Append append = Append.parseFrom(op.body);
-      Optional<Landed> before = Optional.ofNullable(op.appendId).map(id -> committed.get(id.id()));
+      Optional<Committed> before =
+          Optional.ofNullable(op.appendId).map(id -> committed.get(id.id()));
       if (before.isPresent()) {
         if (!before.get().events().equals(append.getEventsList())) {
           throw new AppendIdReusedException("other events");
@@ -236,7 +237,7 @@ final class PlainLog {
     if (op.appendId != null) {
       committed.put(
           op.appendId.id(),
-          new Landed(
+          new Committed(
               append.getEventsList(),
               new AppendResult.Appended(first, head(), Map.of(), Instant.EPOCH, true)));
     }

@@ -14,7 +14,7 @@ public enum ExitCode {
   CONFLICT(3),
   /** The cluster was not reached, or did not answer, in time; nothing was appended. */
   UNAVAILABLE(4),
-  /** The append was sent and its answer was lost: it may have landed, or may land yet. */
+  /** The append was sent and its answer was lost: it may have committed, or may commit yet. */
   UNKNOWN(5);
 
   private final int code;

@@ -67,7 +67,7 @@ public record Survey(
     try {
       Map<String, SurveyedNode> nodes = new LinkedHashMap<>();
       Map<String, String> silent = new LinkedHashMap<>();
-      hear(addresses, question, threads, nodes, silent);
+      query(addresses, question, threads, nodes, silent);
       Set<String> others = new LinkedHashSet<>();
       for (SurveyedNode sight : nodes.values()) {
         sight.cluster().members().stream()
@@ -83,7 +83,7 @@ public record Survey(
       if (unknown.isPresent()) {
         others.forEach(address -> silent.put(address, unknown.get() + "; " + MemberNames.ADVICE));
       } else {
-        hear(others, question, threads, nodes, silent);
+        query(others, question, threads, nodes, silent);
       }
       Survey survey = new Survey(nodes, silent, Optional.empty());
       return new Survey(nodes, silent, survey.best().flatMap(best -> halfway(best, connect)));
@@ -92,7 +92,7 @@ public record Survey(
     }
   }
 
-  private static void hear(
+  private static void query(
       Collection<String> addresses,
       Function<String, Asked> question,
       ExecutorService threads,

@@ -42,7 +42,7 @@ public record Entry(long number, String place, int characters, Content content) 
       return Optional.empty();
     }
 
-    /** Adjacent entries with the same number here land atomically; 0 = it may land alone. */
+    /** Adjacent entries with the same number here commit atomically; 0 = it may commit alone. */
     default long append() {
       return 0;
     }

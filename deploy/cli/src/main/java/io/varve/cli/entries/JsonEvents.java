@@ -127,7 +127,7 @@ final class JsonEvents {
       Set<String> names;
       try {
         names = JsonFields.of(Objects.requireNonNull(first).get()).keySet();
-      } catch (EntryException toldOfThatEntry) {
+      } catch (EntryException reportedForEntry) {
         names = Set.of();
       }
       rows = new JsonRows(names, onMapping);

@@ -104,8 +104,8 @@ final class JsonFields {
     try {
       String unused = Json.compact(json);
       return String.valueOf(e.getMessage());
-    } catch (JsonSyntaxException told) {
-      return String.valueOf(told.getMessage());
+    } catch (JsonSyntaxException malformed) {
+      return String.valueOf(malformed.getMessage());
     }
   }
 }

@@ -73,7 +73,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
     if (update
         ? groups.createOrUpdate(name(), settings, start)
         : groups.create(name(), settings, start)) {
-      return told(output, "created", out -> {}, "created");
+      return printOutcome(output, "created", out -> {}, "created");
     }
     if (!start.equals(GroupStart.first())) {
       output.remark("--from does not move an existing group: use 'varve group rewind'");
@@ -84,10 +84,10 @@ public final class GroupCreateCommand extends OneGroupCommand {
     }
     if (update && previous.isPresent()) {
       SettingChanges changes = new SettingChanges(previous.get(), current);
-      return told(output, "updated", changes::writeFields, changes.text());
+      return printOutcome(output, "updated", changes::writeFields, changes.text());
     }
     String outcome = update ? "updated" : "exists";
-    return told(output, outcome, out -> {}, outcome);
+    return printOutcome(output, outcome, out -> {}, outcome);
   }
 
   private Optional<GroupSettings> existing(Groups groups) {

@@ -42,6 +42,6 @@ public final class GroupDeleteCommand extends OneGroupCommand {
                   Counts.of(status.consumers().size(), "consumer")));
     }
     boolean unused = groups(client).delete(name());
-    return told(output, "deleted", out -> {}, "deleted");
+    return printOutcome(output, "deleted", out -> {}, "deleted");
   }
 }

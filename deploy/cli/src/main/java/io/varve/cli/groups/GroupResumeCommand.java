@@ -31,7 +31,7 @@ public final class GroupResumeCommand extends OneGroupCommand {
   protected ExitCode run(VarveClient client, Output output) {
     long resumed =
         source == null ? groups(client).resumeAll(name()) : groups(client).resume(name(), source);
-    return told(
+    return printOutcome(
         output,
         "resumed",
         out -> out.writeNumberField("sources", resumed),

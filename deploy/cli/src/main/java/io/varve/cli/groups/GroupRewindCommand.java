@@ -68,7 +68,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
     }
     groups(client).rewind(name(), start);
     warn(output, start);
-    return told(output, "rewound", out -> {}, "continues from " + place);
+    return printOutcome(output, "rewound", out -> {}, "continues from " + place);
   }
 
   private static void warn(Output output, GroupStart start) {

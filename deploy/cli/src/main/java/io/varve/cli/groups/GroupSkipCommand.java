@@ -195,7 +195,7 @@ public final class GroupSkipCommand extends OneGroupCommand {
     // An older leader reports 0, and may have skipped less than requested.
     long last = reported == 0 ? upTo(parked) : reported;
     boolean atMost = reported == 0 && last > parked.version();
-    told(
+    printOutcome(
         output,
         "skipped",
         out -> {

@@ -67,7 +67,7 @@ public final class GroupUpdateCommand extends OneGroupCommand {
     positions.forEach(
         (log, position) ->
             text.append("\nthe filter applies after position %d of %s".formatted(position, log)));
-    return told(
+    return printOutcome(
         output,
         "updated",
         out -> {

@@ -54,14 +54,14 @@ abstract class OneGroupCommand extends EventsCommand {
   }
 
   /** Prints the outcome, with additional JSON fields. */
-  final ExitCode told(Output output, String outcome, Json.Writing further, String people) {
+  final ExitCode printOutcome(Output output, String outcome, Json.Writing further, String message) {
     output.result(
         out -> {
           out.writeStringField("outcome", outcome);
           out.writeStringField("group", name);
           further.to(out);
         },
-        name + ": " + people);
+        name + ": " + message);
     return ExitCode.DONE;
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP push benchmark. Each slot is a client with its own buffer and one push in flight, which
- * it retries until it lands. Latency is from request to response. Each follower receives every
+ * it retries until it commits. Latency is from request to response. Each follower receives every
  * event on its own stream.
  */
 public final class GatewayBench {
@@ -140,7 +140,7 @@ public final class GatewayBench {
     private int offset;
     private String source = "";
 
-    /** The current push; retried unchanged so that it lands once. */
+    /** The current push; retried unchanged so that it commits once. */
     private String body = "";
 
     private long next = 1;

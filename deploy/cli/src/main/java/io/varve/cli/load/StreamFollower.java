@@ -110,7 +110,7 @@ final class StreamFollower {
     private String type = "";
     private String id = "";
     private String data = "";
-    private boolean told;
+    private boolean reported;
     private String recordedText = "";
     private Instant recorded = Instant.EPOCH;
 
@@ -159,7 +159,7 @@ final class StreamFollower {
       } else if (type.equals("caught-up")) {
         caughtUp.complete(null);
       } else if (type.equals("reconnect") || type.equals("reauthenticate")) {
-        told = true;
+        reported = true;
       }
       if (!id.isEmpty()) {
         after = id;
@@ -192,7 +192,7 @@ final class StreamFollower {
 
     @Override
     public void onComplete() {
-      if (!told && !stopped) {
+      if (!reported && !stopped) {
         meter.error();
       }
     }

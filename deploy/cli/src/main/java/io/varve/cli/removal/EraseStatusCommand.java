@@ -81,7 +81,7 @@ public final class EraseStatusCommand extends ClientCommand {
 
   private Erasures.Status await(Erasures erasures, Output output) throws InterruptedException {
     Instant end = Instant.now().plus(timeout());
-    Set<Erasures.Pending> told = new HashSet<>();
+    Set<Erasures.Pending> reported = new HashSet<>();
     Erasures.Status status = erasures.purge();
     while (!status.gone() && Instant.now().isBefore(end)) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -91,7 +91,9 @@ public final class EraseStatusCommand extends ClientCommand {
       if (!status.gone()) {
         done.forEach(id -> output.remark(id + ": done"));
       }
-      status.pending().stream().filter(told::add).forEach(member -> output.remark(line(member)));
+      status.pending().stream()
+          .filter(reported::add)
+          .forEach(member -> output.remark(line(member)));
     }
     return status;
   }

@@ -44,7 +44,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve import}: the events of a file, each landing once. */
+/** {@code varve import}: the events of a file, each committed once. */
 @Command(
     name = "import",
     sortOptions = false,

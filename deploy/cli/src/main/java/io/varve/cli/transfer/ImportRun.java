@@ -61,11 +61,11 @@ final class ImportRun {
   }
 
   /**
-   * Appends the entries that have not landed yet.
+   * Appends the entries that have not committed yet.
    *
    * @param buffer the import's name
    * @param done fraction of the file read, 0 to 1; NaN = unknown
-   * @throws CommandException if an entry is refused; the message says what has landed
+   * @throws CommandException if an entry is refused; the message says what has committed
    */
   void append(Entries entries, String buffer, DoubleSupplier done) {
     if (keepRecorded) {
@@ -73,7 +73,8 @@ final class ImportRun {
     }
     OriginProgress before = client.originProgress(OriginImport.CLIENT, buffer);
     ProgressBar progress = new ProgressBar(output);
-    // Resend the last landed entry: the log compares it, and so detects a different file imported
+    // Resend the last committed entry: the log compares it, and so detects a different file
+    // imported
     // under the same name.
     long known = recheckAll ? 0 : Math.max(0, before.lastSequence() - 1);
     OriginImport importing = new OriginImport(client, buffer, voidInvalid, keepRecorded, known);
@@ -94,7 +95,8 @@ final class ImportRun {
           }
         }
       }
-      // If the file has fewer entries than have landed, at least check that its last one matches.
+      // If the file has fewer entries than have committed, at least check that its last one
+      // matches.
       passed.ifPresent(importing::add);
       importing.finish();
     } catch (CommandException e) {
@@ -126,7 +128,7 @@ final class ImportRun {
       inconsistent = true;
       throw problems.unreadable(e);
     } catch (IOException e) {
-      // Let the preceding entries land.
+      // Let the preceding entries commit.
       importing.finish();
       throw problems.unreadable(e);
     }
@@ -134,21 +136,21 @@ final class ImportRun {
 
   /** Describes how far the import got and how to resume. */
   private String goingOn(OriginImport importing, CommandException refused, String buffer) {
-    String landed =
-        importing.landed() == 0
+    String committed =
+        importing.committed() == 0
             ? "nothing was imported"
             : "everything before "
                 + (importing.stoppedAt().isEmpty() ? "that" : importing.stoppedAt())
                 + " was imported";
     if (isCopy) {
-      return landed
+      return committed
           + "; the new log is incomplete until the same command succeeds"
           + (refused.code().equals(ErrorCode.INVALID_ARGUMENT.name())
               ? ". If a schema refuses old events, relax that log's 'varve schema mode' meanwhile"
               : "");
     }
-    if (inconsistent && importing.landed() > 0) {
-      return landed + "; import a corrected file into a new log";
+    if (inconsistent && importing.committed() > 0) {
+      return committed + "; import a corrected file into a new log";
     }
     if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
       return recheckAll
@@ -160,12 +162,12 @@ final class ImportRun {
               + "; to import this one too, pass another name with --as";
     }
     if (refused.exit() == ExitCode.UNAVAILABLE || refused.exit() == ExitCode.UNKNOWN) {
-      return landed + "; run the same command again to resume";
+      return committed + "; run the same command again to resume";
     }
     // Fixing the file changes its SHA-256, and so its default name.
-    return importing.landed() == 0
-        ? landed
-        : landed + "; fix the file and import it with --as " + buffer + " to resume";
+    return importing.committed() == 0
+        ? committed
+        : committed + "; fix the file and import it with --as " + buffer + " to resume";
   }
 
   private void report(

@@ -42,13 +42,13 @@ public final class LogCopy {
     this.buffer = "restore-" + HexFormat.of().formatHex(log.logIdentity().toByteArray());
   }
 
-  /** Copies what has not landed yet, and prints the result with further fields or text. */
+  /** Copies what has not committed yet, and prints the result with further fields or text. */
   public void into(VarveClient copy, Output output, Json.Writing fields, String text) {
-    long landed = copy.originProgress(OriginImport.CLIENT, buffer).lastSequence();
-    if (landed == 0 && copy.head().position() > 0) {
+    long committed = copy.originProgress(OriginImport.CLIENT, buffer).lastSequence();
+    if (committed == 0 && copy.head().position() > 0) {
       throw CommandException.invalid("that log already has other events; name a new one", "--as");
     }
-    if (countEqual(copy) < landed) {
+    if (countEqual(copy) < committed) {
       throw CommandException.invalid(
           "that log holds an earlier copy that differs from this one: events were erased or have"
               + " expired since, or that copy is longer. Drop it, and name a new one",

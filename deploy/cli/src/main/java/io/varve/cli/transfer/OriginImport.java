@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends a file's entries under one origin, with entry numbers as sequence numbers. Entries
- * therefore land once and in order, regardless of retries and batching.
+ * therefore commit once and in order, regardless of retries and batching.
  *
  * <p>Entries are sent in pipelined batches, called runs: at most {@value #RUNS} in flight, each of
  * up to {@value #MAX_LINES} entries or {@value #MAX_CHARACTERS} characters (or one longer entry or
@@ -61,7 +61,7 @@ final class OriginImport {
   private final List<Numbered> collected = new ArrayList<>();
   private int characters;
   private String stoppedAt = "";
-  private long landed;
+  private long committed;
   private long events;
   private long voids;
   private long firstPosition = Long.MAX_VALUE;
@@ -110,28 +110,32 @@ final class OriginImport {
    * @param buffer the import's name
    * @param voidInvalid whether to void permanently invalid entries instead of stopping
    * @param keepRecorded whether events keep their original recorded times
-   * @param landed number of entries known to have landed
+   * @param committed number of entries known to have committed
    */
   OriginImport(
-      VarveClient client, String buffer, boolean voidInvalid, boolean keepRecorded, long landed) {
+      VarveClient client,
+      String buffer,
+      boolean voidInvalid,
+      boolean keepRecorded,
+      long committed) {
     this.client = client;
     this.buffer = buffer;
     this.voidInvalid = voidInvalid;
     this.check = new EntryCheck(voidInvalid, keepRecorded, Optional.empty());
-    this.landed = landed;
+    this.committed = committed;
   }
 
-  /** The entry up to which everything has landed. */
-  long landed() {
-    return landed;
+  /** The entry up to which everything has committed. */
+  long committed() {
+    return committed;
   }
 
-  /** After a failure, the location of the first entry that did not land; empty = unknown. */
+  /** After a failure, the location of the first entry that did not commit; empty = unknown. */
   String stoppedAt() {
     return stoppedAt;
   }
 
-  /** Number of newly landed events. */
+  /** Number of newly committed events. */
   long events() {
     return events;
   }
@@ -168,7 +172,7 @@ final class OriginImport {
   }
 
   /**
-   * Waits until everything has landed.
+   * Waits until everything has committed.
    *
    * @throws CommandException if something was refused
    */
@@ -184,9 +188,9 @@ final class OriginImport {
     while (!underWay.isEmpty()) {
       Run run = underWay.remove();
       try {
-        landed(run, run.result.join().orThrow());
+        committed(run, run.result.join().orThrow());
       } catch (CompletionException | VarveException e) {
-        // No later run can have landed.
+        // No later run can have committed.
         underWay.forEach(OriginImport::await);
         stoppedAt = run.lines.get(0).place();
         return;
@@ -208,7 +212,7 @@ final class OriginImport {
           checked.event().isPresent() ? entry.characters() : 0,
           entry.content().append());
     } catch (EntryException e) {
-      // Let the preceding entries land.
+      // Let the preceding entries commit.
       finish();
       stoppedAt = entry.place();
       throw CommandException.invalid(Printable.line(entry.place() + ": " + e.getMessage()), "");
@@ -254,10 +258,10 @@ final class OriginImport {
       return;
     }
     underWay.removeFirst();
-    landed(run, appended);
+    committed(run, appended);
   }
 
-  private void landed(Run run, Appended appended) {
+  private void committed(Run run, Appended appended) {
     long fresh =
         appended.firstPosition() == 0
             ? 0
@@ -271,21 +275,21 @@ final class OriginImport {
       firstPosition = Math.min(firstPosition, appended.firstPosition());
       lastPosition = Math.max(lastPosition, appended.lastPosition());
     }
-    landed = run.last().number();
+    committed = run.last().number();
   }
 
   /** Handles a failure of the oldest run by retrying, voiding or splitting, or else throws. */
   private void recover(Run run, VarveException error) {
     underWay.forEach(OriginImport::await);
     Optional<Numbered> culprit = culprit(run, error);
-    // Split before the refused entry so that earlier ones land. If the error names no entry, the
+    // Split before the refused entry so that earlier ones commit. If the error names no entry, the
     // whole run exceeds a limit.
     int split =
         startOfAppend(
             run.lines,
             culprit.map(line -> (int) (line.number() - run.first())).orElse(run.lines.size() / 2));
     if (error instanceof SequenceGapException && run.overtaken < MAX_OVERTAKEN) {
-      // Everything before it has landed by now.
+      // Everything before it has committed by now.
       run.overtaken++;
     } else if (error.code() == ErrorCode.INVALID_ARGUMENT && culprit.isPresent() && voidInvalid) {
       long number = culprit.get().number();
@@ -312,7 +316,7 @@ final class OriginImport {
     }
   }
 
-  /** The index of the first entry that must land together with the one at an index. */
+  /** The index of the first entry that must commit together with the one at an index. */
   private static int startOfAppend(List<Numbered> entries, int index) {
     long append = entries.get(index).append();
     return append == 0 ? index : Iterables.indexOf(entries, entry -> entry.append() == append);

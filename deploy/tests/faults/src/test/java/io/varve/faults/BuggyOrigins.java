@@ -208,7 +208,7 @@ final class BuggyOrigins implements AppendTarget {
           .filter(position -> position != 0)
           .forEach(position -> answer.setFirstPosition(position).setLastPosition(position));
     }
-    return new Attempt.Landed(
+    return new Attempt.Committed(
         answer
             .setRecorded(now)
             .setReplayed(replayed && bug != Bug.ANSWERS_ANEW)

@@ -34,7 +34,7 @@ class CleanStopTest {
     assertThat(
             Burst.exchange(
                 history, cluster.connection(cluster.node(1)), "first", APPENDS, 100, LIMIT))
-        .allMatch(Attempt.Landed.class::isInstance);
+        .allMatch(Attempt.Committed.class::isInstance);
     cluster.awaitEqualHeads();
     for (NodeProcess node : cluster.nodes()) {
       Termination termination = node.stop(STOP_LIMIT);
@@ -51,7 +51,7 @@ class CleanStopTest {
     assertThat(
             Burst.exchange(
                 history, cluster.connection(cluster.node(2)), "second", APPENDS, 100, LIMIT))
-        .allMatch(Attempt.Landed.class::isInstance);
+        .allMatch(Attempt.Committed.class::isInstance);
     for (NodeProcess node : cluster.nodes()) {
       List<RecordedEvent> log = cluster.connection(node).log(LIMIT);
       assertThat(log).hasSize(2 * APPENDS);

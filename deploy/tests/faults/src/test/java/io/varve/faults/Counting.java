@@ -84,7 +84,7 @@ final class Counting implements AutoCloseable {
       String name = "w" + writer + "-" + tries++;
       Append append = Caller.increment(name, source, version, knownPosition);
       Attempt attempt = caller.settle(append, SETTLE_LIMIT);
-      if (attempt instanceof Attempt.Landed committed) {
+      if (attempt instanceof Attempt.Committed committed) {
         done++;
         successes.incrementAndGet();
         version = committed.appended().getVersions(0).getVersion();

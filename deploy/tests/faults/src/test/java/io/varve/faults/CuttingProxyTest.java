@@ -31,7 +31,7 @@ class CuttingProxyTest {
   @Test
   void forwardsBothWays() {
     assertThat(through.append(Caller.append("a", "s", 0, 0), LIMIT))
-        .isInstanceOf(Attempt.Landed.class);
+        .isInstanceOf(Attempt.Committed.class);
     assertThat(proxy.connections()).isEqualTo(1);
     assertThat(proxy.requestBytes()).isPositive();
     assertThat(proxy.replyBytes()).isPositive();
@@ -74,7 +74,7 @@ class CuttingProxyTest {
     assertThat(through.tryHead(Duration.ofMillis(300))).isEmpty();
     assertThat(direct.head(LIMIT)).isZero();
     proxy.forward();
-    assertThat(sent.outcome()).isInstanceOf(Attempt.Landed.class);
+    assertThat(sent.outcome()).isInstanceOf(Attempt.Committed.class);
   }
 
   @Test

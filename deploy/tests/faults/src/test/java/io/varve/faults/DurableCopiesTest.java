@@ -125,7 +125,7 @@ class DurableCopiesTest {
     String prefix = "trouble-" + troubles++;
     assertThat(
             Burst.exchange(history, cluster.connection(leader), prefix + "-before", 1, 40, LIMIT))
-        .allMatch(Attempt.Landed.class::isInstance);
+        .allMatch(Attempt.Committed.class::isInstance);
     cluster.awaitEqualHeads();
     long before = history.acknowledged();
 

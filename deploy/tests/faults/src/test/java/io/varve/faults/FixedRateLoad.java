@@ -103,7 +103,7 @@ final class FixedRateLoad implements AutoCloseable {
         .map(
             append -> {
               for (Answer answer : append.getValue().answers()) {
-                if (answer.attempt() instanceof Attempt.Landed committed) {
+                if (answer.attempt() instanceof Attempt.Committed committed) {
                   long position = committed.appended().getLastPosition();
                   return new Call(append.getKey(), succeeded.apply(position, answer.endedNanos()));
                 }

@@ -52,7 +52,7 @@ final class History {
 
     /** Returns whether any attempt succeeded. */
     boolean acknowledged() {
-      return answers().stream().anyMatch(answer -> answer.attempt() instanceof Attempt.Landed);
+      return answers().stream().anyMatch(answer -> answer.attempt() instanceof Attempt.Committed);
     }
 
     /** Returns whether any attempt had an unknown outcome. */

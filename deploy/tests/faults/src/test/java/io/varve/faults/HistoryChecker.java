@@ -183,7 +183,7 @@ final class HistoryChecker {
     boolean allCertain = !operation.answers().isEmpty();
     long acknowledgedNanos = Long.MAX_VALUE;
     for (Answer answer : operation.answers()) {
-      if (answer.attempt() instanceof Attempt.Landed committed) {
+      if (answer.attempt() instanceof Attempt.Committed committed) {
         allCertain = false;
         acknowledgedNanos = Math.min(acknowledgedNanos, answer.endedNanos());
         originalAcks += committed.appended().getReplayed() ? 0 : 1;
@@ -307,7 +307,7 @@ final class HistoryChecker {
 
   private static long acknowledgedNanos(Operation operation) {
     return operation.answers().stream()
-        .filter(answer -> answer.attempt() instanceof Attempt.Landed)
+        .filter(answer -> answer.attempt() instanceof Attempt.Committed)
         .mapToLong(Answer::endedNanos)
         .min()
         .orElse(Long.MAX_VALUE);

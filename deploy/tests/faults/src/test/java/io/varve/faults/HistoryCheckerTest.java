@@ -28,13 +28,13 @@ class HistoryCheckerTest {
   private Operation validHistory() {
     for (int i = 0; i < 10; i++) {
       Operation operation = history.begin(Caller.increment("right-" + i, "s", i, i));
-      operation.answered(System.nanoTime(), new Attempt.Landed(commit(operation.append())));
+      operation.answered(System.nanoTime(), new Attempt.Committed(commit(operation.append())));
       history.read("s", i + 1, System.nanoTime());
     }
     Operation repeated = history.operations().get(3);
     repeated.answered(
         System.nanoTime(),
-        new Attempt.Landed(answer(repeated).toBuilder().setReplayed(true).build()));
+        new Attempt.Committed(answer(repeated).toBuilder().setReplayed(true).build()));
     Operation loser = history.begin(Caller.increment("loser", "s", 4, 4));
     loser.answered(System.nanoTime(), new Attempt.Conflicted(conflict(loser.append(), 10)));
     Operation unknown = history.begin(Caller.increment("unknown", "s", 10, 10));
@@ -95,8 +95,8 @@ class HistoryCheckerTest {
   private static Appended answer(Operation operation) {
     return operation.answers().stream()
         .map(History.Answer::attempt)
-        .filter(Attempt.Landed.class::isInstance)
-        .map(attempt -> ((Attempt.Landed) attempt).appended())
+        .filter(Attempt.Committed.class::isInstance)
+        .map(attempt -> ((Attempt.Committed) attempt).appended())
         .findFirst()
         .orElseThrow();
   }
@@ -143,7 +143,7 @@ class HistoryCheckerTest {
     Operation repeated = validHistory();
     repeated.answered(
         System.nanoTime(),
-        new Attempt.Landed(
+        new Attempt.Committed(
             answer(repeated).toBuilder()
                 .setReplayed(true)
                 .setRecorded(Timestamp.newBuilder().setSeconds(99))
@@ -156,14 +156,14 @@ class HistoryCheckerTest {
     validHistory();
     Operation mixedUp = history.begin(Caller.append("mixed-up", "t", 0, 0));
     commit(mixedUp.append());
-    mixedUp.answered(System.nanoTime(), new Attempt.Landed(answer(history.operations().get(5))));
+    mixedUp.answered(System.nanoTime(), new Attempt.Committed(answer(history.operations().get(5))));
     assertDetects("answer");
   }
 
   @Test
   void detectsRetryNotMarkedAsReplayed() {
     Operation repeated = validHistory();
-    repeated.answered(System.nanoTime(), new Attempt.Landed(answer(repeated)));
+    repeated.answered(System.nanoTime(), new Attempt.Committed(answer(repeated)));
     assertDetects("decided twice");
   }
 
@@ -220,7 +220,7 @@ class HistoryCheckerTest {
   void detectsLostUpdate() {
     validHistory();
     Operation loose = history.begin(Caller.increment("loose", "s", 5, 5));
-    loose.answered(System.nanoTime(), new Attempt.Landed(commit(loose.append())));
+    loose.answered(System.nanoTime(), new Attempt.Committed(commit(loose.append())));
     assertDetects("condition");
   }
 
@@ -293,7 +293,7 @@ class HistoryCheckerTest {
     Append second = Caller.append("second", "t", 0, 0);
     commit(second);
     // Acknowledged before the second is sent, but later in the log.
-    first.answered(System.nanoTime(), new Attempt.Landed(commit(first.append())));
+    first.answered(System.nanoTime(), new Attempt.Committed(commit(first.append())));
     history.begin(second).answered(System.nanoTime(), new Attempt.Unknown("cut"));
     assertDetects("order");
   }
@@ -316,7 +316,7 @@ class HistoryCheckerTest {
   void detectsReadOfVersionNotYetSent() {
     history.read("s", 1, System.nanoTime());
     Operation later = history.begin(Caller.append("later", "s", 0, 0));
-    later.answered(System.nanoTime(), new Attempt.Landed(commit(later.append())));
+    later.answered(System.nanoTime(), new Attempt.Committed(commit(later.append())));
     assertDetects("read");
   }
 }

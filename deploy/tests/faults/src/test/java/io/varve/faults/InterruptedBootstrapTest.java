@@ -74,7 +74,7 @@ class InterruptedBootstrapTest {
       History history = new History();
       try (Caller caller = Caller.of(cluster, history)) {
         assertThat(caller.settle(Caller.append("first", "source", 0, 40), LIMIT))
-            .isInstanceOf(Attempt.Landed.class);
+            .isInstanceOf(Attempt.Committed.class);
       }
       assertThat(FinalChecks.assertNothingLost(cluster, history)).isEqualTo(1);
     }

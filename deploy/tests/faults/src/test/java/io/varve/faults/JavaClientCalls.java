@@ -50,7 +50,7 @@ final class JavaClientCalls {
               (source, version) ->
                   answer.addVersions(
                       SourceVersion.newBuilder().setSource(source).setVersion(version)));
-      return new Attempt.Landed(answer.build());
+      return new Attempt.Committed(answer.build());
     }
     Conflict.Builder conflict = Conflict.newBuilder();
     for (AppendResult.FailedCondition failed : ((AppendResult.Conflict) result).failed()) {

@@ -5,8 +5,8 @@ import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
 import io.varve.client.localfirst.LocalIntent;
 import io.varve.client.localfirst.LocalSource;
+import io.varve.faults.VerdictChecker.IntentState;
 import io.varve.faults.VerdictChecker.Visitor;
-import io.varve.faults.VerdictChecker.Wish;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 final class JavaVisitor implements AutoCloseable {
   private final Supplier<LocalBuffer> opening;
   private final SplittableRandom random;
-  private final List<Wish> written = new ArrayList<>();
+  private final List<IntentState> written = new ArrayList<>();
   private final List<String> shownAfterRefusal = new CopyOnWriteArrayList<>();
   private Device device;
 
@@ -81,7 +81,7 @@ final class JavaVisitor implements AutoCloseable {
             .build();
     LocalIntent intent =
         base.isPresent() ? buffer.intend(request, base.get()) : buffer.intend(request);
-    written.add(new Wish(intent.id(), base.map(LocalIntent::id).orElse(""), "lost"));
+    written.add(new IntentState(intent.id(), base.map(LocalIntent::id).orElse(""), "lost"));
     LockSupport.parkNanos(
         TimeUnit.MILLISECONDS.toNanos(random.nextInt(2 * SeatBookingLoad.PAUSE_MILLIS)));
     checkView(buffer.intents(), device);
@@ -110,7 +110,8 @@ final class JavaVisitor implements AutoCloseable {
         written.stream()
             .map(
                 one ->
-                    new Wish(one.id(), one.buildsOn(), states.getOrDefault(one.id(), one.state())))
+                    new IntentState(
+                        one.id(), one.buildsOn(), states.getOrDefault(one.id(), one.state())))
             .toList(),
         seats,
         shownAfterRefusal);

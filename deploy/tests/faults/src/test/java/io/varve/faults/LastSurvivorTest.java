@@ -39,7 +39,7 @@ class LastSurvivorTest {
     NodeProcess.killTogether(cluster.others(survivor));
     Attempt unacknowledged =
         cluster.connection(survivor).append(Caller.append("last", "last", 0, 0), TestScale.TIMEOUT);
-    assertThat(unacknowledged).isNotInstanceOf(Attempt.Landed.class);
+    assertThat(unacknowledged).isNotInstanceOf(Attempt.Committed.class);
     survivor.kill();
     cluster.others(survivor).forEach(NodeProcess::wipe);
     assertThatThrownBy(() -> varve.run("inspect", survivor.dataDirectory()))

@@ -119,7 +119,7 @@ final class Load implements AutoCloseable {
             Caller.event(name + "#" + number + "/" + i, source, random.nextInt(maxPayloadBytes)));
       }
       Attempt attempt = caller.settle(append.build(), SETTLE_LIMIT);
-      if (!(attempt instanceof Attempt.Landed committed)) {
+      if (!(attempt instanceof Attempt.Committed committed)) {
         throw new AssertionError(name + "#" + number + " on its own source: " + attempt);
       }
       versions[of] = committed.appended().getVersions(0).getVersion();

@@ -48,7 +48,7 @@ final class LocalFirstChecker {
       List<String> cameBack) {}
 
   /** The relevant fields of a committed event; {@code data} is empty for a tombstone. */
-  record Landed(
+  record Committed(
       long position, String clientId, String bufferId, long number, String key, String data) {}
 
   private final List<String> findings = new ArrayList<>();
@@ -62,27 +62,27 @@ final class LocalFirstChecker {
    * @param clients all clients that appended to the source, with no events pending
    * @param log the source's events, in log order
    */
-  static List<String> check(List<Client> clients, List<Landed> log) {
+  static List<String> check(List<Client> clients, List<Committed> log) {
     LocalFirstChecker checker = new LocalFirstChecker();
     checker.checkNumbers(clients, log);
     checker.checkStates(clients, log);
     return checker.findings;
   }
 
-  private void checkNumbers(List<Client> clients, List<Landed> log) {
-    Map<String, List<Landed>> byBuffer = new LinkedHashMap<>();
-    for (Landed event : log) {
+  private void checkNumbers(List<Client> clients, List<Committed> log) {
+    Map<String, List<Committed>> byBuffer = new LinkedHashMap<>();
+    for (Committed event : log) {
       byBuffer
           .computeIfAbsent(event.clientId() + "/" + event.bufferId(), key -> new ArrayList<>())
           .add(event);
     }
     for (Client client : clients) {
-      List<Landed> committed =
+      List<Committed> committed =
           Optional.ofNullable(byBuffer.remove(client.clientId() + "/" + client.bufferId()))
               .orElse(List.of());
       int next = 0;
       long last = 0;
-      for (Landed event : committed) {
+      for (Committed event : committed) {
         if (event.number() <= last) {
           found(
               "twice: number %d of %s is at position %d",
@@ -112,7 +112,7 @@ final class LocalFirstChecker {
             found("invented: %d events of %s, which is nobody's", events.size(), buffer));
   }
 
-  private void compare(Client client, Landed event) {
+  private void compare(Client client, Committed event) {
     Optional<Written> written =
         client.written().stream().filter(one -> one.number() == event.number()).findFirst();
     if (written.isEmpty()) {
@@ -125,9 +125,9 @@ final class LocalFirstChecker {
     }
   }
 
-  private void checkStates(List<Client> clients, List<Landed> log) {
+  private void checkStates(List<Client> clients, List<Committed> log) {
     Map<String, String> newest = new TreeMap<>();
-    for (Landed event : log) {
+    for (Committed event : log) {
       if (event.data().isEmpty()) {
         newest.remove(event.key());
       } else {

@@ -3,7 +3,7 @@ package io.varve.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.faults.LocalFirstChecker.Client;
-import io.varve.faults.LocalFirstChecker.Landed;
+import io.varve.faults.LocalFirstChecker.Committed;
 import io.varve.faults.LocalFirstChecker.Written;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,13 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LocalFirstCheckerTest {
-  private final List<Landed> log =
+  private final List<Committed> log =
       new ArrayList<>(
           List.of(
-              new Landed(1, "a", "x", 1, "k1", "1"),
-              new Landed(2, "b", "y", 1, "k1", "2"),
-              new Landed(3, "a", "x", 2, "k2", "3"),
-              new Landed(4, "b", "y", 2, "k2", "4")));
+              new Committed(1, "a", "x", 1, "k1", "1"),
+              new Committed(2, "b", "y", 1, "k1", "2"),
+              new Committed(3, "a", "x", 2, "k2", "3"),
+              new Committed(4, "b", "y", 2, "k2", "4")));
   private final Map<String, String> validState = Map.of("k1", "2", "k2", "4");
 
   @Test
@@ -27,14 +27,14 @@ class LocalFirstCheckerTest {
 
   @Test
   void detectsDuplicateEvent() {
-    log.add(new Landed(5, "a", "x", 2, "k2", "3"));
+    log.add(new Committed(5, "a", "x", 2, "k2", "3"));
     assertThat(check(Map.of("k1", "2", "k2", "3"))).singleElement().asString().startsWith("twice:");
   }
 
   @Test
   void detectsReorderedEvents() {
-    log.set(0, new Landed(1, "a", "x", 2, "k2", "3"));
-    log.set(2, new Landed(3, "a", "x", 1, "k1", "1"));
+    log.set(0, new Committed(1, "a", "x", 2, "k2", "3"));
+    log.set(2, new Committed(3, "a", "x", 1, "k1", "1"));
     assertThat(check(validState)).anyMatch(finding -> finding.startsWith("twice:"));
   }
 
@@ -48,7 +48,7 @@ class LocalFirstCheckerTest {
 
   @Test
   void detectsEventFromUnknownClient() {
-    log.add(new Landed(5, "c", "z", 1, "k3", "5"));
+    log.add(new Committed(5, "c", "z", 1, "k3", "5"));
     assertThat(check(Map.of("k1", "2", "k2", "4", "k3", "5")))
         .singleElement()
         .asString()
@@ -57,7 +57,7 @@ class LocalFirstCheckerTest {
 
   @Test
   void detectsAlteredPayload() {
-    log.set(3, new Landed(4, "b", "y", 2, "k2", "9"));
+    log.set(3, new Committed(4, "b", "y", 2, "k2", "9"));
     assertThat(check(Map.of("k1", "2", "k2", "9")))
         .singleElement()
         .asString()
@@ -74,7 +74,7 @@ class LocalFirstCheckerTest {
 
   @Test
   void expectsTombstoneToRemoveKey() {
-    log.add(new Landed(5, "a", "x", 3, "k2", ""));
+    log.add(new Committed(5, "a", "x", 3, "k2", ""));
     List<Written> written = List.of(new Written(1, "k1", "1"), new Written(2, "k2", "3"));
     List<Written> more = new ArrayList<>(written);
     more.add(new Written(3, "k2", ""));

@@ -7,7 +7,7 @@ import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
-import io.varve.faults.LocalFirstChecker.Landed;
+import io.varve.faults.LocalFirstChecker.Committed;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
 import io.varve.testing.processes.NodeProcess;
@@ -109,7 +109,7 @@ final class LocalFirstLoad implements AutoCloseable {
     for (JavaLocalClient client : clients) {
       client.finish().get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
-    List<Landed> log = log();
+    List<Committed> log = log();
     long head = log.get(log.size() - 1).position();
     Eventually.holds(
         "all to show position " + head,
@@ -120,7 +120,7 @@ final class LocalFirstLoad implements AutoCloseable {
         .isEmpty();
   }
 
-  private List<Landed> log() {
+  private List<Committed> log() {
     try (VarveClient client =
             VarveClient.builder().target(cluster.target()).deadline(LIMIT).build();
         EventStream events = client.read(ReadOptions.ofSource(SOURCE))) {
@@ -128,8 +128,8 @@ final class LocalFirstLoad implements AutoCloseable {
     }
   }
 
-  private static Landed toCommitted(Event event) {
-    return new Landed(
+  private static Committed toCommitted(Event event) {
+    return new Committed(
         event.position(),
         event.clientId(),
         event.bufferId(),

@@ -10,7 +10,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.faults.LocalFirstChecker.Client;
-import io.varve.faults.LocalFirstChecker.Landed;
+import io.varve.faults.LocalFirstChecker.Committed;
 import io.varve.faults.LocalFirstChecker.Written;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
@@ -148,7 +148,7 @@ class LocalFirstUnderFaultsTest {
       gateways.forEach(LocalFirstUnderFaultsTest::awaitListening);
       long ended = System.nanoTime();
       playhouse.finish();
-      List<Landed> log = settle(cluster, nodeClients);
+      List<Committed> log = settle(cluster, nodeClients);
       List<Client> clients = new ArrayList<>();
       javaClients.forEach(client -> clients.add(client.report()));
       clients.addAll(nodeClients.report());
@@ -200,7 +200,7 @@ class LocalFirstUnderFaultsTest {
   }
 
   /** Waits until all events are committed and all clients have synced, and returns the log. */
-  private List<Landed> settle(ProcessCluster cluster, NodeClients nodeClients) throws Exception {
+  private List<Committed> settle(ProcessCluster cluster, NodeClients nodeClients) throws Exception {
     for (CompletableFuture<Void> committed :
         javaClients.stream().map(JavaLocalClient::finish).toList()) {
       committed.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -208,7 +208,7 @@ class LocalFirstUnderFaultsTest {
     // The Java clients' events are committed; wait for those of the Node.js clients.
     nodeClients.send("settle 0");
     nodeClients.await("settled");
-    List<Landed> log = log(cluster);
+    List<Committed> log = log(cluster);
     long head = log.get(log.size() - 1).position();
     nodeClients.send("settle " + head);
     Eventually.holds(
@@ -368,7 +368,7 @@ class LocalFirstUnderFaultsTest {
   /** Prints statistics, and asserts that the run covered every kind of fault. */
   private void report(
       List<Client> clients,
-      List<Landed> log,
+      List<Committed> log,
       Map<Fault, Integer> faults,
       int opened,
       Duration starting,
@@ -390,17 +390,17 @@ class LocalFirstUnderFaultsTest {
     assertThat(opened).as("clients were opened again").isGreaterThan(clients.size());
   }
 
-  private static List<Landed> log(ProcessCluster cluster) {
+  private static List<Committed> log(ProcessCluster cluster) {
     try (VarveClient client =
         VarveClient.builder()
             .targets(cluster.clientPorts().stream().map(port -> "127.0.0.1:" + port).toList())
             .deadline(LIMIT)
             .build()) {
-      List<Landed> log = new ArrayList<>();
+      List<Committed> log = new ArrayList<>();
       try (EventStream events = client.read(ReadOptions.ofSource(SOURCE))) {
         for (Event event : events) {
           log.add(
-              new Landed(
+              new Committed(
                   event.position(),
                   event.clientId(),
                   event.bufferId(),

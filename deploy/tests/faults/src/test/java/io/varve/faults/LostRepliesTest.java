@@ -138,7 +138,7 @@ class LostRepliesTest {
           retries.add(() -> caller.settle(operation, LIMIT));
           retries.add(() -> caller.send(operation, caller.node(random(operation)), LIMIT));
         }
-        assertThat(Parallel.all(RETRIERS, retries)).allMatch(Attempt.Landed.class::isInstance);
+        assertThat(Parallel.all(RETRIERS, retries)).allMatch(Attempt.Committed.class::isInstance);
       }
     }
     System.out.printf(
@@ -164,7 +164,7 @@ class LostRepliesTest {
     for (int i = 0; i < lost.size(); i++) {
       assertThat(answers.get(i))
           .as("the answer to %s", lost.get(i))
-          .isEqualTo(new Attempt.Landed(original(originals, lost.get(i))));
+          .isEqualTo(new Attempt.Committed(original(originals, lost.get(i))));
     }
   }
 

@@ -86,7 +86,7 @@ class OperationsUnderFaultsTest {
           .filter(any -> random.nextInt(20) == 0)
           .forEach(operation -> caller.settle(operation, LIMIT));
       assertThat(caller.settle(Caller.append("after", "after", 0, 10), LIMIT))
-          .isInstanceOf(Attempt.Landed.class);
+          .isInstanceOf(Attempt.Committed.class);
     }
     long head = FinalChecks.assertNothingLost(restored, history);
     System.out.printf(

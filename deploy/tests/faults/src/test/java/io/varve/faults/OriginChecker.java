@@ -120,11 +120,11 @@ final class OriginChecker {
   }
 
   private void check(Sending sending) {
-    if (sending.attempt() instanceof Attempt.Landed landed) {
+    if (sending.attempt() instanceof Attempt.Committed committed) {
       switch (sending.kind()) {
         case GAP -> found("gap: %s landed after %d", sending, sending.sent());
         case DIVERGING -> found("diverged: %s landed", sending);
-        case TRUE -> check(sending, landed.appended());
+        case TRUE -> check(sending, committed.appended());
       }
     } else if (sending.attempt() instanceof Attempt.NotAppended refused
         && !OriginReplayer.isTransient(refused)) {
@@ -142,15 +142,15 @@ final class OriginChecker {
           case DIVERGING -> ErrorCode.ERROR_CODE_ORIGIN_DIVERGED;
         };
     if (refused.code() != right) {
-      found("denied: %s, with %d landed, was refused: %s", sending, sending.landed(), refused);
+      found("denied: %s, with %d landed, was refused: %s", sending, sending.committed(), refused);
     }
     long expected = refused.error().getExpectedSequence();
     // Only batches in flight have an unknown outcome.
     if (sending.kind() == Kind.GAP
-        && (expected < sending.landed() + 1 || expected > sending.sent() + 1)) {
+        && (expected < sending.committed() + 1 || expected > sending.sent() + 1)) {
       found(
           "expected: %s was told that %d comes next, where %d had landed and %d been sent",
-          sending, expected, sending.landed(), sending.sent());
+          sending, expected, sending.committed(), sending.sent());
     }
   }
 

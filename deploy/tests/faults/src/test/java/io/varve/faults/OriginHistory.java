@@ -25,12 +25,12 @@ final class OriginHistory {
    * @param buffer the buffer that the batch came from
    * @param kind determines the expected outcome
    * @param append the batch
-   * @param landed the highest sequence number known to be committed when it was sent
+   * @param committed the highest sequence number known to be committed when it was sent
    * @param sent the highest sequence number sent in a valid batch by then
    * @param attempt the outcome
    */
   record Sending(
-      OriginBuffer buffer, Kind kind, Append append, long landed, long sent, Attempt attempt) {
+      OriginBuffer buffer, Kind kind, Append append, long committed, long sent, Attempt attempt) {
 
     long first() {
       return append.getOrigin().getFirstSequence();

@@ -41,7 +41,7 @@ final class OriginReplayer {
   private long sent;
   private long attempts;
 
-  private record Abandoned(Append run, long landed, long sent, Sent answer) {}
+  private record Abandoned(Append run, long committed, long sent, Sent answer) {}
 
   OriginReplayer(
       OriginBuffer buffer,
@@ -88,7 +88,7 @@ final class OriginReplayer {
     for (long first = 1; first <= buffer.size(); ) {
       int length = upTo(first, 1 + random.nextInt(3 * MAX_NEW));
       Attempt attempt = exchange(Kind.TRUE, buffer.run(first, length));
-      if (attempt instanceof Attempt.Landed
+      if (attempt instanceof Attempt.Committed
           || attempts > 2L * MAX_ATTEMPTS_PER_SEQUENCE * buffer.size()) {
         first += length;
       }
@@ -129,7 +129,7 @@ final class OriginReplayer {
 
   private void settleAbandoned() {
     Abandoned oldest = abandoned.remove();
-    note(Kind.TRUE, oldest.run(), oldest.landed(), oldest.sent(), oldest.answer().outcome());
+    note(Kind.TRUE, oldest.run(), oldest.committed(), oldest.sent(), oldest.answer().outcome());
   }
 
   private void leaveGap() {
@@ -185,7 +185,7 @@ final class OriginReplayer {
 
   private Attempt note(Kind kind, Append run, long wasCommitted, long wasSent, Attempt attempt) {
     history.add(new Sending(buffer, kind, run, wasCommitted, wasSent, attempt));
-    if (kind == Kind.TRUE && attempt instanceof Attempt.Landed) {
+    if (kind == Kind.TRUE && attempt instanceof Attempt.Committed) {
       committed = Math.max(committed, last(run));
     }
     return attempt;

@@ -166,7 +166,7 @@ class OriginReplaysTest {
   }
 
   private static boolean replayed(Sending sending) {
-    return sending.attempt() instanceof Attempt.Landed committed
+    return sending.attempt() instanceof Attempt.Committed committed
         && committed.appended().getReplayed();
   }
 
@@ -180,7 +180,7 @@ class OriginReplaysTest {
 
   /** Returns how many events a response reports as newly committed; -1 if none. */
   private static long newlyCommitted(Sending sending) {
-    return sending.attempt() instanceof Attempt.Landed committed
+    return sending.attempt() instanceof Attempt.Committed committed
             && committed.appended().getFirstPosition() > 0
         ? committed.appended().getLastPosition() - committed.appended().getFirstPosition() + 1
         : -1;

@@ -154,7 +154,7 @@ class PartitionsTest {
       // would then commit after the log has been checked.
       for (Operation operation : history.operations()) {
         if (operation.everUnknown() && !operation.acknowledged()) {
-          assertThat(caller.settle(operation, LIMIT)).isInstanceOf(Attempt.Landed.class);
+          assertThat(caller.settle(operation, LIMIT)).isInstanceOf(Attempt.Committed.class);
         }
       }
     }
@@ -257,7 +257,7 @@ class PartitionsTest {
             history.begin(Caller.append(UUID.randomUUID().toString(), source, 0, 0));
         long sent = System.nanoTime();
         Attempt attempt = operation.answered(sent, node.append(operation.append(), CALL_LIMIT));
-        if (!(attempt instanceof Attempt.Landed)) {
+        if (!(attempt instanceof Attempt.Committed)) {
           LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
         }
       }

@@ -75,7 +75,7 @@ class PausedQuorumTest {
                 IN_FLIGHT,
                 40,
                 LIMIT))
-        .allMatch(Attempt.Landed.class::isInstance);
+        .allMatch(Attempt.Committed.class::isInstance);
     history.operations().stream().skip(earlier).forEach(operations::add);
     List<Burst> bursts = new ArrayList<>();
     try (NodeConnection toLeader = new NodeConnection(leader.node().clientPort());
@@ -112,7 +112,7 @@ class PausedQuorumTest {
       int answered = 0;
       for (Burst burst : bursts) {
         answered +=
-            (int) burst.outcomes().stream().filter(Attempt.Landed.class::isInstance).count();
+            (int) burst.outcomes().stream().filter(Attempt.Committed.class::isInstance).count();
       }
       cluster.awaitReady();
       resendAll(cluster, operations);
@@ -148,7 +148,7 @@ class PausedQuorumTest {
       for (Operation operation : operations) {
         retries.add(() -> caller.settle(operation, LIMIT));
       }
-      assertThat(Parallel.all(128, retries)).allMatch(Attempt.Landed.class::isInstance);
+      assertThat(Parallel.all(128, retries)).allMatch(Attempt.Committed.class::isInstance);
     }
   }
 }

@@ -99,7 +99,7 @@ class RestartTest {
   private static Appended original(Operation operation) {
     return operation.answers().stream()
         .map(History.Answer::attempt)
-        .filter(Attempt.Landed.class::isInstance)
+        .filter(Attempt.Committed.class::isInstance)
         .map(RestartTest::committed)
         .filter(appended -> !appended.getReplayed())
         .findFirst()
@@ -107,7 +107,7 @@ class RestartTest {
   }
 
   private static Appended committed(Attempt attempt) {
-    assertThat(attempt).isInstanceOf(Attempt.Landed.class);
-    return ((Attempt.Landed) attempt).appended();
+    assertThat(attempt).isInstanceOf(Attempt.Committed.class);
+    return ((Attempt.Committed) attempt).appended();
   }
 }

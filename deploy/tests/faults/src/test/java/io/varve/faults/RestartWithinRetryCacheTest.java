@@ -94,7 +94,7 @@ class RestartWithinRetryCacheTest {
             attempt ->
                 assertThat(attempt)
                     .isInstanceOfSatisfying(
-                        Attempt.Landed.class,
+                        Attempt.Committed.class,
                         committed -> assertThat(committed.appended().getReplayed()).isFalse()));
   }
 }

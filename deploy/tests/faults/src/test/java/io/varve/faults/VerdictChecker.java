@@ -13,7 +13,7 @@ final class VerdictChecker {
    * @param buildsOn the id of the intent that it depends on, or empty
    * @param state {@code accepted}, {@code refused}, {@code pending} or {@code unknown}
    */
-  record Wish(String id, String buildsOn, String state) {}
+  record IntentState(String id, String buildsOn, String state) {}
 
   /**
    * A device's final state.
@@ -24,7 +24,7 @@ final class VerdictChecker {
    */
   record Visitor(
       String client,
-      List<Wish> wishes,
+      List<IntentState> wishes,
       Map<String, String> seats,
       List<String> shownAfterRefusal) {}
 

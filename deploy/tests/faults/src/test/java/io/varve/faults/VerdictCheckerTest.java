@@ -2,10 +2,10 @@ package io.varve.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.faults.VerdictChecker.IntentState;
 import io.varve.faults.VerdictChecker.Move;
 import io.varve.faults.VerdictChecker.Verdict;
 import io.varve.faults.VerdictChecker.Visitor;
-import io.varve.faults.VerdictChecker.Wish;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Seeds one anomaly at a time into a valid history. */
 class VerdictCheckerTest {
-  private final List<Wish> intents =
-      new ArrayList<>(List.of(new Wish("1", "", "accepted"), new Wish("2", "", "refused")));
+  private final List<IntentState> intents =
+      new ArrayList<>(
+          List.of(new IntentState("1", "", "accepted"), new IntentState("2", "", "refused")));
   private final List<Verdict> verdicts =
       new ArrayList<>(List.of(new Verdict("c", "1", true), new Verdict("c", "2", false)));
   private final List<Move> moves = new ArrayList<>(List.of(new Move("1", "c", "A", true)));
@@ -31,7 +32,7 @@ class VerdictCheckerTest {
   }
 
   private void accept(String buildsOn, String seat) {
-    intents.add(new Wish("3", buildsOn, "accepted"));
+    intents.add(new IntentState("3", buildsOn, "accepted"));
     verdicts.add(new Verdict("c", "3", true));
     moves.add(new Move("3", "c", seat, true));
     seats.put(seat, "c");
@@ -51,7 +52,7 @@ class VerdictCheckerTest {
 
   @Test
   void detectsMissingVerdict() {
-    intents.add(new Wish("3", "", "pending"));
+    intents.add(new IntentState("3", "", "pending"));
     assertThat(kinds()).containsExactly("verdicts");
   }
 

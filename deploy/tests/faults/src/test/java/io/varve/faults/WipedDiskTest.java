@@ -90,7 +90,7 @@ class WipedDiskTest {
             long sent = System.nanoTime();
             Attempt attempt = cluster.connection(node).append(operation.append(), ATTEMPT_TIMEOUT);
             operation.answered(sent, attempt);
-            leaderless &= !(attempt instanceof Attempt.Landed);
+            leaderless &= !(attempt instanceof Attempt.Committed);
           }
           return leaderless;
         },
@@ -134,7 +134,7 @@ class WipedDiskTest {
     try (Caller caller =
         new Caller(cluster.others(gone).stream().map(cluster::connect).toList(), history)) {
       Attempt attempt = caller.settle(Caller.append("with-b", "with-b", 0, 0), LIMIT);
-      assertThat(attempt).isInstanceOf(Attempt.Landed.class);
+      assertThat(attempt).isInstanceOf(Attempt.Committed.class);
     }
   }
 
@@ -149,6 +149,6 @@ class WipedDiskTest {
   private void append(NodeConnection node, String prefix, int count, int payloadBytes)
       throws Exception {
     assertThat(Burst.exchange(history, node, prefix, count, payloadBytes, LIMIT))
-        .allMatch(Attempt.Landed.class::isInstance);
+        .allMatch(Attempt.Committed.class::isInstance);
   }
 }

@@ -51,14 +51,14 @@ public record AppendRow(
   /**
    * Rebuilds the append's response from its events, marked as replayed. Responses are not stored.
    *
-   * @param landing looks up a position
+   * @param location looks up a position
    */
-  public Appended originalAnswer(LongFunction<Optional<Landing>> landing) {
+  public Appended originalAnswer(LongFunction<Optional<EventLocation>> location) {
     Map<String, Long> versions = new LinkedHashMap<>();
     long recordedMicros = 0;
     int records = 0;
     for (long i = firstPosition; i <= lastPosition(); i++) {
-      Optional<Landing> appended = landing.apply(i);
+      Optional<EventLocation> appended = location.apply(i);
       if (appended.isPresent()) {
         versions.put(appended.get().source(), appended.get().version());
         records += SystemSource.precedesEvents(appended.get().source()) ? 1 : 0;

@@ -40,8 +40,8 @@ public final class ByOriginColumn extends Column {
   }
 
   /**
-   * The position of a sequence number that has landed; 0 for a void, {@link #EXPIRED} if its event
-   * has expired.
+   * The position of a sequence number that has committed; 0 for a void, {@link #EXPIRED} if its
+   * event has expired.
    */
   public long position(long origin, long number) {
     byte[] value = get(key(origin, number));

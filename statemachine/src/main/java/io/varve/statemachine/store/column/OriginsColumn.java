@@ -38,7 +38,7 @@ public final class OriginsColumn extends Column {
     return getLong(COUNT_KEY);
   }
 
-  /** An origin's stored state; both numbers are 0 if nothing of it has landed. */
+  /** An origin's stored state; both numbers are 0 if nothing of it has committed. */
   public Value find(OriginName name) {
     byte[] value = get(name.key());
     return value == null ? new Value(0, 0) : decode(value);
@@ -57,7 +57,7 @@ public final class OriginsColumn extends Column {
    * An origin's stored state.
    *
    * @param number the origin's number, from 1 in log order
-   * @param last the last sequence number that landed
+   * @param last the last sequence number that committed
    */
   public record Value(long number, long last) {}
 }

@@ -161,7 +161,7 @@ public final class CommittedLog implements LogReader {
         () ->
             log.appends()
                 .find(first, log.store().listReads())
-                .map(row -> row.originalAnswer(log::landing)));
+                .map(row -> row.originalAnswer(log::location)));
   }
 
   @Override

@@ -38,8 +38,8 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Truncates a log at a position, as if nothing had landed after it. Not atomic: a crash leaves the
- * log inconsistent. The store must not be in use.
+ * Truncates a log at a position, as if nothing had committed after it. Not atomic: a crash leaves
+ * the log inconsistent. The store must not be in use.
  *
  * <p>Voids have no position. Those between an origin's last kept event and its first discarded one
  * are kept, since a sequence number that the client gave up is never used for an event.
@@ -57,7 +57,7 @@ final class Rewind {
 
   /**
    * Whether expired sequence numbers, whose positions are unknown, are kept. They are if they may
-   * precede the cut, so that they never land again.
+   * precede the cut, so that they never commit again.
    */
   private final boolean expiredStay;
 
@@ -130,7 +130,7 @@ final class Rewind {
             .map(cut -> cut.firstPosition() - 1)
             .orElse(position);
     deleteNames(log.appendIds(), first -> first > wholeUpTo);
-    log.landings().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
+    log.locations().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
     log.appends().put(batch, log.appends().lastRowUpTo(wholeUpTo, log.store().scanReads()), true);
     log.appends().deleteRange(batch, Keys.of(wholeUpTo + 1), AFTER_ALL);
     log.events().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
@@ -278,7 +278,7 @@ final class Rewind {
   // ---- Origins
 
   private void origins() {
-    // Origins are numbered when their first event or void lands, so all up to the last one with a
+    // Origins are numbered when their first event or void commits, so all up to the last one with a
     // kept event existed at the cut.
     long[] count = {0};
     forEachOrigin(

@@ -7,9 +7,9 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.codec.ChainHasher;
+import io.varve.statemachine.store.column.EventLocation;
 import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Hole;
-import io.varve.statemachine.store.column.Landing;
 import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.index.LongList;
 import io.varve.statemachine.store.rocksdb.Batch;
@@ -105,7 +105,7 @@ public final class ExpireOperation {
   }
 
   private void remove(List<Stretch> stretches) {
-    log.landings().forgetUpTo(batch, staged.idsForgottenUpTo(), reads);
+    log.locations().forgetUpTo(batch, staged.idsForgottenUpTo(), reads);
     try (RowIterator events = log.events().rows(log.store().scanReads());
         RemovalsColumn.Holes holes = log.gone().holes(reads)) {
       for (Stretch stretch : stretches) {
@@ -162,7 +162,7 @@ public final class ExpireOperation {
 
   /** Removes a range of existing events; returns the last one's recorded time, or 0 if empty. */
   private long removeEvents(long first, long last, RowIterator events) {
-    List<Landing> landings = new ArrayList<>();
+    List<EventLocation> locations = new ArrayList<>();
     boolean asRange = last - first + 1 >= MIN_RANGE;
     for (long position = first; position <= last; position++) {
       if (position == first) {
@@ -173,7 +173,7 @@ public final class ExpireOperation {
       StoredEvent event =
           events.isValid() ? StoredEvent.at(position, events.value()) : log.events().get(position);
       take(event);
-      landings.add(Landing.of(event));
+      locations.add(EventLocation.of(event));
       if (!asRange) {
         log.events().delete(batch, EventsColumn.key(position));
       }
@@ -182,9 +182,9 @@ public final class ExpireOperation {
       log.events().deleteRange(batch, EventsColumn.key(first), EventsColumn.key(last + 1));
     }
     if (last > staged.idsForgottenUpTo()) {
-      log.landings().put(batch, last, landings);
+      log.locations().put(batch, last, locations);
     }
-    return landings.isEmpty() ? 0 : landings.get(landings.size() - 1).recordedMicros();
+    return locations.isEmpty() ? 0 : locations.get(locations.size() - 1).recordedMicros();
   }
 
   private void take(StoredEvent event) {

@@ -22,7 +22,7 @@ import io.varve.statemachine.store.codec.EventNames;
 import io.varve.statemachine.store.codec.RecordCodec;
 import io.varve.statemachine.store.codec.Salts;
 import io.varve.statemachine.store.column.AppendRow;
-import io.varve.statemachine.store.column.Landing;
+import io.varve.statemachine.store.column.EventLocation;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.MarksColumn;
 import io.varve.statemachine.store.column.MetaColumn;
@@ -233,7 +233,7 @@ public final class StagedLog implements LogView {
     }
   }
 
-  /** Stages the deduplication record of an append that has just landed. */
+  /** Stages the deduplication record of an append that has just committed. */
   public void remember(AppendRow row) {
     stagedAppends.add(row);
   }
@@ -256,14 +256,14 @@ public final class StagedLog implements LogView {
     log.appends().forEachAfter(after, log.store().scanReads(), action);
   }
 
-  /** Whether a reaction to this event, or to a later one of its source, has landed. */
+  /** Whether a reaction to this event, or to a later one of its source, has committed. */
   public boolean hasReacted(Reaction reaction) {
     ByteString key = MarksColumn.key(reaction);
     Long mark = stagedMarks.get(key);
     return (mark == null ? log.marks().version(key) : mark) >= reaction.getVersion();
   }
 
-  /** Advances the mark of a reaction that has just landed. */
+  /** Advances the mark of a reaction that has just committed. */
   public void reacted(Reaction reaction) {
     ByteString key = MarksColumn.key(reaction);
     stagedMarks.put(key, reaction.getVersion());
@@ -276,7 +276,7 @@ public final class StagedLog implements LogView {
   }
 
   /**
-   * Records that an origin's next sequence numbers have landed.
+   * Records that an origin's next sequence numbers have committed.
    *
    * @param positions their positions, in order, at least one; 0 for a void
    */
@@ -291,11 +291,11 @@ public final class StagedLog implements LogView {
         : log.events().get(position);
   }
 
-  /** Like {@link LogColumns#landing}, but includes staged events. */
-  public Optional<Landing> landing(long position) {
+  /** Like {@link LogColumns#location}, but includes staged events. */
+  public Optional<EventLocation> location(long position) {
     return stagedEvents.contains(position)
-        ? Optional.of(Landing.of(event(position)))
-        : log.landing(position);
+        ? Optional.of(EventLocation.of(event(position)))
+        : log.location(position);
   }
 
   /** The highest position that has expired; 0 = none. */

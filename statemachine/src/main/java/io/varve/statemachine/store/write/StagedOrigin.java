@@ -28,7 +28,7 @@ public final class StagedOrigin extends SecondChanceMap.Value {
   /**
    * Creates the view from the stored state.
    *
-   * @param number the origin's number; 0 if nothing of it has landed
+   * @param number the origin's number; 0 if nothing of it has committed
    * @param last the last stored sequence number
    */
   StagedOrigin(OriginName name, ByOriginColumn byOrigin, long number, long last) {
@@ -39,7 +39,7 @@ public final class StagedOrigin extends SecondChanceMap.Value {
     this.committedLast = last;
   }
 
-  /** The last sequence number that has landed, as an event or a void; 0 = none. */
+  /** The last sequence number that has committed, as an event or a void; 0 = none. */
   public long last() {
     return staged == null ? committedLast : committedLast + staged.size();
   }

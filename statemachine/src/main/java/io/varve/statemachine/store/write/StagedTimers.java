@@ -38,7 +38,7 @@ public final class StagedTimers {
     return state != null ? state : log.timers().state().orElse(TimerState.NONE);
   }
 
-  /** Applies an append's timers, whose records have just landed from a position on. */
+  /** Applies an append's timers, whose records have just committed from a position on. */
   public void apply(List<NewEvent> requests, long position) {
     TimerState now = state();
     for (NewEvent request : requests) {

@@ -9,7 +9,7 @@ import io.varve.proto.v1.ErrorCode;
 public sealed interface Attempt {
 
   /** The append committed, in this attempt or an earlier one. */
-  record Landed(Appended appended) implements Attempt {}
+  record Committed(Appended appended) implements Attempt {}
 
   /** A condition did not hold. */
   record Conflicted(Conflict conflict) implements Attempt {}

@@ -169,7 +169,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
       }
       next.complete(
           switch (response.getOutcomeCase()) {
-            case APPENDED -> new Attempt.Landed(response.getAppended());
+            case APPENDED -> new Attempt.Committed(response.getAppended());
             case CONFLICT -> new Attempt.Conflicted(response.getConflict());
             case ERROR -> sort(response.getError());
             case OUTCOME_NOT_SET -> throw new AssertionError("an answer without an outcome");
@@ -282,7 +282,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
 
   private static Attempt outcome(AppendResponse response) {
     return switch (response.getOutcomeCase()) {
-      case APPENDED -> new Attempt.Landed(response.getAppended());
+      case APPENDED -> new Attempt.Committed(response.getAppended());
       case CONFLICT -> new Attempt.Conflicted(response.getConflict());
       case OUTCOME_NOT_SET -> throw new AssertionError("an answer without an outcome");
     };

@@ -14,35 +14,35 @@ import java.util.Optional;
 import org.rocksdb.ReadOptions;
 
 /**
- * In {@code appends}: last position → the {@link Landing}s of adjacent expired events, for as long
- * as their appends are remembered.
+ * In {@code appends}: last position → the {@link EventLocation}s of adjacent expired events, for as
+ * long as their appends are remembered.
  */
-public final class LandingsColumn extends Column {
+public final class ExpiredLocationsColumn extends Column {
   private static final int PER_ROW = 128;
 
-  public LandingsColumn(Family appends, int log) {
+  public ExpiredLocationsColumn(Family appends, int log) {
     super(appends, KeyRange.appendIds(log));
   }
 
   /** Puts the landings of consecutive positions that end at {@code last}. */
-  public void put(Batch batch, long last, List<Landing> landings) {
+  public void put(Batch batch, long last, List<EventLocation> locations) {
     ByteWriter value = new ByteWriter(1 << 10);
-    for (int to = landings.size(); to > 0; to -= PER_ROW) {
+    for (int to = locations.size(); to > 0; to -= PER_ROW) {
       value.clear();
       long recorded = 0;
       for (int i = to - 1; i >= Math.max(0, to - PER_ROW); i--) {
-        Landing landing = landings.get(i);
-        value.writeString(landing.source());
-        value.writeVarint(landing.version());
-        value.writeSignedVarint(landing.recordedMicros() - recorded);
-        recorded = landing.recordedMicros();
+        EventLocation location = locations.get(i);
+        value.writeString(location.source());
+        value.writeVarint(location.version());
+        value.writeSignedVarint(location.recordedMicros() - recorded);
+        recorded = location.recordedMicros();
       }
-      put(batch, Long.BYTES).writeLong(last - (landings.size() - to));
+      put(batch, Long.BYTES).writeLong(last - (locations.size() - to));
       batch.value(value.size()).write(value.array(), 0, value.size());
     }
   }
 
-  public Optional<Landing> find(long position, ReadOptions options) {
+  public Optional<EventLocation> find(long position, ReadOptions options) {
     try (RowIterator rows = rows(options)) {
       rows.seek(Keys.of(position));
       if (rows.isValid()) {
@@ -53,16 +53,16 @@ public final class LandingsColumn extends Column {
   }
 
   /** The landings of a row, the newest first. */
-  public static List<Landing> decode(byte[] row) {
-    List<Landing> landings = new ArrayList<>();
+  public static List<EventLocation> decode(byte[] row) {
+    List<EventLocation> locations = new ArrayList<>();
     long recorded = 0;
     for (ByteReader in = new ByteReader(row); in.remaining() > 0; ) {
-      Landing landing =
-          new Landing(in.readString(), in.readVarint(), recorded + in.readSignedVarint());
-      landings.add(landing);
-      recorded = landing.recordedMicros();
+      EventLocation location =
+          new EventLocation(in.readString(), in.readVarint(), recorded + in.readSignedVarint());
+      locations.add(location);
+      recorded = location.recordedMicros();
     }
-    return landings;
+    return locations;
   }
 
   /** Deletes the rows that end at or below a position. */
