@@ -237,7 +237,9 @@ class SubscribeTest extends ScriptedClusterTest {
     FakeNode lagging = leader("n1");
     FakeNode other = node("n2");
     lagging.membersHeader = "1 " + lagging.address() + "," + other.address();
-    VarveClient client = client(builder(lagging).retry(RetryPolicy.none()));
+    // On a slow machine, the check for a silent node could come first, and that needs a retry.
+    VarveClient client =
+        client(builder(lagging).retry(RetryPolicy.none()).subscriptionSilence(Duration.ofHours(1)));
     List<SubscriptionStream> streams = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
       streams.add(closeLater(client.follow(SubscribeOptions.wholeLog())));
