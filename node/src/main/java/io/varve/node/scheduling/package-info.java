@@ -1,4 +1,4 @@
-/** Runs a node's background jobs, and creates its thread pools. */
+/** A node's clock, background jobs and thread pools. */
 @NullMarked
 package io.varve.node.scheduling;
 

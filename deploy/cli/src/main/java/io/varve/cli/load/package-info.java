@@ -1,4 +1,4 @@
-/** The load generators behind {@code varve bench}, and ordered concurrent appends. */
+/** The load generators behind {@code varve bench}. */
 @NullMarked
 package io.varve.cli.load;
 
