@@ -1,6 +1,7 @@
 package io.varve.node.timers;
 
 import io.varve.node.leader.StaleLogs;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
@@ -53,6 +54,8 @@ final class TimerAgenda {
 
   /** Reads the state of the logs whose timers have changed. */
   void refresh() {
+    // Its recorded time reveals a clock that was ahead, even if no timer has changed since.
+    stale.add(LogNames.DEFAULT);
     stale.refresh(logs.takeTimerChanges(), entries.keySet(), this::read);
   }
 
