@@ -31,7 +31,7 @@ final class BufferMover {
   /** The buffer ids of all local events that are still stored. */
   Set<String> heldBuffers() {
     Set<String> ids = new LinkedHashSet<>();
-    store.landed().values().forEach(landed -> ids.add(landed.bufferId()));
+    store.committed().values().forEach(committed -> ids.add(committed.bufferId()));
     ids.add(identity.bufferId());
     return ids;
   }
@@ -47,18 +47,18 @@ final class BufferMover {
   BufferMove changeLog(UUID log, Map<String, Long> through, long lostInRestore) {
     List<String> held = new ArrayList<>();
     long firstHeld = identity.lastNumber() + 1;
-    for (Committed landed : store.landed().values()) {
-      if (landed.number() > through.getOrDefault(landed.bufferId(), 0L)) {
-        held.add(landed.json());
+    for (Committed committed : store.committed().values()) {
+      if (committed.number() > through.getOrDefault(committed.bufferId(), 0L)) {
+        held.add(committed.json());
         firstHeld =
-            landed.bufferId().equals(identity.bufferId())
-                ? Math.min(firstHeld, landed.number())
+            committed.bufferId().equals(identity.bufferId())
+                ? Math.min(firstHeld, committed.number())
                 : firstHeld;
       }
     }
     long known = through.getOrDefault(identity.bufferId(), 0L);
     firstHeld = Math.min(firstHeld, collectQueued(known, true, held));
-    store.landed().keySet().forEach(store::clearCommitted);
+    store.committed().keySet().forEach(store::clearCommitted);
     store.logIdentity(log);
     sources.rereadFromStart();
     return move("LOG_IDENTITY_MISMATCH", held, lostInRestore + Math.max(0, firstHeld - 1 - known));
@@ -76,11 +76,11 @@ final class BufferMover {
     }
     List<String> held = new ArrayList<>();
     long firstHeld = identity.lastNumber() + 1;
-    for (Map.Entry<Long, Committed> entry : store.landed().entrySet()) {
-      Committed landed = entry.getValue();
-      if (landed.bufferId().equals(identity.bufferId()) && landed.number() > through) {
-        held.add(landed.json());
-        firstHeld = Math.min(firstHeld, landed.number());
+    for (Map.Entry<Long, Committed> entry : store.committed().entrySet()) {
+      Committed committed = entry.getValue();
+      if (committed.bufferId().equals(identity.bufferId()) && committed.number() > through) {
+        held.add(committed.json());
+        firstHeld = Math.min(firstHeld, committed.number());
         store.clearCommitted(entry.getKey());
       }
     }

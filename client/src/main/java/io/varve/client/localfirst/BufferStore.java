@@ -81,7 +81,7 @@ final class BufferStore implements AutoCloseable {
   private final MVMap<Long, Long> seen;
   private final MVMap<Long, String> problems;
   private final MVMap<Long, String> invalid;
-  private final MVMap<Long, String> landed;
+  private final MVMap<Long, String> committed;
   private final MVMap<String, String> sources;
   private final MVMap<String, String> states;
   private final MVMap<Long, String> intents;
@@ -98,7 +98,7 @@ final class BufferStore implements AutoCloseable {
     seen = store.openMap("seen", types(number, number));
     problems = store.openMap("problems", types(number, text));
     invalid = store.openMap("invalid", types(number, text));
-    landed = store.openMap("landed", types(number, text));
+    committed = store.openMap("landed", types(number, text));
     sources = store.openMap("sources", types(text, text));
     states = store.openMap("states", types(text, text));
     intents = store.openMap("intents", types(number, text));
@@ -245,7 +245,7 @@ final class BufferStore implements AutoCloseable {
       Files.deleteIfExists(copy);
       OwnerOnlyFiles.make(copy);
       try (MVStore into = openStore(copy)) {
-        Stream.of(meta, queue, seen, problems, invalid, landed, sources, states, intents, grants)
+        Stream.of(meta, queue, seen, problems, invalid, committed, sources, states, intents, grants)
             .forEach(map -> copy(map, into));
         into.openMap("meta", types(meta.getKeyType(), meta.getValueType())).remove(SCRUB);
         into.commit();
@@ -444,18 +444,18 @@ final class BufferStore implements AutoCloseable {
   /** A local event that has committed. */
   record Committed(String bufferId, long number, String json) {}
 
-  void landed(long position, Committed event) {
-    landed.put(position, event.bufferId() + "\n" + event.number() + "\n" + event.json());
+  void committed(long position, Committed event) {
+    committed.put(position, event.bufferId() + "\n" + event.number() + "\n" + event.json());
   }
 
   void clearCommitted(long position) {
-    landed.remove(position);
+    committed.remove(position);
   }
 
   /** Returns the committed events by position. */
-  Map<Long, Committed> landed() {
+  Map<Long, Committed> committed() {
     Map<Long, Committed> all = new LinkedHashMap<>();
-    landed.forEach(
+    committed.forEach(
         (position, text) -> {
           String[] parts = text.split("\n", 3);
           all.put(position, new Committed(parts[0], Long.parseLong(parts[1]), parts[2]));

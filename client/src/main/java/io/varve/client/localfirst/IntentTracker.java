@@ -145,7 +145,7 @@ final class IntentTracker implements Fold<Boolean> {
   }
 
   /** Records the position at which an intent committed. */
-  void landed(String id, long position) {
+  void committed(String id, long position) {
     pending(id)
         .ifPresent(
             intent -> {
@@ -157,7 +157,7 @@ final class IntentTracker implements Fold<Boolean> {
   /** Handles an intent that the log has lost, as in a restore. Returns the event to push again. */
   Optional<NewEvent> lost(String id) {
     toAsk.remove(id);
-    landed(id, 0);
+    committed(id, 0);
     return pending(id).map(this::event);
   }
 

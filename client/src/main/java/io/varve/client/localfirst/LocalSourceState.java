@@ -22,7 +22,7 @@ final class LocalSourceState<S> {
   private final Fold<S> fold;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final TreeMap<Long, LocalEvent> landed = new TreeMap<>();
+  private final TreeMap<Long, LocalEvent> committed = new TreeMap<>();
   private final TreeMap<Long, LocalEvent> queued = new TreeMap<>();
   private List<LocalEvent> overlays = List.of();
   private long position;
@@ -61,7 +61,7 @@ final class LocalSourceState<S> {
     try {
       LocalView<S> known = view;
       if (known == null) {
-        List<LocalEvent> overlay = new ArrayList<>(landed.values());
+        List<LocalEvent> overlay = new ArrayList<>(committed.values());
         // Landed events precede queued ones.
         overlay.addAll(queued.values());
         overlay.addAll(overlays);
@@ -119,7 +119,7 @@ final class LocalSourceState<S> {
   void clearOverlay() {
     change(
         () -> {
-          landed.clear();
+          committed.clear();
           queued.clear();
         });
   }
@@ -132,7 +132,7 @@ final class LocalSourceState<S> {
   List<Long> position(long upTo) {
     lock.lock();
     try {
-      NavigableMap<Long, LocalEvent> over = landed.headMap(upTo, true);
+      NavigableMap<Long, LocalEvent> over = committed.headMap(upTo, true);
       List<Long> positions = List.copyOf(over.keySet());
       if (upTo != position) {
         position = upTo;
@@ -189,8 +189,8 @@ final class LocalSourceState<S> {
     }
   }
 
-  void landed(long at, LocalEvent event) {
-    change(() -> landed.put(at, event));
+  void committed(long at, LocalEvent event) {
+    change(() -> committed.put(at, event));
   }
 
   private void change(Runnable what) {

@@ -123,19 +123,19 @@ final class OpenSources {
    *
    * @param cameBack whether it has been pulled already
    */
-  void landed(String json, long number, long position, boolean cameBack) {
+  void committed(String json, long number, long position, boolean cameBack) {
     NewEvent event = EventJson.read(json);
     dequeued(event, number);
     if (Intents.areIn(event.source())) {
-      intents.landed(event.id(), position);
+      intents.committed(event.id(), position);
     }
     // A source that was never opened has no view, so it needs no overlay.
     long pulled = store.source(event.source()).map(Kept::position).orElse(Long.MAX_VALUE);
     if (!cameBack && position > pulled) {
-      store.landed(position, new Committed(identity.bufferId(), number, json));
+      store.committed(position, new Committed(identity.bufferId(), number, json));
       LocalSourceState<?> source = open.get(event.source());
       if (source != null) {
-        source.landed(position, identity.own(event, number));
+        source.committed(position, identity.own(event, number));
       }
     }
   }
@@ -148,12 +148,13 @@ final class OpenSources {
   private void overlay(LocalSourceState<?> source) {
     source.clearOverlay();
     store
-        .landed()
+        .committed()
         .forEach(
-            (position, landed) -> {
-              NewEvent event = EventJson.read(landed.json());
+            (position, committed) -> {
+              NewEvent event = EventJson.read(committed.json());
               if (event.source().equals(source.name()) && position > source.position()) {
-                source.landed(position, identity.own(event, landed.bufferId(), landed.number()));
+                source.committed(
+                    position, identity.own(event, committed.bufferId(), committed.number()));
               }
             });
     Cursor<Long, String> queue = store.queuedFrom(1);
@@ -345,7 +346,10 @@ final class OpenSources {
   /** The sources, open or not, of which the file has a copy that the grants do not cover. */
   Set<String> uncovered(LocalGrants grants) {
     Set<String> names = new TreeSet<>(intents.acceptedWithOverlay().keySet());
-    store.landed().values().forEach(landed -> names.add(EventJson.read(landed.json()).source()));
+    store
+        .committed()
+        .values()
+        .forEach(committed -> names.add(EventJson.read(committed.json()).source()));
     // A client that may only write still sees its own work.
     names.removeIf(grants::isWriteOnly);
     store
@@ -367,10 +371,10 @@ final class OpenSources {
     store.clearStates(kept.number());
     store.source(name, new Kept(kept.number(), kept.kind(), 0));
     store
-        .landed()
+        .committed()
         .forEach(
-            (position, landed) -> {
-              if (EventJson.read(landed.json()).source().equals(name)) {
+            (position, committed) -> {
+              if (EventJson.read(committed.json()).source().equals(name)) {
                 store.clearCommitted(position);
               }
             });

@@ -129,7 +129,7 @@ final class Outbox {
         number++) {
       if (number < first || number > last) {
         // Position 0 keeps the event out of the overlay, from which a move would resend it.
-        landed(number, 0);
+        committed(number, 0);
       }
     }
   }
@@ -141,7 +141,7 @@ final class Outbox {
    * @return whether the log has numbers that this buffer never assigned, so a copy must have used
    *     them
    */
-  boolean landed(PushRun run, long through, Map<Long, Long> positions) {
+  boolean committed(PushRun run, long through, Map<Long, Long> positions) {
     if (!run.bufferId().equals(identity.bufferId())) {
       return false;
     }
@@ -149,19 +149,19 @@ final class Outbox {
     sources.together(
         () -> {
           for (long number = run.first(); number <= Math.min(through, run.last()); number++) {
-            landed(number, positions.getOrDefault(number, 0L));
+            committed(number, positions.getOrDefault(number, 0L));
           }
         });
     return through > identity.lastNumber();
   }
 
-  private void landed(long number, long position) {
+  private void committed(long number, long position) {
     String json = store.queued(number).orElse("");
     boolean cameBack = store.seen(number);
     store.dequeue(number);
     rejected.remove(number);
     if (!json.isEmpty()) {
-      sources.landed(json, number, position, cameBack);
+      sources.committed(json, number, position, cameBack);
     }
   }
 

@@ -75,7 +75,7 @@ final class PushRound implements SyncLoop.Round {
             return true;
           });
       sync.changeBuffer(run, "ORIGIN_DIVERGED", sent);
-    } else if (sync.change(ledger -> ledger.outbox().landed(run, through, positions))) {
+    } else if (sync.change(ledger -> ledger.outbox().committed(run, through, positions))) {
       sync.changeBuffer(run, "ORIGIN_DIVERGED", run.last());
     }
   }

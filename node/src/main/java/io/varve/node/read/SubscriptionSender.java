@@ -170,7 +170,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   private boolean atTheHead() {
     if (!caughtUpSent) {
       caughtUpSent = true;
-      sendNotice(notice().setCaughtUp(CaughtUp.newBuilder().setPosition(upTo)).build());
+      sendResponse(response().setCaughtUp(CaughtUp.newBuilder().setPosition(upTo)).build());
       return true;
     }
     if (upTo > reportedUpTo
@@ -184,8 +184,8 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   private void send(Batch batch) {
     if (!batch.isEmpty()) {
       sent.accept(batch.events().size());
-      sendNotice(
-          notice()
+      sendResponse(
+          response()
               .setUnknownFields(
                   Events.asBatch(SubscribeResponse.BATCH_FIELD_NUMBER, batch.events()))
               .build());
@@ -196,16 +196,16 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
   }
 
   private void checkpoint() {
-    sendNotice(notice().setCheckpoint(Checkpoint.newBuilder().setPosition(upTo)).build());
+    sendResponse(response().setCheckpoint(Checkpoint.newBuilder().setPosition(upTo)).build());
   }
 
-  private void sendNotice(SubscribeResponse message) {
+  private void sendResponse(SubscribeResponse message) {
     reportedUpTo = upTo;
     reportedNanos = Time.SYSTEM.nanoTime();
     sink().next(message);
   }
 
-  private SubscribeResponse.Builder notice() {
+  private SubscribeResponse.Builder response() {
     return SubscribeResponse.newBuilder().setLogIdentity(logIdentity.get());
   }
 

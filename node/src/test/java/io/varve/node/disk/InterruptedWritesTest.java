@@ -33,7 +33,7 @@ class InterruptedWritesTest {
   }
 
   @Test
-  void markIsRaisedAndLowered() throws Exception {
+  void syncedMarkIsWrittenDespiteThreadInterrupts() throws Exception {
     Path file = directory.resolve("mark");
     try (SyncedMark mark = SyncedMark.open(file)) {
       underInterrupts(

@@ -53,7 +53,7 @@ class ProcessMemoryTest {
 
   @Test
   @Tag("integration")
-  void clientConnectionsLeaveRaftItsReserve() {
+  void nettyAllocationStopsAtRaftReserve() {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
     assertThat(

@@ -27,7 +27,7 @@ public final class ConditionCheck {
   }
 
   /**
-   * Why the append must not commit: a conflict or a refusal; empty if every condition holds.
+   * Why the append is rejected: a conflict or a refusal; empty if every condition holds.
    *
    * @param conditions well-formed conditions, in request order
    * @param scopeStepLimit how many steps all scopes together may take

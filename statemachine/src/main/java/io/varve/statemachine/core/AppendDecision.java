@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides one append after the other: structure, then append id or origin, then the mark of a
- * reaction, then conditions, and only then its events commit. An append that does not commit
- * changes nothing.
+ * reaction, then conditions, and only then its events are stored. A rejected append changes
+ * nothing.
  */
 final class AppendDecision {
 

@@ -182,8 +182,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
       look(0, tooWide);
     } else if (refused instanceof AppendIdReusedException && !found.isEmpty()) {
       // Another attempt has committed, and may be the match that the scan found. Resend in full:
-      // the
-      // log deduplicates before it checks conditions.
+      // the log deduplicates before it checks conditions.
       forget();
       sendAgain(SentConditions.inParts(conditions()), Optional.empty());
     } else if (refused instanceof OutcomeUnknownException && !found.isEmpty()) {

@@ -74,8 +74,7 @@ final class ImportRun {
     OriginProgress before = client.originProgress(OriginImport.CLIENT, buffer);
     ProgressBar progress = new ProgressBar(output);
     // Resend the last committed entry: the log compares it, and so detects a different file
-    // imported
-    // under the same name.
+    // imported under the same name.
     long known = recheckAll ? 0 : Math.max(0, before.lastSequence() - 1);
     OriginImport importing = new OriginImport(client, buffer, voidInvalid, keepRecorded, known);
     long count = 0;
@@ -95,8 +94,7 @@ final class ImportRun {
           }
         }
       }
-      // If the file has fewer entries than have committed, at least check that its last one
-      // matches.
+      // If the file has fewer entries than have committed, at least compare its last one.
       passed.ifPresent(importing::add);
       importing.finish();
     } catch (CommandException e) {
