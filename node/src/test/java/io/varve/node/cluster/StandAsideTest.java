@@ -87,7 +87,9 @@ class StandAsideTest extends WithOwnCluster {
 
     Eventually.holds("another leader", () -> !cluster.awaitLeader().equals(full));
     cluster.append("a", 1);
-    assertThat(cluster.node(cluster.awaitLeader()).full()).isEmpty();
+    Eventually.holds(
+        "the new leader to see the space",
+        () -> cluster.node(cluster.awaitLeader()).full().isEmpty());
     assertThat(cluster.node(full).standsAside()).as("it can still write").isEmpty();
   }
 

@@ -25,7 +25,7 @@ class RefillProgressTest {
     try (TestCluster cluster =
         TestCluster.whole(directory, 3, config -> config.raftBuilder().refillBytesPerSecond(MIB))) {
       cluster.start().awaitReady();
-      cluster.appendBytes(20 * MIB, 4_096);
+      cluster.appendBytes(40 * MIB, 4_096);
       String leader = cluster.awaitLeader();
       String wiped = cluster.othersThan(leader).get(0);
       Cli cli = new Cli().with("VARVE_TARGET", cluster.address(leader));
@@ -34,9 +34,10 @@ class RefillProgressTest {
       cluster.start(wiped);
       Eventually.holds(() -> cli.run("cluster", "describe").out().contains("is being refilled"));
 
+      // The membership change can hold up a transfer request for 5 s before it is refused.
       Eventually.value(
           () ->
-              cli.run("cluster", "transfer-leader", follower(cluster, wiped), "--deadline=2").err(),
+              cli.run("cluster", "transfer-leader", follower(cluster, wiped), "--deadline=7").err(),
           error -> error.contains("membership change; a snapshot is being sent to " + wiped));
       String next = follower(cluster, wiped);
       Cli.Result waited = cli.run("cluster", "transfer-leader", next, "--deadline=120");
