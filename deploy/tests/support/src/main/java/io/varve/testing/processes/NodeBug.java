@@ -171,7 +171,7 @@ public enum NodeBug {
                   MemberSubstitution.relaxed()
                       .method(isStatic().and(named("system")))
                       .replaceWith(ahead)
-                      .on(named("defaults"))));
+                      .on(named("builder"))));
     }
   },
 
