@@ -96,7 +96,7 @@ public final class Gateway implements AutoCloseable {
       Supplier<VarveClient> clients,
       GatewayParts.Maker maker,
       Diagnosis diagnosis) {
-    Cluster own = new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), clients);
+    Cluster own = new Cluster(LogNames.decode(config.log()), clients);
     ServedLogs logs =
         new ServedLogs(
             own,

@@ -138,7 +138,7 @@ final class DefaultGroups implements Groups {
   @Override
   public List<Group> list() {
     if (logs.getLogPrefix().isEmpty()) {
-      return list(LogNames.isDefault(logs.getLog()) ? LogNames.DEFAULT : logs.getLog());
+      return list(LogNames.decode(logs.getLog()));
     }
     return list(logs.getLog()).stream()
         .filter(group -> group.isPrefix() && group.logs().equals(logs.getLogPrefix()))

@@ -174,7 +174,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public String logName() {
-    return log.name().isEmpty() ? LogNames.DEFAULT : log.name();
+    return LogNames.decode(log.name());
   }
 
   @Override

@@ -55,7 +55,7 @@ public final class OpenTelemetryTracing implements Tracing {
     }
     return new OpenTelemetrySpan(
         messaging("append", SpanKind.PRODUCER, "send")
-            .setAttribute(LOG, log.isEmpty() ? LogNames.DEFAULT : log)
+            .setAttribute(LOG, LogNames.decode(log))
             .setAttribute("messaging.batch.message_count", events));
   }
 
