@@ -17,8 +17,6 @@ STANDBY_PORTS = (5401, 5402)
 POSTGRES_SETTINGS = {
     "listen_addresses": "127.0.0.1",
     "unix_socket_directories": "",
-    # About the block cache of a node of 2 GiB.
-    "shared_buffers": "168MB",
     # Avoids checkpoints during the rounds.
     "max_wal_size": "4GB",
 }
@@ -43,10 +41,12 @@ def run(home: Path, name: str, *arguments: str) -> str:
 
 
 @contextlib.contextmanager
-def serve(home: Path, data: str, port: int, ready: str) -> Iterator[subprocess.Popen[bytes]]:
+def serve(home: Path, data: str, port: int, node_mib: int, ready: str) -> Iterator[subprocess.Popen[bytes]]:
     log = home / f"{data}.log"
     command = [str(program("postgres")), "-D", data, f"--port={port}"]
     command += [f"--{name}={value}" for name, value in POSTGRES_SETTINGS.items()]
+    # About the caches of a node with that memory: 168 MB for 2 GiB, and 3 GB for 8 GiB.
+    command.append(f"--shared_buffers={max(168, (node_mib - 2048) // 2)}MB")
     with log.open("w") as output, subprocess.Popen(command, stderr=output, **process_options(home)) as server:
         try:
             deadline = time.monotonic() + peers.START_LIMIT_SECONDS
@@ -60,8 +60,7 @@ def serve(home: Path, data: str, port: int, ready: str) -> Iterator[subprocess.P
             server.send_signal(signal.SIGQUIT)
 
 
-def postgres_server(home: Path) -> contextlib.AbstractContextManager[subprocess.Popen[bytes]]:
-    """Starts an empty server. The password of the user `postgres` is in the file `password`."""
+def initialize(home: Path) -> None:
     home.mkdir(mode=0o700)
     password = home / "password"
     password.write_text(secrets.token_hex())
@@ -71,18 +70,24 @@ def postgres_server(home: Path) -> contextlib.AbstractContextManager[subprocess.
             os.chown(path, options["user"], options["group"])
     flags = ["--username=postgres", "--auth=scram-sha-256", "--pwfile=password", "--no-locale", "--no-sync"]
     run(home, "initdb", "-D", "data", *flags)
-    return serve(home, "data", POSTGRES_PORT, "ready to accept connections")
+
+
+def postgres_server(home: Path, node_mib: int = 2048) -> contextlib.AbstractContextManager[subprocess.Popen[bytes]]:
+    """Starts a server, which is empty unless `home` exists. The password of the user `postgres` is in the file `password`."""
+    if not home.exists():
+        initialize(home)
+    return serve(home, "data", POSTGRES_PORT, node_mib, "ready to accept connections")
 
 
 @contextlib.contextmanager
-def standbys(home: Path) -> Iterator[list[subprocess.Popen[bytes]]]:
+def standbys(home: Path, node_mib: int) -> Iterator[list[subprocess.Popen[bytes]]]:
     """Adds two standbys to a running server. From then on, one of them must fsync each commit."""
     with contextlib.ExitStack() as stack:
         run(home, "psql", "-Xc", "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)'", "-c", "SELECT pg_reload_conf()")
         servers = []
         for port in STANDBY_PORTS:
             run(home, "pg_basebackup", "-D", f"standby-{port}", "--write-recovery-conf", "--checkpoint=fast")
-            servers.append(stack.enter_context(serve(home, f"standby-{port}", port, "started streaming WAL")))
+            servers.append(stack.enter_context(serve(home, f"standby-{port}", port, node_mib, "started streaming WAL")))
         yield servers
         if (states := run(home, "psql", "-XAtc", "SELECT sync_state FROM pg_stat_replication").split()) != ["quorum"] * 2:
             raise RuntimeError(f"the standbys were not synchronous: {states}")

@@ -27,11 +27,14 @@ class BenchmarkScriptsIT {
   void compareScriptPrintsAppendMetricsAndBaselineRatio() {
     assertMetrics(
         run(
-            "compare --peers --rounds 1 --seconds 1 --parts appends wide logs sources new_sources --baseline",
+            "compare --peers --rounds 1 --seconds 1 --parts appends wide logs sources new_sources full_cache --baseline",
             LAUNCHER),
         "256 in flight, servers' CPU µs each ÷ baseline",
         "1,024 in flight, per s",
         "10 logs, per s",
+        "10 logs ÷ one log",
+        "full history cache, MiB",
+        "full history caches, p99 ms ÷ baseline",
         "10,000 existing sources, per s",
         "new sources, per s");
   }
@@ -53,13 +56,23 @@ class BenchmarkScriptsIT {
   @Test
   void commandsScriptPrintsPostgresAndBaselineRatios() {
     assertMetrics(
-        run("commands --sources 100 --operations 50 --rounds 1 --baseline", LAUNCHER),
+        run(
+            "commands --sources 100 --operations 50 --rounds 1 --memory 1GiB 768MiB --callers 32 1 --baseline",
+            LAUNCHER),
         "load a hot source: Varve ÷ PostgreSQL",
         "load any source: Varve ÷ baseline",
         "load by tag: baseline ÷ PostgreSQL",
         "load and append: Varve ÷ PostgreSQL",
         "data on disk, MiB: Varve ÷ PostgreSQL",
         "long source ÷ catch-up: Varve",
+        "768MiB, 32 callers, load any source: Varve ÷ PostgreSQL",
+        "768MiB, peak RSS, MiB: Varve",
+        "1GiB, 1 caller, load and append: Varve ÷ PostgreSQL",
+        "1 caller, load a hot source, context switches each: Varve, client",
+        "1 caller, load a hot source on three nodes: Varve ÷ PostgreSQL",
+        "1 caller, Commands on three nodes, context switches each: PostgreSQL, servers",
+        "÷ loads without erasures: Varve",
+        "÷ loads without expired events: Varve",
         "project 1 logs: Varve ÷ plain (Varve)",
         "Commands on three nodes: Varve ÷ PostgreSQL",
         "per command: Varve, apply",

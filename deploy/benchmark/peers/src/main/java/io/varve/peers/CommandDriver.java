@@ -7,13 +7,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The loads of {@code deploy/benchmark/commands}. Answers each line "LOAD COUNT SEED" of standard
- * input with a rate per second, as JSON. Equal requests choose the same sources in every store.
+ * The loads of {@code deploy/benchmark/commands}. Answers each line "LOAD COUNT CALLERS SEED" of
+ * standard input with a rate per second, as JSON. Equal requests choose the same sources in every
+ * store.
  */
 final class CommandDriver {
   static final int THREADS = 32;
@@ -22,6 +27,10 @@ final class CommandDriver {
   private static final int EVENTS_PER_SOURCE = 50;
   private static final int HOT_SOURCES = 100;
   private static final int BUSY_SOURCES = 5_000;
+  private static final int LOADS_PER_CLOCK_CHECK = 1_000;
+
+  /** Outlives the runs, because Linux lists context switches only for live threads. */
+  private static final Executor POOL = Executors.newFixedThreadPool(THREADS);
 
   record Row(String source, int version, String tag) {}
 
@@ -42,6 +51,15 @@ final class CommandDriver {
     /** Loads a source and appends an event at its version. Returns false after a conflict. */
     boolean loadAndAppend(int thread, String source, String tag) throws Exception;
 
+    /** Creates a source that no load reads, and erases it. */
+    default void eraseUnrelatedSource() {
+      throw new UnsupportedOperationException();
+    }
+
+    default void expireFirstEvent(String source) {
+      throw new UnsupportedOperationException();
+    }
+
     /** Runs a load that only this store has, and returns its rate. */
     default double measureOther(String load, int count) throws Exception {
       throw new IllegalArgumentException("unknown load: " + load);
@@ -54,11 +72,15 @@ final class CommandDriver {
 
   private final Store store;
   private final int sources;
+  private final int hot;
+  private final int busy;
   private final Random random = new Random();
 
   CommandDriver(Store store, int sources) {
     this.store = store;
     this.sources = sources;
+    this.hot = Math.min(HOT_SOURCES, sources);
+    this.busy = Math.min(BUSY_SOURCES, sources);
   }
 
   void serve() throws Exception {
@@ -67,23 +89,59 @@ final class CommandDriver {
     while (in.hasNext()) {
       String load = in.next();
       int count = in.nextInt();
+      int callers = in.nextInt();
       random.setSeed(in.nextLong());
-      System.out.println("{\"per_s\":" + measure(load, count) + "}");
+      System.out.println("{\"per_s\":" + measure(load, count, callers) + "}");
     }
     System.exit(0);
   }
 
-  private double measure(String load, int count) throws Exception {
-    Operation loadSource = (thread, key) -> requireHistory(store.loadSource(thread, source(key)));
+  private double measure(String load, int count, int callers) throws Exception {
     return switch (load) {
       case "fill" -> fill(count);
-      case "hot" -> run(random.ints(count, 0, Math.min(HOT_SOURCES, sources)), loadSource);
-      case "any" -> run(random.ints(count, 0, sources), loadSource);
+      case "each" -> load(callers, IntStream.range(0, sources));
+      case "hot" -> load(callers, random.ints(count, 0, hot));
+      case "any" -> load(callers, random.ints(count, 0, sources));
       case "tags" ->
-          run(skewed(count), (thread, key) -> requireHistory(store.loadTag(thread, tag(key))));
-      case "append" -> run(skewed(count), this::appendWithRetries);
+          run(
+              callers,
+              skewed(count),
+              (thread, key) -> requireHistory(store.loadTag(thread, tag(key))));
+      case "append" -> run(callers, skewed(count), this::appendWithRetries);
+      case "erasure" -> loadBusyAfter(store::eraseUnrelatedSource, callers, count);
+      case "no_erasure" -> loadBusyAfter(() -> {}, callers, count);
+      // The hot sources with even keys get an expired event.
+      case "expire" -> run(callers, IntStream.range(0, hot / 2).map(i -> 2 * i), this::expire);
+      case "expired" -> load(callers, random.ints(count, 0, hot / 2).map(i -> 2 * i));
+      case "unexpired" -> load(callers, random.ints(count, 0, hot / 2).map(i -> 2 * i + 1));
       default -> store.measureOther(load, count);
     };
+  }
+
+  private double load(int callers, IntStream keys) throws InterruptedException {
+    return run(
+        callers, keys, (thread, key) -> requireHistory(store.loadSource(thread, source(key))));
+  }
+
+  /** Measures one period of a recurring action. */
+  private double loadBusyAfter(Runnable action, int callers, int millis)
+      throws InterruptedException {
+    // This turn must not pay for what the previous one evicted.
+    load(callers, IntStream.range(0, busy));
+    long began = System.nanoTime();
+    action.run();
+    long loads = 0;
+    do {
+      load(callers, random.ints(LOADS_PER_CLOCK_CHECK, 0, busy));
+      loads += LOADS_PER_CLOCK_CHECK;
+    } while (System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(millis));
+    return perSecond(loads, began);
+  }
+
+  /** Also appends an event, so that the source keeps its length. */
+  private void expire(int thread, int key) throws Exception {
+    appendWithRetries(thread, key);
+    store.expireFirstEvent(source(key));
   }
 
   /**
@@ -122,7 +180,6 @@ final class CommandDriver {
 
   /** Nine in ten keys are busy ones; the tenth is any key. */
   private IntStream skewed(int count) {
-    int busy = Math.min(BUSY_SOURCES, sources);
     return IntStream.range(0, count).map(i -> random.nextInt(i % 10 < 9 ? busy : sources));
   }
 
@@ -135,18 +192,21 @@ final class CommandDriver {
     } while (!appended);
   }
 
-  static double run(IntStream chosen, Operation operation) throws InterruptedException {
+  static double run(int callers, IntStream chosen, Operation operation)
+      throws InterruptedException {
     int[] keys = chosen.toArray();
     AtomicInteger next = new AtomicInteger();
-    List<Thread> threads =
-        IntStream.range(0, THREADS)
-            .mapToObj(thread -> new Thread(() -> work(thread, keys, next, operation)))
-            .toList();
+    CountDownLatch done = new CountDownLatch(callers);
     long began = System.nanoTime();
-    threads.forEach(Thread::start);
-    for (Thread thread : threads) {
-      thread.join();
+    for (int i = 0; i < callers; i++) {
+      int thread = i;
+      POOL.execute(
+          () -> {
+            work(thread, keys, next, operation);
+            done.countDown();
+          });
     }
+    done.await();
     return perSecond(keys.length, began);
   }
 

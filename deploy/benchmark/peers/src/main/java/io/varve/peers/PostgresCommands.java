@@ -35,7 +35,7 @@ public final class PostgresCommands implements CommandDriver.Store {
     admin = DriverManager.getConnection(url, "postgres", password);
     execute(
         """
-        CREATE TABLE events (
+        CREATE TABLE IF NOT EXISTS events (
           position bigint GENERATED ALWAYS AS IDENTITY, recorded timestamptz DEFAULT now(),
           version integer, source text, tag text, type text, source_type text, data bytea)
         """);

@@ -2,6 +2,7 @@ package io.varve.peers;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ExpectedVersion;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -41,6 +43,7 @@ public final class VarveCommands implements CommandDriver.Store {
   private final Commands commands;
   private final boolean throughCommands;
   private final Deque<CompletableFuture<AppendResult>> pending = new ArrayDeque<>();
+  private volatile boolean hasGaps;
   private long beforeLongSource;
   private long longSourceEvents;
 
@@ -80,7 +83,8 @@ public final class VarveCommands implements CommandDriver.Store {
 
   @Override
   public int loadSource(int thread, String source) {
-    return load(ReadOptions.ofSource(source));
+    ReadOptions.Builder options = ReadOptions.builder().source(source);
+    return load((hasGaps ? options.tellMissing() : options).build());
   }
 
   @Override
@@ -97,6 +101,23 @@ public final class VarveCommands implements CommandDriver.Store {
     int version = loadSource(thread, source);
     return client.append(event(source, tag), ExpectedVersion.exactly(source, version))
         instanceof AppendResult.Appended;
+  }
+
+  @Override
+  public void eraseUnrelatedSource() {
+    String source = "person-" + UUID.randomUUID();
+    client.append(event(source, "card:erased"));
+    if (client.erasures().erase(new Erasures.Selection.Source(source), "benchmark").events() != 1) {
+      throw new IllegalStateException(source + " was not erased");
+    }
+  }
+
+  @Override
+  public void expireFirstEvent(String source) {
+    hasGaps = true;
+    if (client.rules().trim(source, 1) != 1) {
+      throw new IllegalStateException(source + " was not trimmed");
+    }
   }
 
   /** Loading the long source and catching up read the same events. All rates are of events. */

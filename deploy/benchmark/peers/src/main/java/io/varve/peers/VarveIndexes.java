@@ -100,7 +100,7 @@ public final class VarveIndexes {
   }
 
   private void run(int count, CommandDriver.Operation operation) throws InterruptedException {
-    CommandDriver.run(random.ints(count, 0, PAYEES), operation);
+    CommandDriver.run(CommandDriver.THREADS, random.ints(count, 0, PAYEES), operation);
   }
 
   private void fill(String log, int count) throws SQLException {

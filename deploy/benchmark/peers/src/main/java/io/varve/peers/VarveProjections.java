@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 
 /**
  * Projects logs into PostgreSQL, or runs the same statements without Varve. Answers each line
- * "VARIANT LOGS SEED" of standard input with the events per second, as JSON.
+ * "VARIANT LOGS CALLERS SEED" of standard input with the events per second, as JSON.
  */
 public final class VarveProjections {
   private static final int BATCH = 100;
@@ -59,8 +59,10 @@ public final class VarveProjections {
             args[0], args[1], Files.readString(Path.of(args[2])), Integer.parseInt(args[3]));
     Scanner in = new Scanner(System.in, StandardCharsets.UTF_8);
     while (in.hasNext()) {
-      System.out.println(
-          "{\"per_s\":" + benchmark.measure(in.next(), in.nextInt(), in.next()) + "}");
+      String variant = in.next();
+      int logs = in.nextInt();
+      in.nextInt(); // Projections have no callers.
+      System.out.println("{\"per_s\":" + benchmark.measure(variant, logs, in.next()) + "}");
     }
     System.exit(0);
   }
