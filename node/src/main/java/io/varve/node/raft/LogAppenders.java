@@ -71,15 +71,16 @@ final class LogAppenders {
   CompletableFuture<Void> confirm(long term, Predicate<Set<String>> isMajority, Duration timeout) {
     Confirmation confirmation = new Confirmation(term, isMajority);
     confirmations.add(confirmation);
+    for (TrackedAppender appender : appenders) {
+      appender.sendFrom(confirmation.ask(appender));
+    }
+    confirmation.check();
+    // Last, because a timeout wakes the timer thread, unless a single voter has confirmed itself.
     var unused =
         confirmation
             .future
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete((nothing, e) -> confirmations.remove(confirmation));
-    for (TrackedAppender appender : appenders) {
-      appender.sendFrom(confirmation.ask(appender));
-    }
-    confirmation.check();
     return confirmation.future;
   }
 

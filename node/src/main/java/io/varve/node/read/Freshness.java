@@ -13,7 +13,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Waits until local state meets a read's consistency level. Thread-safe. */
+/**
+ * Waits until local state meets a read's consistency level. Thread-safe. Its futures may complete
+ * on the apply thread or a network thread, so their callbacks must not read the store.
+ */
 final class Freshness {
 
   /** The delay before retrying a failed read-index request. */
@@ -76,16 +79,17 @@ final class Freshness {
   }
 
   /** Chains two waits; cancelling the result cancels the current one. */
-  private static CompletableFuture<Void> then(
+  private CompletableFuture<Void> then(
       CompletableFuture<Void> first, Supplier<CompletableFuture<Void>> second) {
     AtomicReference<CompletableFuture<Void>> underWay = new AtomicReference<>(first);
     CompletableFuture<Void> result =
-        first.thenCompose(
+        first.thenComposeAsync(
             done -> {
               CompletableFuture<Void> next = second.get();
               underWay.set(next);
               return next;
-            });
+            },
+            workers);
     CompletableFuture<Void> unused =
         result.whenComplete((done, failure) -> underWay.get().cancel(false));
     return result;
@@ -104,7 +108,7 @@ final class Freshness {
     }
     CompletableFuture<Void> unused =
         within(deadlineNanos, replicator.readBarrier().copy())
-            .whenCompleteAsync(
+            .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
                     result.complete(null);
@@ -117,8 +121,7 @@ final class Freshness {
                     // No leader now, but one may be elected before the deadline.
                     laterOnWorkers.execute(() -> askForReadIndex(deadlineNanos, result));
                   }
-                },
-                workers);
+                });
   }
 
   private static CompletableFuture<Void> within(

@@ -618,7 +618,7 @@ public final class LogReads implements AutoCloseable {
   }
 
   /** Starts a stream when {@code wait} completes; cancels the wait if the stream ends first. */
-  private static void startWhen(
+  private void startWhen(
       Supplier<CompletableFuture<Void>> wait,
       Runnable start,
       ServerStream<?> stream,
@@ -627,7 +627,7 @@ public final class LogReads implements AutoCloseable {
     end.ends(awaited);
     CompletableFuture<Void> unused =
         awaited
-            .thenRun(start)
+            .thenRunAsync(start, awaited.isDone() ? Runnable::run : workers)
             .exceptionally(
                 failure -> {
                   if (!awaited.isCancelled()) {

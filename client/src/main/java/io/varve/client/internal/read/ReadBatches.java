@@ -56,13 +56,8 @@ public final class ReadBatches {
 
   private final Network network;
   private final Completions completions;
-  private final TaskThread thread;
-  private final Queue<Read> arrivals = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean active = new AtomicBoolean();
+  private final Map<TaskThread, Sender> senders = new ConcurrentHashMap<>();
   private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
-
-  /** The batches that have not started. Confined to the sending thread. */
-  private final Map<Way, Batch> filling = new HashMap<>();
 
   private volatile boolean closed;
 
@@ -70,7 +65,6 @@ public final class ReadBatches {
 
     this.network = network;
     this.completions = completions;
-    this.thread = network.networkThread();
   }
 
   /** Receives the outcome of a read: one call, which must not block. */
@@ -147,10 +141,9 @@ public final class ReadBatches {
     }
     int timeoutClass = Long.numberOfLeadingZeros(attemptNanos(deadline.toNanos()));
     Way way = new Way(nodes, node, local, request.getFirstPage(), timeoutClass);
-    arrivals.add(new Read(way, request, network.clock().nanoTime(), deadline.toNanos(), reply));
-    if (closed || (active.compareAndSet(false, true) && !thread.execute(this::send))) {
-      close();
-    }
+    senders
+        .computeIfAbsent(network.networkThread(node), Sender::new)
+        .add(new Read(way, request, network.clock().nanoTime(), deadline.toNanos(), reply));
   }
 
   private static long attemptNanos(long timeoutNanos) {
@@ -169,18 +162,45 @@ public final class ReadBatches {
   private record Read(
       Way way, SmallRead request, long beganNanos, long timeoutNanos, Reply reply) {}
 
-  private void send() {
-    active.set(false);
-    for (Read read = arrivals.poll(); read != null; read = arrivals.poll()) {
-      Batch batch = filling.computeIfAbsent(read.way, Batch::new);
-      batch.reads.add(read);
-      if (batch.reads.size() == (read.way.pages ? MAX_PAGES : MAX_READS)) {
-        filling.remove(read.way).start();
+  /** Collects and starts the batches of the nodes whose connections one thread serves. */
+  private final class Sender {
+    private final TaskThread thread;
+    private final Queue<Read> arrivals = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean active = new AtomicBoolean();
+
+    /** The batches that have not started. Confined to the thread. */
+    private final Map<Way, Batch> filling = new HashMap<>();
+
+    Sender(TaskThread thread) {
+      this.thread = thread;
+    }
+
+    void add(Read read) {
+      arrivals.add(read);
+      if (closed || (active.compareAndSet(false, true) && !thread.execute(this::send))) {
+        close();
       }
     }
-    for (Way way : List.copyOf(filling.keySet())) {
-      if (!way.pages || countUnderWay(way) < PAGE_BATCHES) {
-        filling.remove(way).start();
+
+    void failArrivals() {
+      for (Read read = arrivals.poll(); read != null; read = arrivals.poll()) {
+        failClosed(read);
+      }
+    }
+
+    void send() {
+      active.set(false);
+      for (Read read = arrivals.poll(); read != null; read = arrivals.poll()) {
+        Batch batch = filling.computeIfAbsent(read.way, way -> new Batch(this, way));
+        batch.reads.add(read);
+        if (batch.reads.size() == (read.way.pages ? MAX_PAGES : MAX_READS)) {
+          filling.remove(read.way).start();
+        }
+      }
+      for (Way way : List.copyOf(filling.keySet())) {
+        if (!way.pages || countUnderWay(way) < PAGE_BATCHES) {
+          filling.remove(way).start();
+        }
       }
     }
   }
@@ -208,9 +228,7 @@ public final class ReadBatches {
    */
   public void close() {
     closed = true;
-    for (Read read = arrivals.poll(); read != null; read = arrivals.poll()) {
-      failClosed(read);
-    }
+    senders.values().forEach(Sender::failArrivals);
     underWay.forEach(batch -> batch.reads.forEach(ReadBatches::failClosed));
   }
 
@@ -219,12 +237,14 @@ public final class ReadBatches {
   }
 
   private final class Batch implements UnaryCall.Callback<List<BatchAnswer>> {
+    private final Sender sender;
     private final Way way;
     private final Nodes nodes;
     private final Address node;
     private final List<Read> reads = new ArrayList<>();
 
-    Batch(Way way) {
+    Batch(Sender sender, Way way) {
+      this.sender = sender;
       this.way = way;
       this.nodes = way.nodes;
       this.node = way.node;
@@ -249,14 +269,14 @@ public final class ReadBatches {
     public void answered(List<BatchAnswer> answers, Optional<Address> leader) {
       // Complete on the sending thread, so that follow-up reads batch up. Dropped after close.
       boolean unused =
-          thread.execute(
+          sender.thread.execute(
               () -> {
                 for (int i = 0; i < reads.size(); i++) {
                   settle(reads.get(i), i < answers.size() ? answers.get(i) : null);
                 }
                 underWay.remove(this);
-                if (filling.containsKey(way)) {
-                  send();
+                if (sender.filling.containsKey(way)) {
+                  sender.send();
                 }
               });
     }

@@ -17,6 +17,11 @@ public interface Network {
   /** A thread for everything else. */
   TaskThread networkThread();
 
+  /** The thread of a node's {@link #networkChannel}, on which its calls need no thread handoff. */
+  default TaskThread networkThread(Address address) {
+    return networkThread();
+  }
+
   /** Opens a connection for append streams; its callbacks run on the append thread. */
   ManagedChannel appendChannel(Address address);
 

@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
@@ -22,6 +23,7 @@ import io.varve.client.TlsOptions;
 import io.varve.tls.ReloadingKeyManager;
 import io.varve.tls.ReloadingTrustManager;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -122,6 +124,19 @@ public final class Transport implements Network {
     return new NettyThread(networkGroup.next());
   }
 
+  @Override
+  public TaskThread networkThread(Address address) {
+    return new NettyThread(loopOf(address));
+  }
+
+  private EventLoop loopOf(Address address) {
+    Iterator<EventExecutor> loops = networkGroup.iterator();
+    for (int i = Math.floorMod(address.hashCode(), NETWORK_THREADS); i > 0; i--) {
+      loops.next();
+    }
+    return (EventLoop) loops.next();
+  }
+
   /** The default executor for callbacks. */
   public Executor networkExecutor() {
     return networkGroup.next();
@@ -134,7 +149,7 @@ public final class Transport implements Network {
 
   @Override
   public ManagedChannel networkChannel(Address address) {
-    return channel(address, networkGroup);
+    return channel(address, loopOf(address));
   }
 
   private ManagedChannel channel(Address address, EventLoopGroup group) {
