@@ -63,18 +63,24 @@ class ConfigurationPageTest {
   void documentedMemorySizesMatchBudget() throws IOException {
     String page = Files.readString(PAGE);
     Matcher row =
-        Pattern.compile("(?m)^\\| (\\d+ [MG]iB) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\|$")
+        Pattern.compile(
+                "(?m)^\\| (\\d+ [MG]iB) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\| (\\d+) \\|$")
             .matcher(page);
     int rows = 0;
     for (; row.find(); rows++) {
       MemoryBudget budget = MemoryBudget.ofNode(ByteSize.parse(row.group(1)).orElseThrow());
       assertThat(
-              Stream.of(budget.heap(), budget.direct(), budget.blockCache(), budget.writeBuffers())
+              Stream.of(
+                      budget.heap(),
+                      budget.historyCache(),
+                      budget.direct(),
+                      budget.blockCache(),
+                      budget.writeBuffers())
                   .map(bytes -> Long.toString(bytes >> 20)))
           .as(row.group(1))
-          .containsExactly(row.group(2), row.group(3), row.group(4), row.group(5));
+          .containsExactly(row.group(2), row.group(3), row.group(4), row.group(5), row.group(6));
     }
-    assertThat(rows).isEqualTo(5);
+    assertThat(rows).isEqualTo(7);
     assertThat(page).contains("Memory: " + MemoryBudget.ofNode(512 << 20) + "\n");
   }
 
@@ -94,6 +100,6 @@ class ConfigurationPageTest {
 
     assertThat(config.members()).hasSize(3);
     assertThat(config.limits().payloadBytes()).isEqualTo(256 << 10);
-    assertThat(config.raft().store().blockCacheBytes()).isEqualTo(256 << 20);
+    assertThat(config.reads().workers()).isEqualTo(4);
   }
 }

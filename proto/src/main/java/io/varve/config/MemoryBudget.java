@@ -10,16 +10,24 @@ package io.varve.config;
  * @param direct the maximum size of direct buffers, for the network and the Raft log
  * @param blockCache the size of RocksDB's block cache; 0 without RocksDB
  * @param writeBuffers the limit of RocksDB's memtables; twice this is held during a flush
+ * @param historyHeap the part of the heap that was added for the history cache
  */
-public record MemoryBudget(long limit, long heap, long direct, long blockCache, long writeBuffers) {
+public record MemoryBudget(
+    long limit, long heap, long direct, long blockCache, long writeBuffers, long historyHeap) {
 
   private static final long MIB = 1L << 20;
 
   /** Classes, compiled code, threads, collector: 115 to 140 MiB were measured under load. */
   private static final long JVM = 144 * MIB;
 
-  /** Enough for a node's default limits; more would only lengthen GC pauses. */
-  private static final long MAX_NODE_HEAP = 1_024 * MIB;
+  /** Enough for a node's default limits. Any more heap is for the history cache. */
+  private static final long BASE_NODE_HEAP = 1_024 * MIB;
+
+  /** More would lengthen GC pauses. */
+  private static final long MAX_NODE_HEAP = 8_192 * MIB;
+
+  /** The block cache that a node keeps whole, for RocksDB's indexes and filters. */
+  private static final long BASE_BLOCK_CACHE = 256 * MIB;
 
   /** Holds the Raft log's write buffer, the largest request, and entries on their way to peers. */
   private static final long SUFFICIENT_NODE_DIRECT = 72 * MIB;
@@ -40,25 +48,43 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   /** The budget of an embedded node: full heap limits, and a small block cache. */
   public static MemoryBudget embedded() {
     return new MemoryBudget(
-        2_048 * MIB, MAX_NODE_HEAP, MAX_NODE_DIRECT, 64 * MIB, MAX_WRITE_BUFFERS);
+        2_048 * MIB, BASE_NODE_HEAP, MAX_NODE_DIRECT, 64 * MIB, MAX_WRITE_BUFFERS, 0);
   }
 
-  /** The budget for a node whose JVM has yet to start. */
+  /**
+   * The budget for a node whose JVM has yet to start. Most of a large node's cache memory goes to
+   * the heap, because a load from the history cache costs a sixth of one from the block cache.
+   */
   public static MemoryBudget ofNode(long limit) {
+    MemoryBudget base = ofNodeWithBaseHeap(limit);
+    long moved = Math.max(0, base.blockCache - BASE_BLOCK_CACHE) * 3 / 4;
+    long added = aligned(Math.min(MAX_NODE_HEAP - base.heap, moved));
+    return ofNode(limit, base.heap + added, base.direct, added);
+  }
+
+  /** Like {@link #ofNode(long)}, without additional heap for the history cache. */
+  public static MemoryBudget ofNodeWithBaseHeap(long limit) {
     long bounded = bounded(limit);
     long share = clamp(bounded / 8, MIN_DIRECT, MAX_NODE_DIRECT);
     long direct = Math.max(share, Math.min(bounded / 4, SUFFICIENT_NODE_DIRECT));
-    long heap = Math.min(MAX_NODE_HEAP, (bounded - (direct - share)) * 2 / 3);
+    long heap = Math.min(BASE_NODE_HEAP, (bounded - (direct - share)) * 2 / 3);
     return ofNode(limit, aligned(heap), aligned(direct));
   }
 
   /** The budget for a node whose JVM limits are fixed. RocksDB is sized from the remainder. */
   public static MemoryBudget ofNode(long limit, long heap, long direct) {
-    long left = bounded(limit) - heap - direct;
+    return ofNode(limit, heap, direct, 0);
+  }
+
+  /** The same for a heap that includes {@code historyHeap}, which the block cache gives up. */
+  public static MemoryBudget ofNode(long limit, long heap, long direct, long historyHeap) {
+    // A JVM option may have overridden the heap that the launcher chose.
+    long added = clamp(heap - BASE_NODE_HEAP, 0, historyHeap);
+    long left = bounded(limit) - (heap - added) - direct;
     long writeBuffers = clamp(left / 4, MIN_STORE, MAX_WRITE_BUFFERS);
     // The other half is for the page cache.
-    long blockCache = clamp((left - 2 * writeBuffers) / 2, MIN_STORE, MAX_BLOCK_CACHE);
-    return new MemoryBudget(limit, heap, direct, blockCache, writeBuffers);
+    long blockCache = clamp((left - 2 * writeBuffers) / 2 - added, MIN_STORE, MAX_BLOCK_CACHE);
+    return new MemoryBudget(limit, heap, direct, blockCache, writeBuffers, added);
   }
 
   /** The budget for a gateway whose JVM has yet to start. */
@@ -72,7 +98,7 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
 
   /** The budget for a gateway whose JVM limits are fixed. */
   public static MemoryBudget ofGateway(long limit, long heap, long direct) {
-    return new MemoryBudget(limit, heap, direct, 0, 0);
+    return new MemoryBudget(limit, heap, direct, 0, 0, 0);
   }
 
   /** The memory left for the heap, direct buffers and RocksDB. */
@@ -93,7 +119,7 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
 
   /** Returns a copy with explicitly configured RocksDB sizes. */
   public MemoryBudget withStore(long chosenBlockCache, long chosenWriteBuffers) {
-    return new MemoryBudget(limit, heap, direct, chosenBlockCache, chosenWriteBuffers);
+    return new MemoryBudget(limit, heap, direct, chosenBlockCache, chosenWriteBuffers, historyHeap);
   }
 
   /** The peak usage if all caps are reached at once. */
@@ -101,9 +127,12 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     return JVM + heap + direct + blockCache + 2 * writeBuffers;
   }
 
-  /** A node's default cache of histories. A small heap has little room beside its other limits. */
+  /**
+   * A node's default cache of histories. The base heap has little space beside its other limits; of
+   * the rest, the collector needs a third.
+   */
   public long historyCache() {
-    return Math.max(8 * MIB, (heap - 256 * MIB) / 6);
+    return Math.max(8 * MIB, (heap - historyHeap - 256 * MIB) / 6) + historyHeap * 2 / 3;
   }
 
   /** Returns {@code heap / part}, clamped to the given range. */

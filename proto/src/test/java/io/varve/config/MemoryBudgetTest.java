@@ -31,13 +31,19 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void extraMemoryGoesToBlockCacheUpToCap() {
-    MemoryBudget small = MemoryBudget.ofNode(4 * GIB);
+  void extraMemoryGoesMostlyToHistoryCacheUpToCap() {
+    MemoryBudget small = MemoryBudget.ofNode(2 * GIB);
     MemoryBudget large = MemoryBudget.ofNode(16 * GIB);
 
-    assertThat(large.heap()).isEqualTo(small.heap()).isEqualTo(GIB);
+    assertThat(small.heap()).isEqualTo(GIB);
+    assertThat(small.historyCache()).isEqualTo(128 * MIB);
+    assertThat(large.historyCache()).isBetween(3 * GIB, large.heap() * 2 / 3);
+    assertThat(large.most())
+        .as("the page cache keeps its share")
+        .isEqualTo(MemoryBudget.ofNodeWithBaseHeap(16 * GIB).most());
     assertThat(large.writeBuffers()).isEqualTo(small.writeBuffers()).isEqualTo(64 * MIB);
-    assertThat(large.blockCache()).isGreaterThan(6 * GIB).isGreaterThan(4 * small.blockCache());
+    assertThat(large.blockCache()).isBetween(GIB, 2 * GIB);
+    assertThat(MemoryBudget.ofNode(1024 * GIB).heap()).isEqualTo(8 * GIB);
     assertThat(MemoryBudget.ofNode(1024 * GIB).blockCache()).isEqualTo(16 * GIB);
   }
 
@@ -46,7 +52,12 @@ class MemoryBudgetTest {
     MemoryBudget chosen = MemoryBudget.ofNode(8 * GIB, 4 * GIB, GIB);
 
     assertThat(chosen.heap()).isEqualTo(4 * GIB);
-    assertThat(chosen.blockCache()).isLessThan(MemoryBudget.ofNode(8 * GIB).blockCache());
+    assertThat(chosen.blockCache())
+        .isLessThan(MemoryBudget.ofNodeWithBaseHeap(8 * GIB).blockCache());
+    assertThat(chosen.historyCache())
+        .as("the heap may be meant for other limits")
+        .isEqualTo(640 * MIB);
+    assertThat(MemoryBudget.ofNode(8 * GIB, GIB, GIB, 2 * GIB).historyCache()).isEqualTo(128 * MIB);
     assertThat(chosen.most()).isLessThan(8 * GIB);
     assertThat(MemoryBudget.ofNode(GIB, 2 * GIB, GIB).most()).isGreaterThan(GIB);
   }

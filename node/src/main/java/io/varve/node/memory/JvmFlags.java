@@ -2,6 +2,14 @@ package io.varve.node.memory;
 
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Computes the JVM memory flags of a node or gateway for the launcher, since they cannot be changed
@@ -15,23 +23,68 @@ public final class JvmFlags {
   /** A gateway needs little at first, and the JVM rejects a user's -Xmx that is below -Xms. */
   private static final long MAX_INITIAL_GATEWAY_HEAP = 128 * MIB;
 
+  /** What an operator sets to divide a node's memory, or to choose its collector. */
+  private static final Pattern MANUAL_SIZING =
+      Pattern.compile(
+          "(?im)^[^#\\n]*((block_?cache|history_?cache|write_?buffer)_?bytes|-Xmx|MaxHeapSize|-XX:\\+Use\\w+GC\\b)");
+
   private JvmFlags() {}
 
-  /** Prints the flags for "node" or "gateway" on one line. A node's -Xmn comes last. */
+  /**
+   * Prints the flags on one line. A node's -Xmn comes last.
+   *
+   * @param args the launcher's arguments, then "node" or "gateway"
+   */
   public static void main(String[] args) {
     try {
-      System.out.println(of(args[0], ProcessMemory.limit(System.getenv())));
+      boolean manual = isSizedManually(List.of(args), System.getenv());
+      System.out.println(of(args[args.length - 1], ProcessMemory.limit(System.getenv()), manual));
     } catch (ConfigException e) {
       System.err.println("varve: " + e.getMessage());
       System.exit(1);
     }
   }
 
-  static String of(String command, long limit) {
+  /**
+   * Whether explicit sizes may need the memory that a larger heap would take. This searches the
+   * configuration, because loading its parser would delay every start.
+   */
+  static boolean isSizedManually(List<String> arguments, Map<String, String> environment) {
+    List<String> settings = new ArrayList<>(arguments);
+    environment.forEach(
+        (name, value) -> {
+          if (name.startsWith("VARVE_") && !value.isBlank()) {
+            settings.add(name);
+            settings.add(value);
+          }
+        });
+    for (int i = 0; i < arguments.size(); i++) {
+      boolean isValue = i > 0 && arguments.get(i - 1).equals("--config");
+      if (isValue || arguments.get(i).startsWith("--config=")) {
+        Path file = Path.of(arguments.get(i).replaceFirst("^--config=", ""));
+        if (!Files.isRegularFile(file)) {
+          return true; // Only the node may read a pipe.
+        }
+        try {
+          // Without its zero bytes, UTF-16 has the same keys.
+          settings.add(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""));
+        } catch (IOException e) {
+          return true; // The node reports the error.
+        }
+      }
+    }
+    return MANUAL_SIZING.matcher(String.join("\n", settings)).find();
+  }
+
+  static String of(String command, long limit, boolean sizedManually) {
     return switch (command) {
       case "node" -> {
-        MemoryBudget node = MemoryBudget.ofNode(limit);
-        yield flags(node, node.heap() / 2) + " -Xmn" + mib(node.heap() / 4);
+        MemoryBudget base = MemoryBudget.ofNodeWithBaseHeap(limit);
+        MemoryBudget node = sizedManually ? base : MemoryBudget.ofNode(limit);
+        yield flags(node, base.heap() / 2)
+            + historyFlags(node, base)
+            + " -Xmn"
+            + mib(base.heap() / 4);
       }
       case "gateway" -> {
         MemoryBudget gateway = MemoryBudget.ofGateway(limit);
@@ -39,6 +92,20 @@ public final class JvmFlags {
       }
       default -> throw new IllegalArgumentException(command);
     };
+  }
+
+  private static String historyFlags(MemoryBudget node, MemoryBudget base) {
+    if (node.historyHeap() == 0) {
+      return "";
+    }
+    // G1 spreads the old generation's collection over this many pauses, by default eight.
+    long pauses = 8 * node.heap() / base.heap();
+    return " -D"
+        + ProcessMemory.HISTORY_HEAP
+        + "="
+        + node.historyHeap()
+        + " -XX:G1MixedGCCountTarget="
+        + pauses;
   }
 
   private static String flags(MemoryBudget budget, long initialHeap) {

@@ -14,6 +14,9 @@ public final class ProcessMemory {
   /** The environment variable that limits a process's memory on a shared machine. */
   public static final String VARIABLE = "VARVE_MEMORY";
 
+  /** The system property by which the launcher passes {@link MemoryBudget#historyHeap}. */
+  static final String HISTORY_HEAP = "varve.historyHeap";
+
   private static final long MIN_BYTES = 256L << 20;
   private static final long MAX_RAFT_RESERVE = 96L << 20;
 
@@ -51,7 +54,7 @@ public final class ProcessMemory {
    * @throws ConfigException if {@link #VARIABLE} is invalid
    */
   public static MemoryBudget ofNode(Map<String, String> environment) {
-    return MemoryBudget.ofNode(limit(environment), heap(), direct());
+    return MemoryBudget.ofNode(limit(environment), heap(), direct(), Long.getLong(HISTORY_HEAP, 0));
   }
 
   /**

@@ -7,12 +7,17 @@ import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
 import io.varve.testing.Programs;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ProcessMemoryTest {
 
@@ -45,10 +50,35 @@ class ProcessMemoryTest {
 
   @Test
   void jvmFlagsDeriveFromRoleAndMemoryLimit() {
-    assertThat(JvmFlags.of("node", 4L << 30))
+    assertThat(JvmFlags.of("node", 8L << 30, false))
+        .isEqualTo(
+            "-Xms512m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
+                + " -XX:G1MixedGCCountTarget=23 -Xmn256m");
+    assertThat(JvmFlags.of("node", 4L << 30, true))
         .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
-    assertThat(JvmFlags.of("gateway", 4L << 30))
+    assertThat(JvmFlags.of("gateway", 4L << 30, false))
         .isEqualTo("-Xms128m -Xmx512m -XX:MaxDirectMemorySize=256m");
+  }
+
+  @Test
+  void explicitSizesAreFoundWhereverTheyAreSet(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("node.yaml"), "# blockCacheBytes: 6GiB\n");
+    List<String> config = List.of("node", "--config", file.toString());
+
+    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "")))
+        .isFalse();
+    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "6GiB")))
+        .isTrue();
+    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_JAVA_OPTS", "-XX:+UseSerialGC")))
+        .isTrue();
+    assertThat(JvmFlags.isSizedManually(List.of("--set=tuning.historyCacheBytes=0"), Map.of()))
+        .isTrue();
+    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_JAVA_OPTS", "-Xmx4g"))).isTrue();
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+      Files.writeString(file, "# sizes\r\ntuning: {writeBufferBytes: 2GiB}\r\n", charset);
+      assertThat(JvmFlags.isSizedManually(config, Map.of())).isTrue();
+      assertThat(JvmFlags.isSizedManually(List.of("--config=" + file), Map.of())).isTrue();
+    }
   }
 
   @Test
