@@ -130,6 +130,12 @@ public interface LogReader {
   /** The totals of erased and expired events, which may be slightly ahead of the head. */
   RemovalTotals gone();
 
+  /**
+   * The ascending positions of the erasure that raised {@link RemovalTotals#erased} from this
+   * total. Empty if they are unknown: only recent erasures are remembered. Must not be modified.
+   */
+  long[] erasedAfter(long erased);
+
   /** An upper bound of the expired positions of sources with a name prefix; 0 = none. */
   long newestExpired(String sourcePrefix);
 

@@ -1,108 +1,77 @@
 package io.varve.node.read;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.StoredEvent;
-import java.util.Arrays;
 import java.util.List;
 
 /**
  * All events of a source or filter from the start of the log up to a position, encoded for sending.
- * Immutable.
+ * If a source's oldest events have expired, their gap marker comes first. Immutable.
+ *
+ * @param epoch every change up to this one is reflected in the events
+ * @param upTo the position up to which the events are complete
+ * @param expiredVersions the number of versions that the gap marker stands for; 0 = no marker
+ * @param firstBookkeeping the position of the first event that can expire without a gap marker, or
+ *     the maximum
  */
-final class History {
+record History(
+    Epoch epoch, long upTo, PackedEvents events, long expiredVersions, long firstBookkeeping) {
+  /**
+   * A log's counts of erased events and of dropped indexes.
+   *
+   * @param indexDrops 0 unless the filter has fields
+   */
+  record Epoch(long erased, long indexDrops) {}
 
-  /** The heap that an event takes beside its encoding: two object headers and two array slots. */
-  private static final int EVENT_OVERHEAD = 56;
-
-  private final long epoch;
-  private final long upTo;
-  private final long[] positions;
-  private final ByteString[] events;
-  private final long bytes;
-  private final long firstBookkeeping;
-
-  private History(
-      long epoch,
-      long upTo,
-      long[] positions,
-      ByteString[] events,
-      long bytes,
-      long firstBookkeeping) {
-    this.firstBookkeeping = firstBookkeeping;
-    this.epoch = epoch;
-    this.upTo = upTo;
-    this.positions = positions;
-    this.events = events;
-    this.bytes = bytes;
+  /** Starts a history. The epoch must be taken before any event is read. */
+  static History empty(Epoch epoch) {
+    return new History(epoch, 0, PackedEvents.NONE, 0, Long.MAX_VALUE);
   }
 
-  /**
-   * Starts a history.
-   *
-   * @param epoch see {@link HistoryCache#epoch}; taken before any event is read
-   */
-  static History empty(long epoch) {
-    return new History(epoch, 0, new long[0], new ByteString[0], 0, Long.MAX_VALUE);
+  /** Returns this history at an epoch up to which it was found unchanged. */
+  History at(Epoch checked) {
+    return new History(checked, upTo, events, expiredVersions, firstBookkeeping);
+  }
+
+  /** Whether these events have no gap marker, except for one of a source's oldest versions. */
+  boolean accepts(List<StoredEvent> later) {
+    int index = events.size();
+    for (StoredEvent event : later) {
+      // Only a source's markers have a version.
+      if (event.isMissing() && (index > 0 || event.version() == 0)) {
+        return false;
+      }
+      index++;
+    }
+    return true;
   }
 
   /** Returns this history, extended by all of its events up to a later position. */
   History plus(List<StoredEvent> later, long newUpTo) {
-    if (later.isEmpty()) {
-      return new History(epoch, newUpTo, positions, events, bytes, firstBookkeeping);
-    }
-    long[] allPositions = Arrays.copyOf(positions, size() + later.size());
-    ByteString[] all = Arrays.copyOf(events, allPositions.length);
-    long allBytes = bytes;
-    int index = size();
+    long expired = expiredVersions;
     long bookkeeping = firstBookkeeping;
     for (StoredEvent event : later) {
-      allPositions[index] = event.position();
-      if (SystemSource.isBookkeeping(event.source())) {
+      if (event.isMissing()) {
+        expired = event.version();
+      } else if (SystemSource.isBookkeeping(event.source())) {
         bookkeeping = Math.min(bookkeeping, event.position());
       }
-      // A copy, because the message's array has spare capacity.
-      all[index] = UnsafeByteOperations.unsafeWrap(event.message().toByteArray());
-      allBytes += all[index++].size() + EVENT_OVERHEAD;
     }
-    return new History(epoch, newUpTo, allPositions, all, allBytes, bookkeeping);
+    return new History(epoch, newUpTo, events.plus(later), expired, bookkeeping);
   }
 
-  /** The position of the first event that can expire without a gap marker, or the maximum. */
-  long firstBookkeeping() {
-    return firstBookkeeping;
+  /** The position of the gap marker; 0 = none. */
+  long newestExpired() {
+    return expiredVersions == 0 ? 0 : events.position(0);
   }
 
-  long epoch() {
-    return epoch;
+  /** For a source, the version at index 0. */
+  long firstVersion() {
+    return Math.max(1, expiredVersions);
   }
 
-  /** The position up to which no event is missing. */
-  long upTo() {
-    return upTo;
-  }
-
-  int size() {
-    return events.length;
-  }
-
-  /** The heap that the events take. */
-  long bytes() {
-    return bytes;
-  }
-
-  long position(int index) {
-    return positions[index];
-  }
-
-  ByteString event(int index) {
-    return events[index];
-  }
-
-  /** The number of events below a position. */
-  int countBelow(long position) {
-    int found = Arrays.binarySearch(positions, position);
-    return found >= 0 ? found : -found - 1;
+  /** For a source, the first version that this history lacks. */
+  long nextVersion() {
+    return firstVersion() + events.size();
   }
 }

@@ -30,8 +30,9 @@ final class HistoryCache {
    *
    * @param log the log's number, which is not reused after a drop or a move
    * @param filter encoded, because the size of the parsed form is unknown
+   * @param byVersion whether it was read as a source, whose gap markers differ from a filter's
    */
-  record Key(int log, ByteString logIdentity, ByteString filter) {}
+  record Key(int log, ByteString logIdentity, ByteString filter, boolean byVersion) {}
 
   private final Cache<Key, History> histories;
   private final long maxHistoryBytes;
@@ -49,7 +50,7 @@ final class HistoryCache {
   }
 
   private static int bytes(Key key, History history) {
-    return (int) history.bytes() + ENTRY_OVERHEAD + key.filter().size();
+    return history.events().heapBytes() + ENTRY_OVERHEAD + key.filter().size();
   }
 
   void measure(Metrics metrics) {
@@ -73,33 +74,44 @@ final class HistoryCache {
   }
 
   /**
-   * Whether the store still has a history's events unchanged; if not, evicts it. Any erasure in the
-   * log outdates a history, and expiry does if it may have removed one of its events.
+   * Whether the store still has a history's events unchanged; if not, evicts it. Expiry outdates a
+   * history if it may have removed one of them.
    */
-  boolean isCurrent(Key key, Filter filter, History history, LogReader reader) {
-    RemovalTotals gone = reader.gone();
+  boolean isCurrent(Key key, Filter filter, History history, LogReader reader, RemovalTotals gone) {
+    History.Epoch now = epoch(filter, reader, gone);
     boolean current =
-        epoch(filter, reader, gone) == history.epoch()
+        now.indexDrops() == history.epoch().indexDrops()
+            && survivedErasures(history, now.erased(), reader)
             && gone.newestExpired() < history.firstBookkeeping()
-            && (gone.expired() == 0 || reader.newestExpired(filter) == 0);
+            && (gone.expired() == 0 ? 0 : reader.newestExpired(filter)) == history.newestExpired();
     if (!current) {
       histories.invalidate(key);
     }
     return current;
   }
 
-  /**
-   * A number that rises with each erasure and, for a filter with fields, with each drop of an
-   * index.
-   */
-  static long epoch(Filter filter, LogReader reader, RemovalTotals gone) {
-    return gone.erased() + (FieldFilters.hasFields(filter) ? reader.indexes().drops() : 0);
+  /** False if an erasure since the history's epoch affected it, or is no longer known. */
+  private static boolean survivedErasures(History history, long erased, LogReader reader) {
+    long checked = history.epoch().erased();
+    while (checked < erased) {
+      long[] positions = reader.erasedAfter(checked);
+      if (positions.length == 0 || history.events().hasAnyOf(positions)) {
+        return false;
+      }
+      checked += positions.length;
+    }
+    return checked == erased;
+  }
+
+  static History.Epoch epoch(Filter filter, LogReader reader, RemovalTotals gone) {
+    return new History.Epoch(
+        gone.erased(), FieldFilters.hasFields(filter) ? reader.indexes().drops() : 0);
   }
 
   /** Caches a history unless it is empty or too long, and returns false if it is too long. */
   boolean put(Key key, History history) {
-    boolean fits = history.bytes() <= maxHistoryBytes;
-    if (fits && history.size() > 0) {
+    boolean fits = history.events().heapBytes() <= maxHistoryBytes;
+    if (fits && history.events().size() > 0) {
       histories.put(key, history);
     }
     return fits;

@@ -12,6 +12,7 @@ import io.varve.statemachine.FieldIndex;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,11 @@ final class ReadPages {
     this.key =
         filter == null
             ? null
-            : new HistoryCache.Key(log.number(), log.identity().get(), filter.toByteString());
+            : new HistoryCache.Key(
+                log.number(),
+                log.identity().get(),
+                filter.toByteString(),
+                range.selection() instanceof Selection.OneSource);
     this.left = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
   }
 
@@ -139,31 +144,38 @@ final class ReadPages {
       return false;
     }
     head = begun ? head : reader.head();
+    PackedEvents events = cached.events();
     int from = rest.indexIn(cached);
-    int end = Math.max(from, cached.countBelow(head + 1));
+    int end = Math.max(from, events.countBelow(head + 1));
     int to = from;
-    int bytes = 0;
     long max = Math.min(left, options.batchEvents());
-    while (to < end && to - from < max && bytes < options.batchBytes()) {
-      bytes += cached.event(to++).size();
+    while (to < end && to - from < max && events.bytes(from, to) < options.batchBytes()) {
+      to++;
     }
     boolean continuesInStore = to == end && to - from < left && cached.upTo() < head;
+    // Taken before the cursor's snapshot, whose events may be erased at any time after it.
+    RemovalTotals gone = reader.gone();
+    History checked = cached.at(HistoryCache.epoch(filter, reader, gone));
     if (continuesInStore) {
       slot.hold(range.after(cached).open(reader));
+      // Again after the snapshot, so that the page shows one state of the log.
+      gone = reader.gone();
     }
-    // Checked after the cursor took its snapshot, so that the page shows one state of the log.
-    if (!cache.isCurrent(key, filter, cached, reader)) {
+    if (!cache.isCurrent(key, filter, cached, reader, gone)) {
       slot.close();
       return false;
     }
+    if (!checked.epoch().equals(cached.epoch())) {
+      cache.put(key, checked);
+    }
     for (int index = from; index < to; index++) {
-      page.add(cached.event(index));
-      lookedAt = cached.position(index);
+      page.add(events.event(index));
+      lookedAt = events.position(index);
     }
     left -= to - from;
     exhausted = to == end && !continuesInStore;
     if (continuesInStore) {
-      history = cached;
+      history = checked;
       lookedAt = Math.max(lookedAt, cached.upTo());
     }
     return true;
@@ -205,7 +217,7 @@ final class ReadPages {
   }
 
   private void extendHistory(List<StoredEvent> events) {
-    if (history == null || sentGapMarker) {
+    if (history == null || !history.accepts(events)) {
       history = null;
       return;
     }

@@ -50,18 +50,28 @@ record ReadRange(
   /** The same forward read, from the end of its history. */
   ReadRange after(History history) {
     return selection instanceof Selection.OneSource
-        ? new ReadRange(selection, direction, history.size() + 1L, true, limit, sendsGapMarkers)
+        ? new ReadRange(selection, direction, history.nextVersion(), true, limit, sendsGapMarkers)
         : fromPosition(history.upTo() + 1);
   }
 
-  /** Whether a forward read starts in its history, or right after it. */
+  /**
+   * Whether a forward read starts in its history, or right after it. A gap marker serves only reads
+   * that accept it and start before all that it covers.
+   */
   boolean startsWithin(History history) {
-    return from - 1 <= (byVersion ? history.size() : history.upTo());
+    if (from <= 1) {
+      return sendsGapMarkers || history.expiredVersions() == 0;
+    }
+    return byVersion
+        ? from > history.expiredVersions() && from <= history.nextVersion()
+        : from > history.newestExpired() && from - 1 <= history.upTo();
   }
 
   /** The index in its history at which a forward read starts. */
   int indexIn(History history) {
-    return byVersion ? (int) Math.max(0, from - 1) : history.countBelow(from);
+    return byVersion
+        ? (int) Math.max(0, from - history.firstVersion())
+        : history.events().countBelow(from);
   }
 
   EventCursor open(LogReader reader) {

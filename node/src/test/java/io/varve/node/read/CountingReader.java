@@ -17,12 +17,17 @@ final class CountingReader {
   final AtomicLong events = new AtomicLong();
   final LogCatalog logs;
 
+  /** Sees, and may replace, what that reader returns. */
+  volatile UnaryOperator<Object> onResult = result -> result;
+
   CountingReader(LogCatalog counted) {
     LogReader reader =
         intercept(
             LogReader.class,
             counted.defaultLog(),
-            result -> result instanceof EventCursor cursor ? new Counted(cursor) : result);
+            result ->
+                onResult.apply(
+                    result instanceof EventCursor cursor ? new Counted(cursor) : result));
     this.logs =
         intercept(
             LogCatalog.class,

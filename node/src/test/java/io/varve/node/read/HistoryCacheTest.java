@@ -19,6 +19,7 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SmallAnswer;
+import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +95,11 @@ class HistoryCacheTest {
       switch (random.nextInt(60)) {
         case 0, 1 -> erase(log, position);
         case 2 -> expire(log, position);
+        case 3, 4 ->
+            raft.readerOf(log)
+                .orElseThrow()
+                .kept(source, 1, 2)
+                .forEach(oldest -> expire(log, oldest.lastPosition()));
         default -> append(log, source, "t" + random.nextInt(4), random.nextInt(3));
       }
       for (int read = 0; read < 4; read++) {
@@ -147,6 +154,99 @@ class HistoryCacheTest {
     expire("", 1);
 
     assertThat(eventsFromStore(source("a"))).isZero();
+  }
+
+  @Test
+  void erasureOutdatesOnlyHistoriesWithItsEvents() throws Exception {
+    append("", "a", "t", 3);
+    append("", "b", "u", 3);
+    apply(CommandFactory.create(List.of("tenant"), Instant.EPOCH));
+    append("tenant", "a", "t", 3);
+    ReadRequest.Builder tagged = ReadRequest.newBuilder();
+    tagged.getFilterBuilder().addAnyOfBuilder().addTags("t");
+    read(cached, source("a"));
+    read(cached, tagged);
+
+    erase("", 4);
+    erase("tenant", 1);
+    erase("", 5);
+
+    assertThat(eventsFromStore(source("a"))).isZero();
+    assertThat(eventsFromStore(tagged)).isZero();
+
+    erase("", 2);
+    erase("", 6);
+
+    assertThat(read(cached, source("a")).get(1).getType()).isEqualTo("_varve/Erased");
+    assertThat(read(cached, tagged)).map(RecordedEvent::getPosition).containsExactly(1L, 3L);
+  }
+
+  @Test
+  void erasureThatTheStoreDoesNotRememberOutdatesHistories() throws Exception {
+    append("", "a", "t", 3);
+    read(cached, source("a"));
+    // As after the installation of a snapshot.
+    store.onResult = result -> result instanceof long[] ? new long[0] : result;
+
+    erase("", 2);
+
+    assertThat(read(cached, source("a")).get(1).getType()).isEqualTo("_varve/Erased");
+  }
+
+  @Test
+  void eventErasedRightAfterTheCursorOpensIsNotServedAgain() throws Exception {
+    append("", "a", "t", 1);
+    read(cached, source("a"));
+    append("", "a", "t", 1);
+    store.onResult =
+        result -> {
+          if (result instanceof EventCursor) {
+            erase("", 2);
+          }
+          return result;
+        };
+
+    read(cached, source("a"));
+
+    assertThat(read(cached, source("a")).get(1).getType()).isEqualTo("_varve/Erased");
+  }
+
+  @Test
+  void sourceWhoseOldestEventsExpiredIsCachedUntilMoreExpire() throws Exception {
+    append("", "a", "t", 10);
+    expire("", 1);
+    expire("", 2);
+    ReadRequest.Builder whole = source("a").setTellMissing(true);
+    read(cached, whole);
+
+    assertThat(eventsFromStore(whole)).isZero();
+    assertThat(eventsFromStore(source("a").setFromVersion(3))).isZero();
+    assertThat(read(cached, whole)).hasSize(9).isEqualTo(read(uncached, whole));
+    for (int from : List.of(1, 2)) {
+      PacedSink<ReadResponse> sink = PacedSink.eager();
+      cached.read(source("a").setFromVersion(from).build(), sink, deadline());
+      assertThat(sink.end().getMessage()).contains("have expired");
+    }
+
+    expire("", 3);
+
+    assertThat(read(cached, whole)).hasSize(8).isEqualTo(read(uncached, whole));
+  }
+
+  @Test
+  void eventsThatSpanChunksAreServedWhole() throws Exception {
+    cached.close();
+    cached = open(store.logs, 64 << 20);
+    Random random = new Random(1);
+    for (int i = 0; i < 40; i++) {
+      byte[] data = new byte[random.nextInt(i % 4 == 0 ? 20_000 : 2_000)];
+      random.nextBytes(data);
+      NewEvent.Builder event = event("a", "t").toBuilder().setData(ByteString.copyFrom(data));
+      apply(CommandFactory.append("", Append.newBuilder().addEvents(event), Instant.EPOCH));
+
+      assertThat(eventsFromStore(source("a"))).isOne();
+      assertThat(read(cached, source("a"))).isEqualTo(read(uncached, source("a")));
+    }
   }
 
   @Test
@@ -210,7 +310,7 @@ class HistoryCacheTest {
         .contains("varve_history_cache_reads_total{result=\"miss\"} 2\n");
 
     for (int i = 0; i < 100; i++) {
-      append("", "s" + i, "t", 30);
+      append("", "s" + i, "t", 60);
       read(cached, source("s" + i));
     }
     String bytes = metrics.text().replaceFirst("(?s).*\nvarve_history_cache_bytes (\\d+).*", "$1");

@@ -130,6 +130,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public long[] erasedAfter(long erased) {
+    return read(reader -> reader.erasedAfter(erased));
+  }
+
+  @Override
   public RemovalTotals gone() {
     return read(LogReader::gone);
   }

@@ -118,6 +118,7 @@ public final class LogStore implements AutoCloseable {
 
   private final Object manifestLock = new Object();
   private boolean compactionsPaused;
+  private final RecentErasures recentErasures = new RecentErasures();
   private final AtomicLong multiGets = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -481,6 +482,10 @@ public final class LogStore implements AutoCloseable {
    */
   public boolean samplesBlocks() {
     return multiGets.getAndIncrement() % 16 == 0;
+  }
+
+  public RecentErasures recentErasures() {
+    return recentErasures;
   }
 
   /** Options for long scans, which do not fill the block cache. */

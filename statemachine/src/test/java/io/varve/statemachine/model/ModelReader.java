@@ -224,6 +224,11 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public long[] erasedAfter(long erased) {
+    return new long[0];
+  }
+
+  @Override
   public RemovalTotals gone() {
     RemovalTotals gone = RemovalTotals.NOTHING;
     for (StoredEvent event : model.events()) {

@@ -302,6 +302,11 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
+  public long[] erasedAfter(long erased) {
+    return log.store().recentErasures().after(log.number(), erased);
+  }
+
+  @Override
   public RemovalTotals gone() {
     return reading(log::totals);
   }

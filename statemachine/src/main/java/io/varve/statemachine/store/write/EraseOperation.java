@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** Applies an {@link Erase} to a log. The entry changes nothing else, except to add its record. */
 public final class EraseOperation {
@@ -36,6 +37,7 @@ public final class EraseOperation {
   private final DerivedRows derived;
   private final ChainHasher hashing = new ChainHasher();
   private final Map<String, List<Target>> bySource = new LinkedHashMap<>();
+  private final LongStream.Builder erased = LongStream.builder();
   private RemovalTotals gone = RemovalTotals.NOTHING;
 
   private EraseOperation(StagedLog staged) {
@@ -97,6 +99,7 @@ public final class EraseOperation {
 
   private void take(StoredEvent event, ByteString proof) {
     derived.add(event);
+    erased.add(event.position());
     doom(event, new Stub(0, derived.origin(event), event.clientSequence(), proof));
     gone =
         gone.and(
@@ -136,7 +139,9 @@ public final class EraseOperation {
           }
         });
     if (gone.erased() > 0) {
-      log.gone().put(staged.batch(), log.totals().and(gone));
+      RemovalTotals before = log.totals();
+      log.gone().put(staged.batch(), before.and(gone));
+      log.store().recentErasures().add(log.number(), before.erased(), erased.build().toArray());
     }
   }
 }
