@@ -60,6 +60,16 @@ class LogStoreTest {
   }
 
   @Test
+  void eventsHavePartitionedFiltersAboveTheLastLevel() throws IOException {
+    LogStore.open(directory, StoreOptions.defaults()).close();
+
+    assertThat(options("CFOptions \"events\"")).contains("optimize_filters_for_hits=true");
+    assertThat(options("TableOptions/BlockBasedTable \"events\""))
+        .contains("partition_filters=true")
+        .doesNotContain("filter_policy=nullptr");
+  }
+
+  @Test
   void appendIdsUseSmallLevels() throws IOException {
     LogStore.open(directory, StoreOptions.defaults()).close();
 

@@ -87,11 +87,19 @@ public final class ColumnOptions {
   /**
    * Like {@link #byPosition}, for events. A source's events are scattered, so loading one reads a
    * block for each: blocks are small, and their large index is cached in partitions.
+   *
+   * <p>With many logs, tables overlap, and without a Bloom filter a lookup would read a block in
+   * each. The last level needs none, since the event exists.
    */
   public ColumnFamilyOptions events() {
     return options(
-        withHints(Long.BYTES + 1),
-        table().setBlockSize(EVENT_BLOCK_BYTES).setIndexType(IndexType.kTwoLevelIndexSearch));
+            withHints(Long.BYTES + 1),
+            table()
+                .setBlockSize(EVENT_BLOCK_BYTES)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setFilterPolicy(bloom())
+                .setPartitionFilters(true))
+        .setOptimizeFiltersForHits(true);
   }
 
   /** For point lookups that often miss. */
