@@ -23,10 +23,15 @@ public final class JvmFlags {
   /** A gateway needs little at first, and the JVM rejects a user's -Xmx that is below -Xms. */
   private static final long MAX_INITIAL_GATEWAY_HEAP = 128 * MIB;
 
-  /** What an operator sets to divide a node's memory, or to choose its collector. */
+  /**
+   * What an operator sets to divide a node's memory or to choose its collector, and files of JVM
+   * options, which may do so.
+   */
   private static final Pattern MANUAL_SIZING =
       Pattern.compile(
-          "(?im)^[^#\\n]*((block_?cache|history_?cache|write_?buffer)_?bytes|-Xmx|MaxHeapSize|-XX:\\+Use\\w+GC\\b)");
+          "(?i)(block_?cache|history_?cache|write_?buffer)_?bytes"
+              + "|-Xmx|MaxHeapSize|MaxDirectMemorySize|-XX:\\+Use\\w+GC\\b"
+              + "|(^|\\s)@|-XX:(VMOptionsFile|Flags)=");
 
   private JvmFlags() {}
 
@@ -53,7 +58,7 @@ public final class JvmFlags {
     List<String> settings = new ArrayList<>(arguments);
     environment.forEach(
         (name, value) -> {
-          if (name.startsWith("VARVE_") && !value.isBlank()) {
+          if ((name.startsWith("VARVE_") || name.equals("_JAVA_OPTIONS")) && !value.isBlank()) {
             settings.add(name);
             settings.add(value);
           }
@@ -73,7 +78,10 @@ public final class JvmFlags {
         }
       }
     }
-    return MANUAL_SIZING.matcher(String.join("\n", settings)).find();
+    return settings.stream()
+        .flatMap(String::lines)
+        .filter(line -> !line.strip().startsWith("#"))
+        .anyMatch(MANUAL_SIZING.asPredicate());
   }
 
   static String of(String command, long limit, boolean sizedManually) {
@@ -105,7 +113,10 @@ public final class JvmFlags {
         + "="
         + node.historyHeap()
         + " -XX:G1MixedGCCountTarget="
-        + pauses;
+        + pauses
+        // Otherwise G1 takes the whole heap at once, and each first touch of a page lengthens a
+        // pause.
+        + " -XX:GCTimeRatio=1";
   }
 
   private static String flags(MemoryBudget budget, long initialHeap) {

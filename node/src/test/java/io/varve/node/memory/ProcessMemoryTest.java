@@ -53,7 +53,7 @@ class ProcessMemoryTest {
     assertThat(JvmFlags.of("node", 8L << 30, false))
         .isEqualTo(
             "-Xms512m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
-                + " -XX:G1MixedGCCountTarget=23 -Xmn256m");
+                + " -XX:G1MixedGCCountTarget=23 -XX:GCTimeRatio=1 -Xmn256m");
     assertThat(JvmFlags.of("node", 4L << 30, true))
         .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
     assertThat(JvmFlags.of("gateway", 4L << 30, false))
@@ -73,9 +73,17 @@ class ProcessMemoryTest {
         .isTrue();
     assertThat(JvmFlags.isSizedManually(List.of("--set=tuning.historyCacheBytes=0"), Map.of()))
         .isTrue();
-    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_JAVA_OPTS", "-Xmx4g"))).isTrue();
+    assertThat(
+            List.of(
+                "-Xmx4g",
+                "-XX:MaxDirectMemorySize=4g",
+                "-Da=b @jvm.options",
+                "-XX:VMOptionsFile=f"))
+        .allMatch(options -> JvmFlags.isSizedManually(config, Map.of("VARVE_JAVA_OPTS", options)));
+    assertThat(JvmFlags.isSizedManually(config, Map.of("_JAVA_OPTIONS", "-Xmx4g"))).isTrue();
     for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
-      Files.writeString(file, "# sizes\r\ntuning: {writeBufferBytes: 2GiB}\r\n", charset);
+      Files.writeString(
+          file, "# sizes\r\n{dataDirectory: 'a#1', tuning: {writeBufferBytes: 2GiB}}\r\n", charset);
       assertThat(JvmFlags.isSizedManually(config, Map.of())).isTrue();
       assertThat(JvmFlags.isSizedManually(List.of("--config=" + file), Map.of())).isTrue();
     }
