@@ -307,10 +307,10 @@ public final class LogStore implements AutoCloseable {
     Map<String, ColumnFamilyOptions> columns = new LinkedHashMap<>();
     columns.put(UNUSED_DEFAULT, options.scanned());
     columns.put(EventsColumn.NAME, options.events());
-    columns.put(AppendsColumn.NAME, ColumnOptions.withSmallLevels(options.byPosition()));
+    columns.put(AppendsColumn.NAME, options.byPosition());
     columns.put(SourcesColumn.NAME, options.lookedUp());
     columns.put(BySourceColumn.NAME, options.manyLists());
-    columns.put(NamesColumn.NAME, ColumnOptions.withSmallLevels(options.lookedUp()));
+    columns.put(NamesColumn.NAME, options.lookedUp());
     columns.put(LabelsColumn.NAME, options.appendedLists());
     columns.put(LatestColumn.NAME, options.listed());
     columns.put(OriginsColumn.NAME, options.lookedUp());

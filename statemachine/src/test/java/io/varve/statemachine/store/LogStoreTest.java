@@ -70,20 +70,6 @@ class LogStoreTest {
   }
 
   @Test
-  void appendIdsUseSmallLevels() throws IOException {
-    LogStore.open(directory, StoreOptions.defaults()).close();
-
-    for (String family : List.of("appends", "names")) {
-      assertThat(options("CFOptions \"" + family + "\""))
-          .contains(
-              "compaction_style=kCompactionStyleLevel",
-              "level0_file_num_compaction_trigger=8",
-              "max_bytes_for_level_base=33554432",
-              "max_bytes_for_level_multiplier=4.000000");
-    }
-  }
-
-  @Test
   void largeBlockStaysInTheCache() {
     int bytes = 2 << 20;
     try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {

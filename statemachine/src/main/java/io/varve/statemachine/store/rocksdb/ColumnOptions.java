@@ -43,12 +43,6 @@ public final class ColumnOptions {
    */
   private static final int LIST_RUNS = 8;
 
-  private static final int ID_LEVEL0_FILES = 8;
-  private static final int ID_LEVEL_MULTIPLIER = 4;
-
-  /** About the size of {@link #ID_LEVEL0_FILES} flushes of append ids. */
-  private static final long ID_BASE_LEVEL_BYTES = 32 << 20;
-
   private static final long MIN_CACHE_SHARD_BYTES = 64 << 20;
 
   private final NativeResources natives;
@@ -107,19 +101,6 @@ public final class ColumnOptions {
     return options(table().setFilterPolicy(bloom()).setWholeKeyFiltering(true))
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
         .setMemtableWholeKeyFiltering(true);
-  }
-
-  /**
-   * Sizes the levels of a column family that holds append ids. With many logs, each flush adds a
-   * few MiB across its whole key range, which RocksDB's defaults merge into up to 256 MiB.
-   * Universal compaction would cost less still, but a purge could not rewrite it in slices.
-   */
-  public static ColumnFamilyOptions withSmallLevels(ColumnFamilyOptions options) {
-    return options
-        .setLevel0FileNumCompactionTrigger(ID_LEVEL0_FILES)
-        .setMaxBytesForLevelBase(ID_BASE_LEVEL_BYTES)
-        .setMaxBytesForLevelMultiplier(ID_LEVEL_MULTIPLIER)
-        .setTargetFileSizeBase(ID_BASE_LEVEL_BYTES / 2);
   }
 
   /** For lists, whose keys start with an eight-byte list number. */
