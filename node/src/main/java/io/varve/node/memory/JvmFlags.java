@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -108,15 +109,13 @@ public final class JvmFlags {
     }
     // G1 spreads the old generation's collection over this many pauses, by default eight.
     long pauses = 8 * node.heap() / base.heap();
-    return " -D"
-        + ProcessMemory.HISTORY_HEAP
-        + "="
-        + node.historyHeap()
-        + " -XX:G1MixedGCCountTarget="
-        + pauses
-        // Otherwise G1 takes the whole heap at once, and each first touch of a page lengthens a
-        // pause.
-        + " -XX:GCTimeRatio=1";
+    // Without the ratio, G1 takes the whole heap at once, and touching new pages lengthens pauses.
+    return String.format(
+        Locale.ROOT,
+        " -D%s=%d -XX:G1MixedGCCountTarget=%d -XX:GCTimeRatio=1",
+        ProcessMemory.HISTORY_HEAP,
+        node.historyHeap(),
+        pauses);
   }
 
   private static String flags(MemoryBudget budget, long initialHeap) {

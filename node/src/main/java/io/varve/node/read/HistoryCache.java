@@ -4,10 +4,12 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import io.varve.metrics.Metrics;
+import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.Filter;
 import io.varve.sources.FieldFilters;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.RemovalTotals;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,11 @@ final class HistoryCache {
 
   /** A history may take this fraction of the cache, so that a long one cannot evict the others. */
   private static final int MAX_SHARE = 32;
+
+  /** The collector copies all that enters the cache, so a faster fill would lengthen its pauses. */
+  private static final long FILL_BYTES_PER_SECOND = 32 << 20;
+
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   /** The heap of an entry without events, beside its encoded filter. */
   private static final int ENTRY_OVERHEAD = 512;
@@ -39,7 +46,14 @@ final class HistoryCache {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
-  HistoryCache(long maxBytes) {
+  private final Time time;
+
+  /** When the fill rate has caught up with the bytes admitted so far. Guarded by this. */
+  private long filledUntil;
+
+  HistoryCache(long maxBytes, Time time) {
+    this.time = time;
+    this.filledUntil = time.nanoTime();
     this.maxHistoryBytes = Math.min(maxBytes / MAX_SHARE, 16 << 20);
     this.histories =
         Caffeine.newBuilder()
@@ -108,12 +122,24 @@ final class HistoryCache {
         gone.erased(), FieldFilters.hasFields(filter) ? reader.indexes().drops() : 0);
   }
 
-  /** Caches a history unless it is empty or too long, and returns false if it is too long. */
-  boolean put(Key key, History history) {
-    boolean fits = history.events().heapBytes() <= maxHistoryBytes;
-    if (fits && history.events().size() > 0) {
+  /**
+   * Whether a history may grow by this much now; if so, counts it against the fill rate, which
+   * allows a second's burst.
+   */
+  synchronized boolean admit(History history, int bytes) {
+    long now = time.nanoTime();
+    long ahead = Math.max(0, filledUntil - now);
+    if (ahead >= SECOND || history.events().heapBytes() + bytes > maxHistoryBytes) {
+      return false;
+    }
+    filledUntil = now + ahead + bytes * SECOND / FILL_BYTES_PER_SECOND;
+    return true;
+  }
+
+  /** Caches a history unless it is empty. */
+  void put(Key key, History history) {
+    if (history.events().size() > 0) {
       histories.put(key, history);
     }
-    return fits;
   }
 }

@@ -212,18 +212,18 @@ final class ReadPages {
     }
     batch.events().forEach(event -> page.add(event.message()));
     sentGapMarker |= batch.events().stream().anyMatch(StoredEvent::isMissing);
-    extendHistory(batch.events());
+    extendHistory(batch.events(), batch.bytes());
     return leftOut > 0 || searching;
   }
 
-  private void extendHistory(List<StoredEvent> events) {
-    if (history == null || !history.accepts(events)) {
+  private void extendHistory(List<StoredEvent> events, int bytes) {
+    if (history == null || !history.accepts(events) || !cache.admit(history, bytes)) {
       history = null;
       return;
     }
     // A reopened cursor may have searched beyond the read's head.
-    History longer = history.plus(events, exhausted ? head : Math.min(head, lookedAt));
-    history = cache.put(key, longer) ? longer : null;
+    history = history.plus(events, exhausted ? head : Math.min(head, lookedAt));
+    cache.put(key, history);
   }
 
   /** Clips events and gap markers to the original head, which a reopened cursor can pass. */

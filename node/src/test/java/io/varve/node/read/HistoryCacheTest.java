@@ -27,12 +27,16 @@ import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -231,6 +235,22 @@ class HistoryCacheTest {
     expire("", 3);
 
     assertThat(read(cached, whole)).hasSize(8).isEqualTo(read(uncached, whole));
+  }
+
+  @Test
+  void fillRateIsLimitedAndNotSpentOnHistoriesThatAreTooLong() {
+    AtomicLong nanos = new AtomicLong();
+    HistoryCache cache = new HistoryCache(1 << 30, nanos::get);
+    History history = History.empty(new History.Epoch(0, 0));
+    LongSupplier admittedMib =
+        () -> IntStream.range(0, 100).filter(i -> cache.admit(history, 1 << 20)).count();
+
+    assertThat(cache.admit(history, 17 << 20)).isFalse();
+    assertThat(admittedMib.getAsLong()).isEqualTo(32);
+    nanos.addAndGet(Duration.ofMillis(250).toNanos());
+    assertThat(admittedMib.getAsLong()).isEqualTo(8);
+    nanos.addAndGet(Duration.ofHours(1).toNanos());
+    assertThat(admittedMib.getAsLong()).isEqualTo(32);
   }
 
   @Test
