@@ -47,7 +47,7 @@ class AlertRulesTest {
   void rulesAndDashboardUseOnlyDocumentedMetrics() throws IOException {
     String manual =
         Files.readString(Checkout.file("docs/metrics.md"))
-            + Files.readString(Checkout.file("docs/gateway.md"));
+            + Files.readString(Checkout.file("docs/gateway-reference.md"));
     String used =
         Files.readString(RULES) + Files.readString(RULES.resolveSibling("dashboard.json"));
     assertThat(

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
 class GatewayCommandTest {
-  private static final Path PAGE = Checkout.file("docs/gateway.md");
+  private static final Path PAGE = Checkout.file("docs/gateway-reference.md");
   private static final Pattern READY = Pattern.compile("ready http=(127\\.0\\.0\\.1:\\d+)\n");
 
   @TempDir Path directory;

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks docs/gateway.md against the configuration parser's keys, and loads its examples. */
+/** Checks docs/gateway-reference.md against the parser, and loads the example configurations. */
 class GatewayPageTest {
 
-  private static final Path PAGE = Checkout.file("docs/gateway.md");
+  private static final Path PAGE = Checkout.file("docs/gateway-reference.md");
   private static final Pattern ROW =
       Pattern.compile(
           "(?m)^\\| `([A-Za-z.]+)` \\| `([A-Z_]+)` \\| (\\w+) \\| ([^|]*) \\| ([^|]*)\\|");
