@@ -41,7 +41,7 @@ class ShadedLibrariesTest {
         .singleElement()
         .satisfies(
             copy ->
-                assertThat(Checkout.file("docs/security.md"))
+                assertThat(Checkout.file("docs/security-reference.md"))
                     .content()
                     .contains(copy.jar(), "Netty " + copy.version().replace(".Final", "")));
   }
