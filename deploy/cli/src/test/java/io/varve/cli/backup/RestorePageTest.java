@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/restore.md. */
+/** Runs the examples of docs/restore.md and docs/recovery-reference.md. */
 @ExtendWith(SharedCluster.class)
 @Tag("system")
 class RestorePageTest {
-  private static final Path PAGE = Checkout.file("docs/restore.md");
+  private static final Path PAGE = Checkout.file("docs/recovery-reference.md");
   private static final String DOCUMENTED_TARGET = "/mnt/backups/varve";
 
   @TempDir Path directory;
