@@ -13,16 +13,27 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that {@code .ci/run}, without arguments, runs a test of every guarantee. */
 class GuaranteesPageTest {
-  private static final Path PAGE = Checkout.file("docs/guarantees.md");
+  private static final Path PROMISES = Checkout.file("docs/guarantees.md");
+  private static final Path TESTS = Checkout.file("docs/guarantee-tests.md");
+  private static final Pattern PROMISE_HEADING = Pattern.compile("(?m)^### (.+)$");
+  private static final Pattern PROMISE_CELL = Pattern.compile("(?m)^\\| \\[(.+?)]");
   private static final Pattern TEST_LINK = Pattern.compile("\\(([^()]*Test\\.java)\\)");
   private static final Pattern NIGHTLY_CLASS =
       Pattern.compile("(?m)^@Tag\\(\"(system|faults|kubernetes)\"\\)");
   private static final Pattern SAMPLED = Pattern.compile("@Tag\\(\"(sample|smoke)\"\\)");
 
   @Test
+  void everyPromiseHasOneRowOfTests() {
+    assertThat(names(PROMISE_CELL, TESTS))
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .containsExactlyElementsOf(names(PROMISE_HEADING, PROMISES));
+  }
+
+  @Test
   void everyGuaranteeCitesATestThatRunsOnEveryChange() throws IOException {
     List<String> guarantees =
-        Files.readAllLines(PAGE).stream().filter(line -> line.startsWith("| **")).toList();
+        Files.readAllLines(TESTS).stream().filter(line -> line.startsWith("| [")).toList();
 
     assertThat(guarantees).isNotEmpty().allMatch(GuaranteesPageTest::citesATestOfTheGate);
   }
@@ -34,11 +45,15 @@ class GuaranteesPageTest {
     assertThat(citesATestOfTheGate("| **Order** | [test](" + nightly + ") |")).isFalse();
   }
 
+  private static List<String> names(Pattern pattern, Path page) {
+    return pattern.matcher(read(page)).results().map(match -> match.group(1)).toList();
+  }
+
   private static boolean citesATestOfTheGate(String guarantee) {
     return TEST_LINK
         .matcher(guarantee)
         .results()
-        .map(link -> read(PAGE.resolveSibling(link.group(1))))
+        .map(link -> read(TESTS.resolveSibling(link.group(1))))
         .anyMatch(
             source -> SAMPLED.matcher(source).find() || !NIGHTLY_CLASS.matcher(source).find());
   }
