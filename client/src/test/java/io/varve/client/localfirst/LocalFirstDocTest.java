@@ -52,6 +52,7 @@ class LocalFirstDocTest {
   @Test
   void pageMatchesSnippets() throws IOException {
     SnippetPage.assertShows(PAGE, SOURCE);
+    SnippetPage.assertShows(PAGE.resolveSibling("local-first-reference.md"), SOURCE);
   }
 
   @Test
