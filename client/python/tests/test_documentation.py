@@ -1,4 +1,4 @@
-"""What docs/python-client.md says of the docstrings and of Java's exceptions. Needs no cluster."""
+"""What docs/clients-reference.md says of the docstrings and of Java's exceptions. Needs no cluster."""
 
 import dataclasses
 import inspect
@@ -51,6 +51,6 @@ def test_manual_names_every_exception_that_differs_from_java():
         for name, kind in CLASSES.items()
         if varve_client.VarveError in kind.__mro__[1:]
     }
-    table = (ROOT / "docs/python-client.md").read_text().split("| Java | Python |")[1]
+    table = (ROOT / "docs/clients-reference.md").read_text().split("| Java | Python |")[1]
 
     assert {name for name, _ in java ^ python} | {"Conflict"} == set(re.findall(r"[|,] `(\w+)Exception`", table))

@@ -38,6 +38,7 @@ class JavaClientDocTest extends ScriptedClusterTest {
   @Test
   void pageMatchesSnippets() throws IOException {
     SnippetPage.assertShows(PAGE, SOURCE);
+    SnippetPage.assertShows(PAGE.resolveSibling("clients-reference.md"), SOURCE);
   }
 
   @Test
