@@ -27,10 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of README.md, docs/getting-started.md and docs/cli.md. */
+/** Runs the examples of README.md, docs/getting-started.md, docs/cli.md and docs/importing.md. */
 @ExtendWith(SharedCluster.class)
 class DocumentationTest {
   private static final Path CLI = ROOT.resolve("docs/cli.md");
+  private static final Path IMPORTING = ROOT.resolve("docs/importing.md");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z0-9-]+)");
 
   @TempDir Path directory;
@@ -103,6 +104,8 @@ class DocumentationTest {
     }
 
     assertThat(documented).isEqualTo(existing);
+    assertThat(OPTION.matcher(Files.readString(IMPORTING)).results().map(found -> found.group(1)))
+        .isSubsetOf(existing);
   }
 
   private static Set<String> options(String... help) {
@@ -115,7 +118,7 @@ class DocumentationTest {
 
   @Test
   void documentedCsvImportProducesDocumentedEvent() throws IOException {
-    String section = Files.readString(CLI).split("### Tables\n", 2)[1];
+    String section = Files.readString(IMPORTING).split("This table:\n", 2)[1];
     Matcher example =
         Pattern.compile(
                 "(?s)^\\s*?\\n((?: {4}.*?\\n)+).*?`varve import orders.csv (.*?)`.*?"
