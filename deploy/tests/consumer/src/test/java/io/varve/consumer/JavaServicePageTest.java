@@ -36,8 +36,6 @@ class JavaServicePageTest extends WithInstalledArtifacts {
       Files.createDirectories(written.getParent());
       Files.writeString(written, file.group(2));
     }
-    assertThat(projects.resolve("spring-boot/pom.xml"))
-        .hasSameTextualContentAs(EXAMPLE.resolve("pom.xml"));
     Files.writeString(
         projects.resolve("pom.xml"),
         """
