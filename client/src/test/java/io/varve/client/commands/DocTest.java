@@ -22,7 +22,8 @@ abstract class DocTest extends CommandTest {
   @Test
   void pageMatchesSnippets() throws IOException {
     String path = getClass().getName().replace('.', '/') + ".java";
-    SnippetPage.assertShows(
-        Path.of("..", "docs", page() + ".md"), Path.of("src", "test", "java").resolve(path));
+    Path source = Path.of("src", "test", "java").resolve(path);
+    SnippetPage.assertShows(Path.of("..", "docs", page() + ".md"), source);
+    SnippetPage.assertShows(Path.of("..", "docs", "commands-reference.md"), source);
   }
 }
