@@ -132,8 +132,9 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
   @Test
   void pageMatchesSnippets() throws IOException {
-    SnippetPage.assertShows(
-        PAGE, Path.of("src/test/java/io/varve/client/projections/ProjectionsDocTest.java"));
+    Path source = Path.of("src/test/java/io/varve/client/projections/ProjectionsDocTest.java");
+    SnippetPage.assertShows(PAGE, source);
+    SnippetPage.assertShows(PAGE.resolveSibling("projections-reference.md"), source);
   }
 
   /** A snippet can compile in this class while it uses a member that the page does not show. */
