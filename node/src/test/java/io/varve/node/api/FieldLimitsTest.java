@@ -92,14 +92,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the validation of every request field. Invalid values must get precise errors, and {@code
- * docs/limits.md} must list unrestricted fields too. A new field without a rule here, or without a
- * row there, fails this test.
+ * docs/grpc-fields.md} must list unrestricted fields too. A new field without a rule here, or
+ * without a row there, fails this test.
  */
 @Timeout(120)
 @Tag("integration")
 class FieldLimitsTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "limits.md");
+  private static final Path PAGE = Path.of("..", "docs", "grpc-fields.md");
   private static final String LONG = "x".repeat(513);
 
   /** The values that a field rejects; empty if it accepts any value of its type. */
