@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these. Every object is named after the release, written NAME here.
+# docs/kubernetes-reference.md explains these. Every object is named after the release, written NAME here.
 
 # NAME, if not the release's. Changing it later starts another, empty cluster.
 fullnameOverride: ""
@@ -48,7 +48,7 @@ gateways:
   resources:
     requests: {cpu: 500m, memory: 1536Mi}
     limits: {memory: 1536Mi}
-  # More settings of docs/gateway.md, such as {allowedOrigins: "https://app.example.com"}.
+  # More settings of docs/gateway-reference.md, such as {allowedOrigins: "https://app.example.com"}.
   config: {}
   # More files, such as the tokenFile and certificates of config.otherClusters.
   volumes: []

@@ -86,7 +86,7 @@ spec:
             capabilities:
               drop:
                 - ALL
-          # A gateway divides what the limit lets it take: "Memory" in docs/gateway.md.
+          # A gateway divides what the limit lets it take: "Memory" in docs/gateway-reference.md.
           resources:
             requests:
               cpu: 250m

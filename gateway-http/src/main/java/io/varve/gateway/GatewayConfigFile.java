@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Parses a gateway's YAML configuration, which follows the node's conventions; see docs/gateway.md.
- * Lists are comma-separated strings. Unknown keys are rejected.
+ * Parses a gateway's YAML configuration, which follows the node's conventions; see
+ * docs/gateway-reference.md. Lists are comma-separated strings. Unknown keys are rejected.
  */
 public final class GatewayConfigFile {
 

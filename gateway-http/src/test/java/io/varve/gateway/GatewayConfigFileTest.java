@@ -180,7 +180,7 @@ class GatewayConfigFileTest {
         .isEmpty();
   }
 
-  /** Checks the ranges that docs/gateway.md documents. */
+  /** Checks the ranges that docs/gateway-reference.md documents. */
   @Test
   void numericSettingsAcceptBoundsAndRejectOutOfRangeValues() throws IOException {
     for (ConfigKey key : GatewayConfigFile.keys()) {

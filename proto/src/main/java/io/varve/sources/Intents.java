@@ -7,8 +7,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The storage layout of intents and verdicts ({@code docs/intents.md}). In any log, a client has
- * one source for each.
+ * The storage layout of intents and verdicts ({@code docs/local-first-reference.md}). In any log, a
+ * client has one source for each.
  */
 public final class Intents {
   /** The prefix of intent sources, followed by the client id. */

@@ -47,13 +47,16 @@ class ManualTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "access-reference",
         "backup",
         "containers",
         "identity",
         "installation",
         "java-service",
+        "recovery-reference",
         "runbook",
         "security",
+        "security-reference",
         "standby",
         "theatre",
         "upgrade"
