@@ -11,6 +11,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
+import io.varve.client.serialization.EventTypes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -101,6 +102,56 @@ class ConcurrencyScopesDocTest extends DocTest {
   }
 
   // end
+
+  // snippet: unique-email
+  @EventType
+  record EmailClaimed(@EventTag String email) {}
+
+  @EventType
+  record EmailReleased(@EventTag String email) {}
+
+  @Command
+  record ClaimEmail(EventSourceId user, String email) {
+    Object handle(Decision d) {
+      FilterItem history =
+          FilterItem.builder()
+              .types("EmailClaimed", "EmailReleased")
+              .tags("email:" + email)
+              .build();
+      boolean taken =
+          d.fold(Filter.anyOf(history), false, (was, e) -> e.as(EmailClaimed.class).isPresent());
+      return taken ? Rejection.because("taken") : new EmailClaimed(email);
+    }
+  }
+
+  // end
+
+  @Command
+  record ReleaseEmail(EventSourceId user, String email) {
+    Object handle() {
+      return new EmailReleased(email);
+    }
+  }
+
+  @Test
+  void emailIsUniqueUntilReleased() {
+    EventTypes types = EventTypes.of(EmailClaimed.class, EmailReleased.class);
+    Commands users = Commands.builder(client).eventTypes(types).build();
+    EventSourceId ada = id("user");
+    EventSourceId bob = id("user");
+    String email = RealNode.unique("ada") + "@example.com";
+
+    assertThat(appended(users.execute(new ClaimEmail(ada, email))).checks().toString())
+        .contains("email:" + email);
+    assertThat(users.execute(new ClaimEmail(bob, email)))
+        .isInstanceOf(CommandResult.Rejected.class);
+    appended(users.execute(new ClaimEmail(bob, "other-" + email)));
+
+    appended(users.execute(new ReleaseEmail(ada, email)));
+    appended(users.execute(new ClaimEmail(bob, email)));
+    assertThat(users.execute(new ClaimEmail(ada, email)))
+        .isInstanceOf(CommandResult.Rejected.class);
+  }
 
   @Test
   void commandsCheckDocumentedScopes() {
