@@ -118,7 +118,7 @@ backup:
   # The rest holds for a restore too.
   # What is mounted at /backups, such as {persistentVolumeClaim: {claimName: varve-backups}}.
   volume: {}
-  # Your secret with AWS_ACCESS_KEY_ID and the other variables of docs/backup.md.
+  # Your secret with AWS_ACCESS_KEY_ID and the other variables of docs/recovery-reference.md.
   secret: ""
   # Your secret with the key file backup.key (docs/backup-encryption.md); empty = no encryption.
   keySecret: ""
