@@ -6,6 +6,7 @@ import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Manual;
 import io.varve.testing.Ports;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -17,9 +18,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 class NodeMemoryIT {
   @ParameterizedTest
-  @CsvSource({"'', 1560, 439", "'tuning: {historyCacheBytes: 64MiB}', 1024, 975"})
+  @CsvSource({
+    "'', '', 1560, 439, true",
+    "'', -XX:-AlwaysPreTouch, 1560, 439, false",
+    "'tuning: {historyCacheBytes: 64MiB}', '', 1024, 975, false",
+    "'', -Xms256m, 1024, 975, false"
+  })
   void largeNodeMovesBlockCacheToHeapUnlessSizedManually(
-      String setting, int heap, int blockCache, @TempDir Path directory) throws Exception {
+      String setting,
+      String jvmOptions,
+      int heap,
+      int blockCache,
+      boolean heapIsResident,
+      @TempDir Path directory)
+      throws Exception {
     int port = Ports.reserveRange(2);
     Files.writeString(
         directory.resolve("node.yaml"),
@@ -38,6 +50,7 @@ class NodeMemoryIT {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().put("VARVE_MEMORY", "4GiB");
+    builder.environment().put("VARVE_JAVA_OPTS", jvmOptions);
 
     Process node = builder.start();
     try {
@@ -45,8 +58,14 @@ class NodeMemoryIT {
       assertThat(Files.readString(output))
           .contains(
               "of 4096 MiB: heap " + heap + ",", "block cache " + blockCache + ",", "\nready");
+      assertThat(residentMib(node) > heap).as("heap is resident").isEqualTo(heapIsResident);
     } finally {
       node.destroyForcibly().waitFor();
     }
+  }
+
+  private static long residentMib(Process process) throws IOException {
+    String status = Files.readString(Path.of("/proc/" + process.pid() + "/status"));
+    return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) >> 10;
   }
 }

@@ -31,8 +31,18 @@ public final class JvmFlags {
   private static final Pattern MANUAL_SIZING =
       Pattern.compile(
           "(?i)(block_?cache|history_?cache|write_?buffer)_?bytes"
-              + "|-Xmx|MaxHeapSize|MaxDirectMemorySize|-XX:\\+Use\\w+GC\\b"
+              + "|-Xm[sx]|(Min|Initial|Max)HeapSize|MaxDirectMemorySize|-XX:\\+Use\\w+GC\\b"
               + "|(^|\\s)@|-XX:(VMOptionsFile|Flags)=");
+
+  /** How a node's heap is sized. */
+  enum Sizing {
+    /** The operator has set sizes, so there is no extra heap for the history cache. */
+    MANUAL,
+    /** Other processes may need the memory, so the heap becomes resident only when it is used. */
+    SHARED,
+    /** The memory is the node's own, so a large heap is resident from the start. */
+    DEDICATED
+  }
 
   private JvmFlags() {}
 
@@ -43,12 +53,19 @@ public final class JvmFlags {
    */
   public static void main(String[] args) {
     try {
-      boolean manual = isSizedManually(List.of(args), System.getenv());
-      System.out.println(of(args[args.length - 1], ProcessMemory.limit(System.getenv()), manual));
+      Sizing sizing = sizing(List.of(args), System.getenv());
+      System.out.println(of(args[args.length - 1], ProcessMemory.limit(System.getenv()), sizing));
     } catch (ConfigException e) {
       System.err.println("varve: " + e.getMessage());
       System.exit(1);
     }
+  }
+
+  private static Sizing sizing(List<String> arguments, Map<String, String> environment) {
+    if (isSizedManually(arguments, environment)) {
+      return Sizing.MANUAL;
+    }
+    return ProcessMemory.isLimited(environment) ? Sizing.DEDICATED : Sizing.SHARED;
   }
 
   /**
@@ -85,14 +102,15 @@ public final class JvmFlags {
         .anyMatch(MANUAL_SIZING.asPredicate());
   }
 
-  static String of(String command, long limit, boolean sizedManually) {
+  static String of(String command, long limit, Sizing sizing) {
     return switch (command) {
       case "node" -> {
         MemoryBudget base = MemoryBudget.ofNodeWithBaseHeap(limit);
-        MemoryBudget node = sizedManually ? base : MemoryBudget.ofNode(limit);
+        MemoryBudget node = sizing == Sizing.MANUAL ? base : MemoryBudget.ofNode(limit);
         // G1 grows the heap during a pause, which takes 100 ms for gigabytes.
         long initialHeap = node.historyHeap() > 0 ? node.heap() : node.heap() / 2;
-        yield flags(node, initialHeap) + historyFlags(node, base) + " -Xmn" + mib(base.heap() / 4);
+        String young = " -Xmn" + mib(base.heap() / 4);
+        yield flags(node, initialHeap) + historyFlags(node, base, sizing) + young;
       }
       case "gateway" -> {
         MemoryBudget gateway = MemoryBudget.ofGateway(limit);
@@ -102,18 +120,21 @@ public final class JvmFlags {
     };
   }
 
-  private static String historyFlags(MemoryBudget node, MemoryBudget base) {
+  private static String historyFlags(MemoryBudget node, MemoryBudget base, Sizing sizing) {
     if (node.historyHeap() == 0) {
       return "";
     }
     // G1 spreads the old generation's collection over this many pauses, by default eight.
     long pauses = 8 * node.heap() / base.heap();
+    // A pause that promotes objects to untouched pages waits for their page faults.
+    String preTouch = sizing == Sizing.DEDICATED ? " -XX:+AlwaysPreTouch" : "";
     return String.format(
         Locale.ROOT,
-        " -D%s=%d -XX:G1MixedGCCountTarget=%d",
+        " -D%s=%d -XX:G1MixedGCCountTarget=%d%s",
         ProcessMemory.HISTORY_HEAP,
         node.historyHeap(),
-        pauses);
+        pauses,
+        preTouch);
   }
 
   private static String flags(MemoryBudget budget, long initialHeap) {

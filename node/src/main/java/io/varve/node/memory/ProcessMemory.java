@@ -5,8 +5,13 @@ import com.sun.management.OperatingSystemMXBean;
 import io.varve.config.ByteSize;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads this process's memory limit and JVM memory settings. */
 public final class ProcessMemory {
@@ -16,6 +21,9 @@ public final class ProcessMemory {
 
   /** The system property by which the launcher passes {@link MemoryBudget#historyHeap}. */
   static final String HISTORY_HEAP = "varve.historyHeap";
+
+  private static final Path MEMINFO = Path.of("/proc/meminfo");
+  private static final Pattern MEM_TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
 
   private static final long MIN_BYTES = 256L << 20;
   private static final long MAX_RAFT_RESERVE = 96L << 20;
@@ -28,9 +36,7 @@ public final class ProcessMemory {
    * @throws ConfigException if the variable is invalid
    */
   public static long limit(Map<String, String> environment) {
-    // Respects cgroup v1 and v2 limits.
-    long there =
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    long there = available();
     String said = environment.getOrDefault(VARIABLE, "").strip();
     if (said.isEmpty()) {
       return there;
@@ -46,6 +52,27 @@ public final class ProcessMemory {
               + "'");
     }
     return Math.min(there, bytes);
+  }
+
+  /** Whether {@link #VARIABLE} is set or a container has a memory limit. */
+  static boolean isLimited(Map<String, String> environment) {
+    return !environment.getOrDefault(VARIABLE, "").isBlank()
+        || isBelowMachine(available(), MEMINFO);
+  }
+
+  /** Whether the machine has more than {@code bytes}, by a file in the format of /proc/meminfo. */
+  static boolean isBelowMachine(long bytes, Path meminfo) {
+    try {
+      Matcher total = MEM_TOTAL.matcher(Files.readString(meminfo));
+      return total.find() && bytes < Long.parseLong(total.group(1)) * 1_024;
+    } catch (IOException e) {
+      return false; // Not Linux, so not a container.
+    }
+  }
+
+  private static long available() {
+    // Respects cgroup v1 and v2 limits.
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
   /**

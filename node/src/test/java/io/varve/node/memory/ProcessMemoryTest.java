@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
+import io.varve.node.memory.JvmFlags.Sizing;
 import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -41,6 +42,16 @@ class ProcessMemoryTest {
   }
 
   @Test
+  void containerLimitIsDetectedByComparingWithMachine(@TempDir Path directory) throws IOException {
+    Path meminfo = directory.resolve("meminfo");
+    assertThat(ProcessMemory.isBelowMachine(4L << 30, meminfo)).isFalse();
+
+    Files.writeString(meminfo, "MemTotal:        8388608 kB\nMemFree:         1048576 kB\n");
+    assertThat(ProcessMemory.isBelowMachine(4L << 30, meminfo)).isTrue();
+    assertThat(ProcessMemory.isBelowMachine(8L << 30, meminfo)).isFalse();
+  }
+
+  @Test
   void nodeBudgetReflectsRunningJvm() {
     MemoryBudget budget = ProcessMemory.ofNode(Map.of());
 
@@ -50,13 +61,19 @@ class ProcessMemoryTest {
 
   @Test
   void jvmFlagsDeriveFromRoleAndMemoryLimit() {
-    assertThat(JvmFlags.of("node", 8L << 30, false))
+    assertThat(JvmFlags.of("node", 8L << 30, Sizing.DEDICATED))
+        .isEqualTo(
+            "-Xms3032m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
+                + " -XX:G1MixedGCCountTarget=23 -XX:+AlwaysPreTouch -Xmn256m");
+    assertThat(JvmFlags.of("node", 2L << 30, Sizing.DEDICATED))
+        .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=212m -Xmn256m");
+    assertThat(JvmFlags.of("node", 8L << 30, Sizing.SHARED))
         .isEqualTo(
             "-Xms3032m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
                 + " -XX:G1MixedGCCountTarget=23 -Xmn256m");
-    assertThat(JvmFlags.of("node", 4L << 30, true))
+    assertThat(JvmFlags.of("node", 4L << 30, Sizing.MANUAL))
         .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
-    assertThat(JvmFlags.of("gateway", 4L << 30, false))
+    assertThat(JvmFlags.of("gateway", 4L << 30, Sizing.DEDICATED))
         .isEqualTo("-Xms128m -Xmx512m -XX:MaxDirectMemorySize=256m");
   }
 
@@ -76,6 +93,8 @@ class ProcessMemoryTest {
     assertThat(
             List.of(
                 "-Xmx4g",
+                "-Xms1g",
+                "-XX:InitialHeapSize=1g",
                 "-XX:MaxDirectMemorySize=4g",
                 "-Da=b @jvm.options",
                 "-XX:VMOptionsFile=f"))
