@@ -20,13 +20,18 @@ class NodeMemoryIT {
   @ParameterizedTest
   @CsvSource({
     "'', '', 1560, 439, true",
-    "'', -XX:-AlwaysPreTouch, 1560, 439, false",
+    "'', export VARVE_JAVA_OPTS=-XX:+UseContainerSupport, 1560, 439, true",
+    "'', export JAVA_TOOL_OPTIONS=-Xlog:gc, 1560, 439, true",
+    "'', export VARVE_JAVA_OPTS=-XX:-AlwaysPreTouch, 1560, 439, false",
     "'tuning: {historyCacheBytes: 64MiB}', '', 1024, 975, false",
-    "'', -Xms256m, 1024, 975, false"
+    "'', export VARVE_JAVA_OPTS=-Xms256m, 1024, 975, false",
+    "'', export JAVA_TOOL_OPTIONS=-Xms512m, 1024, 975, false",
+    "'', export JDK_JAVA_OPTIONS=-XX:+UseG1GC, 1024, 975, false",
+    "'', ulimit -d 6291456, 1024, 975, false"
   })
   void largeNodeMovesBlockCacheToHeapUnlessSizedManually(
       String setting,
-      String jvmOptions,
+      String shellCommand,
       int heap,
       int blockCache,
       boolean heapIsResident,
@@ -42,15 +47,14 @@ class NodeMemoryIT {
     Path output = directory.resolve("output");
     ProcessBuilder builder =
         new ProcessBuilder(
-                Checkout.file("deploy/target/varve/varve").toString(),
-                "node",
-                "--config",
-                "node.yaml")
+                "bash",
+                "-c",
+                shellCommand + "\nexec \"$0\" node --config node.yaml",
+                Checkout.file("deploy/target/varve/varve").toString())
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().put("VARVE_MEMORY", "4GiB");
-    builder.environment().put("VARVE_JAVA_OPTS", jvmOptions);
 
     Process node = builder.start();
     try {
@@ -59,6 +63,9 @@ class NodeMemoryIT {
           .contains(
               "of 4096 MiB: heap " + heap + ",", "block cache " + blockCache + ",", "\nready");
       assertThat(residentMib(node) > heap).as("heap is resident").isEqualTo(heapIsResident);
+      assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/cmdline")).contains("-Xmn24m"))
+          .as("the launcher tunes the collector")
+          .isEqualTo(!shellCommand.endsWith("UseG1GC"));
     } finally {
       node.destroyForcibly().waitFor();
     }

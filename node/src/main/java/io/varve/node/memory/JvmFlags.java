@@ -24,20 +24,22 @@ public final class JvmFlags {
   /** A gateway needs little at first, and the JVM rejects a user's -Xmx that is below -Xms. */
   private static final long MAX_INITIAL_GATEWAY_HEAP = 128 * MIB;
 
-  /**
-   * What an operator sets to divide a node's memory or to choose its collector, and files of JVM
-   * options, which may do so.
-   */
-  private static final Pattern MANUAL_SIZING =
+  /** JVM options that size the memory or choose a collector, and option files, which may do so. */
+  private static final Pattern SIZING_OPTION =
       Pattern.compile(
-          "(?i)(block_?cache|history_?cache|write_?buffer)_?bytes"
-              + "|-Xm[sx]|(Min|Initial|Max)HeapSize|MaxDirectMemorySize|-XX:\\+Use\\w+GC\\b"
+          "-Xm[sx]|(Min|Initial|Max)HeapSize|MaxDirectMemorySize|-XX:\\+Use\\w+GC\\b"
               + "|(^|\\s)@|-XX:(VMOptionsFile|Flags)=");
+
+  private static final Pattern SIZING_KEY =
+      Pattern.compile("(?i)(block_?cache|history_?cache|write_?buffer)_?bytes");
+
+  /** A YAML comment. A '#' before a quote may be inside a string, unless it starts the line. */
+  private static final Pattern COMMENT = Pattern.compile("(?m)^\\h*#.*|\\h#[^'\"\\r\\n]*$");
 
   /** How a node's heap is sized. */
   enum Sizing {
-    /** The operator has set sizes, so there is no extra heap for the history cache. */
-    MANUAL,
+    /** No extra heap for the history cache, because it might not fit. */
+    BASE,
     /** Other processes may need the memory, so the heap becomes resident only when it is used. */
     SHARED,
     /** The memory is the node's own, so a large heap is resident from the start. */
@@ -49,11 +51,12 @@ public final class JvmFlags {
   /**
    * Prints the flags on one line. A node's -Xmn comes last.
    *
-   * @param args the launcher's arguments, then "node" or "gateway"
+   * @param args the operator's JVM options as one string, the launcher's arguments, then "node" or
+   *     "gateway"
    */
   public static void main(String[] args) {
     try {
-      Sizing sizing = sizing(List.of(args), System.getenv());
+      Sizing sizing = sizing(args[0], List.of(args).subList(1, args.length), System.getenv());
       System.out.println(of(args[args.length - 1], ProcessMemory.limit(System.getenv()), sizing));
     } catch (ConfigException e) {
       System.err.println("varve: " + e.getMessage());
@@ -61,9 +64,13 @@ public final class JvmFlags {
     }
   }
 
-  private static Sizing sizing(List<String> arguments, Map<String, String> environment) {
-    if (isSizedManually(arguments, environment)) {
-      return Sizing.MANUAL;
+  private static Sizing sizing(
+      String jvmOptions, List<String> arguments, Map<String, String> environment) {
+    boolean printsHelp = arguments.contains("--help") || arguments.contains("-h");
+    if (printsHelp
+        || isSizedManually(jvmOptions, arguments, environment)
+        || ProcessMemory.limitsVirtualMemory(ProcessMemory.PROC)) {
+      return Sizing.BASE;
     }
     return ProcessMemory.isLimited(environment) ? Sizing.DEDICATED : Sizing.SHARED;
   }
@@ -72,13 +79,16 @@ public final class JvmFlags {
    * Whether explicit sizes may need the memory that a larger heap would take. This searches the
    * configuration, because loading its parser would delay every start.
    */
-  static boolean isSizedManually(List<String> arguments, Map<String, String> environment) {
+  static boolean isSizedManually(
+      String jvmOptions, List<String> arguments, Map<String, String> environment) {
+    if (SIZING_OPTION.matcher(jvmOptions).find()) {
+      return true;
+    }
     List<String> settings = new ArrayList<>(arguments);
     environment.forEach(
         (name, value) -> {
-          if ((name.startsWith("VARVE_") || name.equals("_JAVA_OPTIONS")) && !value.isBlank()) {
+          if (name.startsWith("VARVE_") && !value.isBlank()) {
             settings.add(name);
-            settings.add(value);
           }
         });
     for (int i = 0; i < arguments.size(); i++) {
@@ -90,23 +100,21 @@ public final class JvmFlags {
         }
         try {
           // Without its zero bytes, UTF-16 has the same keys.
-          settings.add(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""));
+          String yaml = Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
+          settings.add(COMMENT.matcher(yaml).replaceAll(""));
         } catch (IOException e) {
           return true; // The node reports the error.
         }
       }
     }
-    return settings.stream()
-        .flatMap(String::lines)
-        .filter(line -> !line.strip().startsWith("#"))
-        .anyMatch(MANUAL_SIZING.asPredicate());
+    return settings.stream().anyMatch(SIZING_KEY.asPredicate());
   }
 
   static String of(String command, long limit, Sizing sizing) {
     return switch (command) {
       case "node" -> {
         MemoryBudget base = MemoryBudget.ofNodeWithBaseHeap(limit);
-        MemoryBudget node = sizing == Sizing.MANUAL ? base : MemoryBudget.ofNode(limit);
+        MemoryBudget node = sizing == Sizing.BASE ? base : MemoryBudget.ofNode(limit);
         // G1 grows the heap during a pause, which takes 100 ms for gigabytes.
         long initialHeap = node.historyHeap() > 0 ? node.heap() : node.heap() / 2;
         String young = " -Xmn" + mib(base.heap() / 4);

@@ -22,7 +22,9 @@ public final class ProcessMemory {
   /** The system property by which the launcher passes {@link MemoryBudget#historyHeap}. */
   static final String HISTORY_HEAP = "varve.historyHeap";
 
-  private static final Path MEMINFO = Path.of("/proc/meminfo");
+  static final Path PROC = Path.of("/proc");
+
+  private static final Pattern ULIMIT = Pattern.compile("Max (address space|data size) +\\d");
   private static final Pattern MEM_TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
 
   private static final long MIN_BYTES = 256L << 20;
@@ -56,17 +58,26 @@ public final class ProcessMemory {
 
   /** Whether {@link #VARIABLE} is set or a container has a memory limit. */
   static boolean isLimited(Map<String, String> environment) {
-    return !environment.getOrDefault(VARIABLE, "").isBlank()
-        || isBelowMachine(available(), MEMINFO);
+    return !environment.getOrDefault(VARIABLE, "").isBlank() || isBelowMachine(available(), PROC);
   }
 
-  /** Whether the machine has more than {@code bytes}, by a file in the format of /proc/meminfo. */
-  static boolean isBelowMachine(long bytes, Path meminfo) {
+  /** Whether the machine has more memory than {@code bytes}. */
+  static boolean isBelowMachine(long bytes, Path proc) {
+    Matcher total = MEM_TOTAL.matcher(readOrEmpty(proc.resolve("meminfo")));
+    return total.find() && bytes < Long.parseLong(total.group(1)) * 1_024;
+  }
+
+  /** Whether a ulimit or strict overcommit may refuse a heap that fits into physical memory. */
+  static boolean limitsVirtualMemory(Path proc) {
+    return ULIMIT.matcher(readOrEmpty(proc.resolve("self/limits"))).find()
+        || readOrEmpty(proc.resolve("sys/vm/overcommit_memory")).strip().equals("2");
+  }
+
+  private static String readOrEmpty(Path file) {
     try {
-      Matcher total = MEM_TOTAL.matcher(Files.readString(meminfo));
-      return total.find() && bytes < Long.parseLong(total.group(1)) * 1_024;
+      return Files.readString(file);
     } catch (IOException e) {
-      return false; // Not Linux, so not a container.
+      return ""; // Only Linux has these files.
     }
   }
 

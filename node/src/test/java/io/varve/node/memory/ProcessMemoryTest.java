@@ -44,11 +44,11 @@ class ProcessMemoryTest {
   @Test
   void containerLimitIsDetectedByComparingWithMachine(@TempDir Path directory) throws IOException {
     Path meminfo = directory.resolve("meminfo");
-    assertThat(ProcessMemory.isBelowMachine(4L << 30, meminfo)).isFalse();
+    assertThat(ProcessMemory.isBelowMachine(4L << 30, directory)).isFalse();
 
     Files.writeString(meminfo, "MemTotal:        8388608 kB\nMemFree:         1048576 kB\n");
-    assertThat(ProcessMemory.isBelowMachine(4L << 30, meminfo)).isTrue();
-    assertThat(ProcessMemory.isBelowMachine(8L << 30, meminfo)).isFalse();
+    assertThat(ProcessMemory.isBelowMachine(4L << 30, directory)).isTrue();
+    assertThat(ProcessMemory.isBelowMachine(8L << 30, directory)).isFalse();
   }
 
   @Test
@@ -71,7 +71,7 @@ class ProcessMemoryTest {
         .isEqualTo(
             "-Xms3032m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
                 + " -XX:G1MixedGCCountTarget=23 -Xmn256m");
-    assertThat(JvmFlags.of("node", 4L << 30, Sizing.MANUAL))
+    assertThat(JvmFlags.of("node", 4L << 30, Sizing.BASE))
         .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
     assertThat(JvmFlags.of("gateway", 4L << 30, Sizing.DEDICATED))
         .isEqualTo("-Xms128m -Xmx512m -XX:MaxDirectMemorySize=256m");
@@ -79,33 +79,61 @@ class ProcessMemoryTest {
 
   @Test
   void explicitSizesAreFoundWhereverTheyAreSet(@TempDir Path directory) throws IOException {
-    Path file = Files.writeString(directory.resolve("node.yaml"), "# blockCacheBytes: 6GiB\n");
+    Path file =
+        Files.writeString(
+            directory.resolve("node.yaml"),
+            "# blockCacheBytes: '6GiB'\r\nnodeId: a # ask @ops about blockCacheBytes\r\n");
     List<String> config = List.of("node", "--config", file.toString());
 
-    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "")))
+    assertThat(
+            JvmFlags.isSizedManually(
+                "-XX:+UseContainerSupport -XX:MaxGCPauseMillis=50",
+                config,
+                Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "")))
         .isFalse();
-    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "6GiB")))
+    assertThat(
+            JvmFlags.isSizedManually("", config, Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "6GiB")))
         .isTrue();
-    assertThat(JvmFlags.isSizedManually(config, Map.of("VARVE_JAVA_OPTS", "-XX:+UseSerialGC")))
-        .isTrue();
-    assertThat(JvmFlags.isSizedManually(List.of("--set=tuning.historyCacheBytes=0"), Map.of()))
+    assertThat(JvmFlags.isSizedManually("", List.of("--set=tuning.historyCacheBytes=0"), Map.of()))
         .isTrue();
     assertThat(
             List.of(
+                "-XX:+UseSerialGC",
                 "-Xmx4g",
                 "-Xms1g",
                 "-XX:InitialHeapSize=1g",
                 "-XX:MaxDirectMemorySize=4g",
                 "-Da=b @jvm.options",
                 "-XX:VMOptionsFile=f"))
-        .allMatch(options -> JvmFlags.isSizedManually(config, Map.of("VARVE_JAVA_OPTS", options)));
-    assertThat(JvmFlags.isSizedManually(config, Map.of("_JAVA_OPTIONS", "-Xmx4g"))).isTrue();
+        .allMatch(options -> JvmFlags.isSizedManually(options, config, Map.of()));
     for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
       Files.writeString(
-          file, "# sizes\r\n{dataDirectory: 'a#1', tuning: {writeBufferBytes: 2GiB}}\r\n", charset);
-      assertThat(JvmFlags.isSizedManually(config, Map.of())).isTrue();
-      assertThat(JvmFlags.isSizedManually(List.of("--config=" + file), Map.of())).isTrue();
+          file,
+          "# sizes\r\n{dataDirectory: 'a #1', tuning: {writeBufferBytes: 2GiB}}\r\n",
+          charset);
+      assertThat(JvmFlags.isSizedManually("", config, Map.of())).isTrue();
+      assertThat(JvmFlags.isSizedManually("", List.of("--config=" + file), Map.of())).isTrue();
     }
+  }
+
+  @Test
+  void ulimitsAndStrictOvercommitLimitVirtualMemory(@TempDir Path proc) throws IOException {
+    Path limits = Files.createDirectories(proc.resolve("self")).resolve("limits");
+    Path overcommit = Files.createDirectories(proc.resolve("sys/vm")).resolve("overcommit_memory");
+    assertThat(ProcessMemory.limitsVirtualMemory(proc)).isFalse();
+
+    for (String name : List.of("data size", "address space")) {
+      Files.writeString(limits, "Max " + name + "   8589934592   unlimited   bytes\n");
+      assertThat(ProcessMemory.limitsVirtualMemory(proc)).isTrue();
+    }
+
+    Files.writeString(
+        limits,
+        "Max address space   unlimited   unlimited   bytes\nMax open files   1024   1024   files\n");
+    Files.writeString(overcommit, "0\n");
+    assertThat(ProcessMemory.limitsVirtualMemory(proc)).isFalse();
+    Files.writeString(overcommit, "2\n");
+    assertThat(ProcessMemory.limitsVirtualMemory(proc)).isTrue();
   }
 
   @Test
