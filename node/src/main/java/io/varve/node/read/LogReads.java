@@ -115,7 +115,9 @@ public final class LogReads implements AutoCloseable {
     this.workers = newWorkers(options.workers());
     this.tail = new HeadNotifier(logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
-    this.histories = new HistoryCache(options.historyCacheBytes(), Time.SYSTEM);
+    long heap = Runtime.getRuntime().maxMemory();
+    this.histories =
+        new HistoryCache(HistoryCache.fitToHeap(options.historyCacheBytes(), heap), Time.SYSTEM);
     this.defaultLog = serve(LogNames.DEFAULT, 0, reader, logIdentity, window);
     this.selections = new Selections(validator);
     this.lists = new LogLists(logs);
