@@ -26,6 +26,7 @@ class NodeMemoryIT {
     "'tuning: {historyCacheBytes: 64MiB}', '', 1024, 975, false",
     "'', export VARVE_JAVA_OPTS=-Xms256m, 1024, 975, false",
     "'', export JAVA_TOOL_OPTIONS=-Xms512m, 1024, 975, false",
+    "'', export _JAVA_OPTIONS=-Xmx1g, 1024, 975, false",
     "'', export JDK_JAVA_OPTIONS=-XX:+UseG1GC, 1024, 975, false",
     "'', ulimit -d 6291456, 1024, 975, false"
   })
