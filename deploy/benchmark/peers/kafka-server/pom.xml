@@ -7,7 +7,7 @@
   <!-- It has no parent, so that Kafka runs on its own versions of libraries and not on Varve's. -->
   <groupId>io.varve</groupId>
   <artifactId>varve-benchmark-kafka-server</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Varve: Kafka's server</name>
   <description>The class path on which deploy/benchmark/peers.py starts Kafka. Never published.</description>
