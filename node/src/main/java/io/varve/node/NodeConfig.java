@@ -1,6 +1,7 @@
 package io.varve.node;
 
 import com.google.auto.value.AutoBuilder;
+import io.varve.config.CacheSizes;
 import io.varve.config.ConfigException;
 import io.varve.config.ConfigKey;
 import io.varve.config.HostAndPort;
@@ -141,6 +142,15 @@ public record NodeConfig(
    */
   public static NodeConfig load(Path file, Overrides overrides, MemoryBudget memory) {
     return NodeConfigFile.load(file, overrides, memory);
+  }
+
+  /**
+   * Reads only the sizes from which a node's heap is derived.
+   *
+   * @throws ConfigException if the file is unreadable or a size invalid
+   */
+  public static CacheSizes cacheSizes(Path file, Overrides overrides) {
+    return NodeConfigFile.cacheSizes(file, overrides);
   }
 
   /** Returns an empty set of overrides for a node's keys. */

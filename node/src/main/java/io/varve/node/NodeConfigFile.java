@@ -1,5 +1,6 @@
 package io.varve.node;
 
+import io.varve.config.CacheSizes;
 import io.varve.config.ConfigException;
 import io.varve.config.ConfigKey;
 import io.varve.config.ConfigSection;
@@ -86,7 +87,19 @@ final class NodeConfigFile {
     return read(ConfigSection.ofFile(file, overrides), memory);
   }
 
-  private static NodeConfig read(ConfigSection root, MemoryBudget memory) {
+  /** Reads only the sizes from which a node's heap is derived. */
+  static CacheSizes cacheSizes(Path file, Overrides overrides) {
+    return cacheSizes(ConfigSection.ofFile(file, overrides).section("tuning"));
+  }
+
+  private static CacheSizes cacheSizes(ConfigSection tuning) {
+    return new CacheSizes(
+        tuning.optionalBytes("historyCacheBytes", BY_MEMORY, 0, 1L << 40),
+        tuning.optionalBytes("blockCacheBytes", BY_MEMORY, MIB, 1L << 40),
+        tuning.optionalBytes("writeBufferBytes", BY_MEMORY, MIB, 1L << 40));
+  }
+
+  private static NodeConfig read(ConfigSection root, MemoryBudget budget) {
     try (ConfigSection file = root) {
       String nodeId = file.text("nodeId");
       Path dataDirectory = directory(file, "dataDirectory");
@@ -114,6 +127,7 @@ final class NodeConfigFile {
           ConfigSection tls = file.section("tls");
           ConfigSection security = file.section("security");
           ConfigSection tuning = file.section("tuning")) {
+        MemoryBudget memory = budget.with(cacheSizes(tuning));
         return config
             .pipeline(pipeline(overload, tuning, memory))
             .routing(routing(overload, memory))
@@ -321,8 +335,7 @@ final class NodeConfigFile {
     return defaults.toBuilder()
         .maxStreams(overload.number("streams", defaults.maxStreams(), 1, 1_000_000))
         .workers(tuning.number("readWorkers", defaults.workers(), 1, 256))
-        .historyCacheBytes(
-            tuning.bytes("historyCacheBytes", memory.historyCache(), BY_MEMORY, 0, 1L << 40))
+        .historyCacheBytes(memory.historyCache())
         .build();
   }
 
@@ -440,11 +453,8 @@ final class NodeConfigFile {
                 Duration.ofMinutes(10)))
         .store(
             store.toBuilder()
-                .blockCacheBytes(
-                    tuning.bytes("blockCacheBytes", memory.blockCache(), BY_MEMORY, MIB, 1L << 40))
-                .writeBufferBytes(
-                    tuning.bytes(
-                        "writeBufferBytes", memory.writeBuffers(), BY_MEMORY, MIB, 1L << 40))
+                .blockCacheBytes(memory.blockCache())
+                .writeBufferBytes(memory.writeBuffers())
                 .nameCacheBytes(memory.ofHeap(8, MIB, store.nameCacheBytes()))
                 .build())
         .build();

@@ -85,6 +85,23 @@ class ConfigurationPageTest {
   }
 
   @Test
+  void documentedHistoryCacheGivesDocumentedSizes(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("node.yaml"), snippet("configuration-history-cache"));
+
+    MemoryBudget budget =
+        MemoryBudget.ofNodeWithBaseHeap(16L << 30)
+            .with(NodeConfig.cacheSizes(file, NodeConfig.overrides()))
+            .withHistoryHeap();
+
+    assertThat(PAGE)
+        .content()
+        .contains(
+            "The heap grows to %d MiB, and the block cache shrinks to %d MiB."
+                .formatted(budget.heap() >> 20, budget.blockCache() >> 20));
+  }
+
+  @Test
   void environmentVariableNamesAreUnique() {
     assertThat(NodeConfig.keys()).extracting(ConfigKey::variable).doesNotHaveDuplicates();
     assertThat(NodeConfig.keys())

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -127,11 +128,16 @@ public final class ConfigSection implements AutoCloseable {
 
   /** Reads a size whose default varies; {@code otherwiseText} documents that default. */
   public long bytes(String key, long otherwise, String otherwiseText, long min, long max) {
+    return optionalBytes(key, otherwiseText, min, max).orElse(otherwise);
+  }
+
+  /** Reads a size that may be absent; {@code otherwiseText} documents what applies then. */
+  public OptionalLong optionalBytes(String key, String otherwiseText, long min, long max) {
     String range = ByteSize.text(min) + " to " + ByteSize.text(max);
     asked(key, "bytes", otherwiseText, range);
     Scalar scalar = scalar(key);
     if (scalar == null) {
-      return otherwise;
+      return OptionalLong.empty();
     }
     long value =
         ByteSize.parse(scalar.text())
@@ -140,7 +146,7 @@ public final class ConfigSection implements AutoCloseable {
     if (value < min || value > max) {
       throw wrong(key, scalar, "from " + range);
     }
-    return value;
+    return OptionalLong.of(value);
   }
 
   public int bytes(String key, int otherwise, int min, int max) {

@@ -8,12 +8,11 @@ package io.varve.config;
  * @param limit the process's memory limit
  * @param heap the maximum heap size
  * @param direct the maximum size of direct buffers, for the network and the Raft log
- * @param blockCache the size of RocksDB's block cache; 0 without RocksDB
- * @param writeBuffers the limit of RocksDB's memtables; twice this is held during a flush
  * @param historyHeap the part of the heap that was added for the history cache
+ * @param configured the sizes that are not derived from the others
  */
 public record MemoryBudget(
-    long limit, long heap, long direct, long blockCache, long writeBuffers, long historyHeap) {
+    long limit, long heap, long direct, long historyHeap, CacheSizes configured) {
 
   private static final long MIB = 1L << 20;
 
@@ -23,7 +22,7 @@ public record MemoryBudget(
   /** Enough for a node's default limits. Any more heap is for the history cache. */
   private static final long BASE_NODE_HEAP = 1_024 * MIB;
 
-  /** More would lengthen GC pauses. */
+  /** The limit of a default heap. More would lengthen GC pauses. */
   private static final long MAX_NODE_HEAP = 8_192 * MIB;
 
   /** The block cache that a node keeps whole, for RocksDB's indexes and filters. */
@@ -47,44 +46,22 @@ public record MemoryBudget(
 
   /** The budget of an embedded node: full heap limits, and a small block cache. */
   public static MemoryBudget embedded() {
-    return new MemoryBudget(
-        2_048 * MIB, BASE_NODE_HEAP, MAX_NODE_DIRECT, 64 * MIB, MAX_WRITE_BUFFERS, 0);
+    CacheSizes store = CacheSizes.ofStore(64 * MIB, MAX_WRITE_BUFFERS);
+    return new MemoryBudget(2_048 * MIB, BASE_NODE_HEAP, MAX_NODE_DIRECT, 0, store);
   }
 
-  /**
-   * The budget for a node whose JVM has yet to start. Most of a large node's cache memory goes to
-   * the heap, because a load from the history cache costs a sixth of one from the block cache.
-   */
+  /** The default budget for a node whose JVM has yet to start. */
   public static MemoryBudget ofNode(long limit) {
-    MemoryBudget base = ofNodeWithBaseHeap(limit);
-    long moved = Math.max(0, base.blockCache - BASE_BLOCK_CACHE) * 3 / 4;
-    long added = aligned(Math.min(MAX_NODE_HEAP - base.heap, moved));
-    return ofNode(limit, base.heap + added, base.direct, added);
+    return ofNodeWithBaseHeap(limit).withHistoryHeap();
   }
 
-  /** Like {@link #ofNode(long)}, without additional heap for the history cache. */
+  /** Like {@link #ofNode}, without additional heap for the history cache. */
   public static MemoryBudget ofNodeWithBaseHeap(long limit) {
     long bounded = bounded(limit);
     long share = clamp(bounded / 8, MIN_DIRECT, MAX_NODE_DIRECT);
     long direct = Math.max(share, Math.min(bounded / 4, SUFFICIENT_NODE_DIRECT));
     long heap = Math.min(BASE_NODE_HEAP, (bounded - (direct - share)) * 2 / 3);
-    return ofNode(limit, aligned(heap), aligned(direct));
-  }
-
-  /** The budget for a node whose JVM limits are fixed. RocksDB is sized from the remainder. */
-  public static MemoryBudget ofNode(long limit, long heap, long direct) {
-    return ofNode(limit, heap, direct, 0);
-  }
-
-  /** The same for a heap that includes {@code historyHeap}, which the block cache gives up. */
-  public static MemoryBudget ofNode(long limit, long heap, long direct, long historyHeap) {
-    // A JVM option may have overridden the heap that the launcher chose.
-    long added = clamp(heap - BASE_NODE_HEAP, 0, historyHeap);
-    long left = bounded(limit) - (heap - added) - direct;
-    long writeBuffers = clamp(left / 4, MIN_STORE, MAX_WRITE_BUFFERS);
-    // The other half is for the page cache.
-    long blockCache = clamp((left - 2 * writeBuffers) / 2 - added, MIN_STORE, MAX_BLOCK_CACHE);
-    return new MemoryBudget(limit, heap, direct, blockCache, writeBuffers, added);
+    return new MemoryBudget(limit, aligned(heap), aligned(direct), 0, CacheSizes.NONE);
   }
 
   /** The budget for a gateway whose JVM has yet to start. */
@@ -98,7 +75,7 @@ public record MemoryBudget(
 
   /** The budget for a gateway whose JVM limits are fixed. */
   public static MemoryBudget ofGateway(long limit, long heap, long direct) {
-    return new MemoryBudget(limit, heap, direct, 0, 0, 0);
+    return new MemoryBudget(limit, heap, direct, 0, CacheSizes.ofStore(0, 0));
   }
 
   /** The memory left for the heap, direct buffers and RocksDB. */
@@ -113,42 +90,84 @@ public record MemoryBudget(
     return size / (4 * MIB) * (4 * MIB);
   }
 
-  private static long clamp(long size, long min, long most) {
-    return Math.max(min, Math.min(most, size));
+  private static long clamp(long size, long min, long max) {
+    return Math.max(min, Math.min(max, size));
   }
 
-  /** Returns a copy with explicitly configured RocksDB sizes. */
-  public MemoryBudget withStore(long chosenBlockCache, long chosenWriteBuffers) {
-    return new MemoryBudget(limit, heap, direct, chosenBlockCache, chosenWriteBuffers, historyHeap);
-  }
-
-  /** The peak usage if all caps are reached at once. */
-  public long most() {
-    return JVM + heap + direct + blockCache + 2 * writeBuffers;
+  /** Returns a copy in which {@code sizes} override this budget's. */
+  public MemoryBudget with(CacheSizes sizes) {
+    return new MemoryBudget(limit, heap, direct, historyHeap, sizes.over(configured));
   }
 
   /**
-   * A node's default cache of histories. The base heap has little space beside its other limits; of
-   * the rest, the collector needs a third.
+   * Enlarges a base heap for the history cache. By default that gets most of a large node's cache
+   * memory, because a load from it costs a sixth of one from the block cache.
+   */
+  public MemoryBudget withHistoryHeap() {
+    long wanted =
+        configured.historyCache().isPresent()
+            ? (historyCache() - baseHistoryCache()) * 3 / 2
+            : Math.min(MAX_NODE_HEAP - heap, (spare() / 2 - BASE_BLOCK_CACHE) * 3 / 4);
+    // A quarter always remains for the page cache and the collector's tables.
+    long available = spare() * 3 / 4 - configured.blockCache().orElse(BASE_BLOCK_CACHE);
+    long added = aligned(clamp(wanted, 0, available));
+    return new MemoryBudget(limit, heap + added, direct, added, configured);
+  }
+
+  /**
+   * The size of the history cache. The collector needs a third of the heap that is added for it.
    */
   public long historyCache() {
-    return Math.max(8 * MIB, (heap - historyHeap - 256 * MIB) / 6) + historyHeap * 2 / 3;
+    return configured.historyCache().orElse(baseHistoryCache() + historyHeap * 2 / 3);
+  }
+
+  /** The base heap has little space beside a node's other limits. */
+  private long baseHistoryCache() {
+    return Math.max(8 * MIB, (heap - historyHeap - 256 * MIB) / 6);
+  }
+
+  /** The size of RocksDB's block cache; 0 without RocksDB. */
+  public long blockCache() {
+    // The other half is for the page cache.
+    long half = spare() / 2;
+    long size = Math.max(half - historyHeap, Math.min(half, BASE_BLOCK_CACHE));
+    return configured.blockCache().orElse(clamp(size, MIN_STORE, MAX_BLOCK_CACHE));
+  }
+
+  /** The limit of RocksDB's memtables. Twice this is held during a flush. */
+  public long writeBuffers() {
+    return configured.writeBuffers().orElse(clamp(besideJvm() / 4, MIN_STORE, MAX_WRITE_BUFFERS));
+  }
+
+  /** The memory beside the base heap and the direct buffers. */
+  private long besideJvm() {
+    return bounded(limit) - (heap - historyHeap) - direct;
+  }
+
+  /** The memory that the history heap, the block cache and the page cache share. */
+  private long spare() {
+    return besideJvm() - 2 * writeBuffers();
+  }
+
+  /** The usage if all caps are reached at once. */
+  public long peak() {
+    return JVM + heap + direct + blockCache() + 2 * writeBuffers();
   }
 
   /** Returns {@code heap / part}, clamped to the given range. */
-  public long ofHeap(int part, long min, long most) {
-    return clamp(heap / part, min, most);
+  public long ofHeap(int part, long min, long max) {
+    return clamp(heap / part, min, max);
   }
 
   @Override
   public String toString() {
     String jvm =
         "at most %d of %d MiB: heap %d, JVM overhead %d, direct buffers %d"
-            .formatted(most() / MIB, limit / MIB, heap / MIB, JVM / MIB, direct / MIB);
-    return blockCache == 0
+            .formatted(peak() / MIB, limit / MIB, heap / MIB, JVM / MIB, direct / MIB);
+    return blockCache() == 0
         ? jvm
         : jvm
             + ", block cache %d, write buffers 2 x %d"
-                .formatted(blockCache / MIB, writeBuffers / MIB);
+                .formatted(blockCache() / MIB, writeBuffers() / MIB);
   }
 }

@@ -29,6 +29,7 @@ public final class Overrides {
               "VARVE_MEMORY",
               "VARVE_S3_SSE",
               "VARVE_S3_SSE_KMS_KEY_ID",
+              "VARVE_SERVER_JAVA_OPTS",
               "VARVE_SKIP_BUILD",
               "VARVE_TO_TOKEN",
               "VARVE_TARGET",

@@ -2,6 +2,7 @@ package io.varve.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
@@ -12,8 +13,8 @@ class MemoryBudgetTest {
   @Test
   void totalBudgetStaysBelowMemoryLimit() {
     for (long limit = 256 * MIB; limit <= 128 * GIB; limit += limit / 64) {
-      assertThat(MemoryBudget.ofNode(limit).most()).as("a node of %d", limit).isLessThan(limit);
-      assertThat(MemoryBudget.ofGateway(limit).most()).as("a gateway").isLessThan(limit);
+      assertThat(MemoryBudget.ofNode(limit).peak()).as("a node of %d", limit).isLessThan(limit);
+      assertThat(MemoryBudget.ofGateway(limit).peak()).as("a gateway").isLessThan(limit);
     }
   }
 
@@ -38,9 +39,9 @@ class MemoryBudgetTest {
     assertThat(small.heap()).isEqualTo(GIB);
     assertThat(small.historyCache()).isEqualTo(128 * MIB);
     assertThat(large.historyCache()).isBetween(3 * GIB, large.heap() * 2 / 3);
-    assertThat(large.most())
+    assertThat(large.peak())
         .as("the page cache keeps its share")
-        .isEqualTo(MemoryBudget.ofNodeWithBaseHeap(16 * GIB).most());
+        .isEqualTo(MemoryBudget.ofNodeWithBaseHeap(16 * GIB).peak());
     assertThat(large.writeBuffers()).isEqualTo(small.writeBuffers()).isEqualTo(64 * MIB);
     assertThat(large.blockCache()).isBetween(GIB, 2 * GIB);
     assertThat(MemoryBudget.ofNode(1024 * GIB).heap()).isEqualTo(8 * GIB);
@@ -49,7 +50,7 @@ class MemoryBudgetTest {
 
   @Test
   void largerExplicitHeapShrinksBlockCache() {
-    MemoryBudget chosen = MemoryBudget.ofNode(8 * GIB, 4 * GIB, GIB);
+    MemoryBudget chosen = new MemoryBudget(8 * GIB, 4 * GIB, GIB, 0, CacheSizes.NONE);
 
     assertThat(chosen.heap()).isEqualTo(4 * GIB);
     assertThat(chosen.blockCache())
@@ -57,9 +58,78 @@ class MemoryBudgetTest {
     assertThat(chosen.historyCache())
         .as("the heap may be meant for other limits")
         .isEqualTo(640 * MIB);
-    assertThat(MemoryBudget.ofNode(8 * GIB, GIB, GIB, 2 * GIB).historyCache()).isEqualTo(128 * MIB);
-    assertThat(chosen.most()).isLessThan(8 * GIB);
-    assertThat(MemoryBudget.ofNode(GIB, 2 * GIB, GIB).most()).isGreaterThan(GIB);
+    assertThat(chosen.peak()).isLessThan(8 * GIB);
+    assertThat(new MemoryBudget(GIB, 2 * GIB, GIB, 0, CacheSizes.NONE).peak()).isGreaterThan(GIB);
+  }
+
+  @Test
+  void heapFollowsConfiguredHistoryCache() {
+    MemoryBudget larger = node(16 * GIB, history(4 * GIB));
+    MemoryBudget smaller = node(16 * GIB, history(64 * MIB));
+
+    assertThat(larger.historyCache()).isEqualTo(4 * GIB).isLessThan(larger.heap() * 2 / 3);
+    assertThat(larger.heap()).isEqualTo(6_976 * MIB);
+    assertThat(smaller.heap()).isEqualTo(GIB);
+    assertThat(larger.peak())
+        .as("the block cache makes up the difference")
+        .isEqualTo(smaller.peak())
+        .isEqualTo(MemoryBudget.ofNode(16 * GIB).peak());
+  }
+
+  @Test
+  void askingForMoreHistoryCacheNeverGivesLess() {
+    for (long limit = 256 * MIB; limit <= 128 * GIB; limit += limit / 8) {
+      MemoryBudget usual = MemoryBudget.ofNode(limit);
+      long granted = usual.historyCache();
+      for (long asked = granted; asked <= 1_024 * GIB; asked += asked / 4) {
+        long more = Math.min(asked, node(limit, history(asked)).heap() / 3 * 2);
+        assertThat(more).as("%d of %d", asked, limit).isGreaterThanOrEqualTo(granted);
+        granted = more;
+      }
+    }
+  }
+
+  @Test
+  void storeSizesThatFitLeaveHistoryCacheUnchanged() {
+    MemoryBudget usual = MemoryBudget.ofNode(16 * GIB);
+
+    assertThat(node(16 * GIB, CacheSizes.ofStore(4 * GIB, 64 * MIB)).historyCache())
+        .isEqualTo(usual.historyCache());
+    assertThat(node(16 * GIB, CacheSizes.ofStore(12 * GIB, 64 * MIB)).heap()).isEqualTo(GIB);
+  }
+
+  @Test
+  void heapGrowsOnlyIfPeakStaysWellBelowLimit() {
+    OptionalLong[] sizes = {
+      OptionalLong.empty(),
+      OptionalLong.of(MIB),
+      OptionalLong.of(300 * MIB),
+      OptionalLong.of(3 * GIB),
+      OptionalLong.of(1_024 * GIB)
+    };
+    for (long limit = 256 * MIB; limit <= 128 * GIB; limit += limit / 8) {
+      for (OptionalLong history : sizes) {
+        for (OptionalLong block : sizes) {
+          for (OptionalLong buffers : sizes) {
+            MemoryBudget node = node(limit, new CacheSizes(history, block, buffers));
+            if (node.historyHeap() != 0) {
+              assertThat(node.historyHeap()).isPositive();
+              assertThat(limit - node.peak())
+                  .as("%s with %s", node, node.configured())
+                  .isGreaterThan(node.heap() / 8);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static MemoryBudget node(long limit, CacheSizes sizes) {
+    return MemoryBudget.ofNodeWithBaseHeap(limit).with(sizes).withHistoryHeap();
+  }
+
+  private static CacheSizes history(long bytes) {
+    return new CacheSizes(OptionalLong.of(bytes), OptionalLong.empty(), OptionalLong.empty());
   }
 
   @Test

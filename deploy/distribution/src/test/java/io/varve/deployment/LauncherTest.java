@@ -340,23 +340,16 @@ class LauncherTest {
   }
 
   @Test
-  void smallNodeUsesParallelGcUnlessOverridden() throws Exception {
-    assertThat(run("node", "--config", "x").lines()).contains("-XX:+UseParallelGC", "-Xmn1m");
+  void serverGetsComputedFlagsAndThenTheOperators() throws Exception {
+    environment.put("VARVE_JAVA_OPTS", "-Dfor=all");
+    environment.put("VARVE_SERVER_JAVA_OPTS", "-Dfor=servers");
 
-    environment.put("VARVE_JAVA_OPTS", "-XX:+UseG1GC");
-
-    assertThat(run("node", "--config", "x").lines())
-        .contains("-XX:+UseG1GC", "-Xmxnodem")
-        .doesNotContain("-XX:+UseParallelGC", "-Xmn1m");
-  }
-
-  @Test
-  void nodeWithOneGibHeapUsesG1() throws Exception {
-    Path java = jdk.resolve("bin/java");
-    Files.writeString(java, Files.readString(java).replace("${!#}", "1024"));
-    assertThat(run("node").lines())
-        .contains("-XX:+UseG1GC", "-Xmn24m")
-        .doesNotContain("-XX:+UseParallelGC", "-Xmn1m");
+    for (String server : List.of("node", "gateway")) {
+      assertThat(jvmFlags(server))
+          .containsSubsequence("-Xmx" + server + "m", "-Xmn1m", "-Dfor=all", "-Dfor=servers")
+          .noneMatch(flag -> flag.endsWith("GC") || flag.contains("PreTouch"));
+    }
+    assertThat(jvmFlags("head")).contains("-Dfor=all").doesNotContain("-Dfor=servers");
   }
 
   @Test
@@ -396,7 +389,8 @@ class LauncherTest {
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
     script(
         home.resolve("bin/java"),
-        "case \"$*\" in *'JvmFlags '*) echo \"-Xmx${!#}m -Xmn1m\"; exit;; esac",
+        "all=$*; all=${all#*JvmFlags }",
+        "case \"$*\" in *'JvmFlags '*) echo \"-Xmx${all%% *}m -Xmn1m\"; exit;; esac",
         "printf '%s\\n' \"$@\"");
     script(home.resolve("bin/javac"), "exit 1");
     return home;

@@ -6,17 +6,21 @@ import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Manual;
 import io.varve.testing.Ports;
+import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Starts the node of docs/development.md through the launcher, and checks its JVM's real sizes. */
+/** Starts the node of docs/development.md, and commands, and checks their JVMs' real sizes. */
 @Tag("system")
 class NodeMemoryIT {
+  private static final String LAUNCHER = Checkout.file("deploy/target/varve/varve").toString();
+
   @ParameterizedTest
   @CsvSource({
     "'', '', 1560, 439, true",
@@ -24,13 +28,17 @@ class NodeMemoryIT {
     "'', export JAVA_TOOL_OPTIONS=-Xlog:gc, 1560, 439, true",
     "'', export VARVE_JAVA_OPTS=-XX:-AlwaysPreTouch, 1560, 439, false",
     "'tuning: {historyCacheBytes: 64MiB}', '', 1024, 975, false",
-    "'', export VARVE_JAVA_OPTS=-Xms256m, 1024, 975, false",
-    "'', export JAVA_TOOL_OPTIONS=-Xms512m, 1024, 975, false",
+    "'tuning: {historyCacheBytes: 768MiB}', '', 1984, 256, true",
+    "'tuning: {blockCacheBytes: 512MiB}', '', 1560, 512, true",
+    "'', export VARVE_JAVA_OPTS=-Xms256m, 1560, 439, false",
+    "'', export JAVA_TOOL_OPTIONS=-Xms512m, 1560, 439, true",
+    "'', export VARVE_SERVER_JAVA_OPTS=-Xmx2g, 2048, 463, false",
     "'', export _JAVA_OPTIONS=-Xmx1g, 1024, 975, false",
-    "'', export JDK_JAVA_OPTIONS=-XX:+UseG1GC, 1024, 975, false",
-    "'', ulimit -d 6291456, 1024, 975, false"
+    "'', export JDK_JAVA_OPTIONS=-XX:+UseG1GC, 1560, 439, true",
+    "'', export JDK_JAVA_OPTIONS=-XX:+UseSerialGC, 1024, 975, false",
+    "'tuning: {historyCacheBytes: 768MiB}', ulimit -d 6291456, 1024, 975, false"
   })
-  void largeNodeMovesBlockCacheToHeapUnlessSizedManually(
+  void largeNodeDerivesItsHeapFromTheConfiguredSizes(
       String setting,
       String shellCommand,
       int heap,
@@ -48,10 +56,7 @@ class NodeMemoryIT {
     Path output = directory.resolve("output");
     ProcessBuilder builder =
         new ProcessBuilder(
-                "bash",
-                "-c",
-                shellCommand + "\nexec \"$0\" node --config node.yaml",
-                Checkout.file("deploy/target/varve/varve").toString())
+                "bash", "-c", shellCommand + "\nexec \"$0\" node --config node.yaml", LAUNCHER)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
@@ -66,9 +71,33 @@ class NodeMemoryIT {
       assertThat(residentMib(node) > heap).as("heap is resident").isEqualTo(heapIsResident);
       assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/cmdline")).contains("-Xmn24m"))
           .as("the launcher tunes the collector")
-          .isEqualTo(!shellCommand.endsWith("UseG1GC"));
+          .isEqualTo(!shellCommand.endsWith("GC"));
     } finally {
       node.destroyForcibly().waitFor();
+    }
+  }
+
+  /** In a container, commands inherit the node's environment. */
+  @ParameterizedTest
+  @CsvSource({
+    "VARVE_JAVA_OPTS=-XX:+UseG1GC",
+    "VARVE_JAVA_OPTS=-XX:+UseZGC",
+    "VARVE_JAVA_OPTS=-Xms3g",
+    "VARVE_JAVA_OPTS=-Xms3g -Xmx3g -XX:+AlwaysPreTouch",
+    "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC -Xms3g -XX:+AlwaysPreTouch",
+    "JDK_JAVA_OPTIONS=-XX:+UseG1GC -Xms3g",
+    "VARVE_SERVER_JAVA_OPTS=-javaagent:/only/for/the/node.jar"
+  })
+  void commandRunsWithANodesOptionsAndTakesNoLargeHeap(String variable) {
+    for (String command : List.of("head", "backup", "bench", "demo")) {
+      String script =
+          "export VARVE_JAVA_OPTS+=' -XX:+PrintFlagsFinal'; exec \"$0\" " + command + " --help";
+      String output = Programs.run(List.of("env", variable, "bash", "-c", script, LAUNCHER));
+
+      assertThat(output)
+          .contains("Usage: varve " + command)
+          .containsPattern("AlwaysPreTouch += false");
+      assertThat(output).doesNotContainPattern("InitialHeapSize += " + (3L << 30));
     }
   }
 

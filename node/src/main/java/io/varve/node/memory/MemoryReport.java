@@ -13,7 +13,7 @@ public final class MemoryReport {
 
   /** Logs the budget on one line, as a warning if it exceeds the limit. */
   public static void log(MemoryBudget budget) {
-    if (budget.most() > budget.limit()) {
+    if (budget.peak() > budget.limit()) {
       LOG.warn("Memory: this process may exceed the available memory and be killed: {}", budget);
     } else {
       LOG.info("Memory: {}", budget);

@@ -3,6 +3,7 @@ package io.varve.node.memory;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import io.varve.config.ByteSize;
+import io.varve.config.CacheSizes;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
 import java.io.IOException;
@@ -20,9 +21,9 @@ public final class ProcessMemory {
   public static final String VARIABLE = "VARVE_MEMORY";
 
   /** The system property by which the launcher passes {@link MemoryBudget#historyHeap}. */
-  static final String HISTORY_HEAP = "varve.historyHeap";
+  public static final String HISTORY_HEAP = "varve.historyHeap";
 
-  static final Path PROC = Path.of("/proc");
+  private static final Path PROC = Path.of("/proc");
 
   private static final Pattern ULIMIT = Pattern.compile("Max (address space|data size) +\\d");
   private static final Pattern MEM_TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
@@ -38,26 +39,25 @@ public final class ProcessMemory {
    * @throws ConfigException if the variable is invalid
    */
   public static long limit(Map<String, String> environment) {
-    long there = available();
-    String said = environment.getOrDefault(VARIABLE, "").strip();
-    if (said.isEmpty()) {
-      return there;
+    String text = environment.getOrDefault(VARIABLE, "").strip();
+    if (text.isEmpty()) {
+      return available();
     }
-    long bytes = ByteSize.parse(said).orElse(0);
+    long bytes = ByteSize.parse(text).orElse(0);
     if (bytes < MIN_BYTES) {
       throw new ConfigException(
           VARIABLE
               + ": must be a number of bytes, at least "
               + ByteSize.text(MIN_BYTES)
               + ", such as 2GiB, not '"
-              + said
+              + text
               + "'");
     }
-    return Math.min(there, bytes);
+    return Math.min(available(), bytes);
   }
 
   /** Whether {@link #VARIABLE} is set or a container has a memory limit. */
-  static boolean isLimited(Map<String, String> environment) {
+  public static boolean isLimited(Map<String, String> environment) {
     return !environment.getOrDefault(VARIABLE, "").isBlank() || isBelowMachine(available(), PROC);
   }
 
@@ -68,6 +68,10 @@ public final class ProcessMemory {
   }
 
   /** Whether a ulimit or strict overcommit may refuse a heap that fits into physical memory. */
+  public static boolean limitsVirtualMemory() {
+    return limitsVirtualMemory(PROC);
+  }
+
   static boolean limitsVirtualMemory(Path proc) {
     return ULIMIT.matcher(readOrEmpty(proc.resolve("self/limits"))).find()
         || readOrEmpty(proc.resolve("sys/vm/overcommit_memory")).strip().equals("2");
@@ -82,7 +86,7 @@ public final class ProcessMemory {
   }
 
   private static long available() {
-    // Respects cgroup v1 and v2 limits.
+    // Respects a container's limit. With cgroup v2, it does not see that of a parent.
     return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
@@ -92,7 +96,8 @@ public final class ProcessMemory {
    * @throws ConfigException if {@link #VARIABLE} is invalid
    */
   public static MemoryBudget ofNode(Map<String, String> environment) {
-    return MemoryBudget.ofNode(limit(environment), heap(), direct(), Long.getLong(HISTORY_HEAP, 0));
+    long historyHeap = Long.getLong(HISTORY_HEAP, 0);
+    return new MemoryBudget(limit(environment), heap(), direct(), historyHeap, CacheSizes.NONE);
   }
 
   /**

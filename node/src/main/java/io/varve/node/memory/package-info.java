@@ -1,4 +1,4 @@
-/** A process's memory limit and use, and the JVM flags that enforce its budget. */
+/** A process's memory limit and use. */
 @NullMarked
 package io.varve.node.memory;
 

@@ -71,7 +71,8 @@ final class HistoryCache {
     if (configuredBytes > maxBytes) {
       LOG.warn(
           "tuning.historyCacheBytes is {} MiB, but a heap of {} MiB fits only {} MiB, which the cache"
-              + " will use. Remove the setting, or raise -Xmx in VARVE_JAVA_OPTS.",
+              + " will use. Lower the setting, or give the node more memory:"
+              + " docs/configuration.md#dividing-the-memory-yourself",
           configuredBytes >> 20,
           heapBytes >> 20,
           maxBytes >> 20);

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
-import io.varve.node.memory.JvmFlags.Sizing;
 import io.varve.testing.Programs;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,63 +54,6 @@ class ProcessMemoryTest {
 
     assertThat(budget.heap()).isGreaterThanOrEqualTo(Runtime.getRuntime().maxMemory());
     assertThat(budget.direct()).isPositive();
-  }
-
-  @Test
-  void jvmFlagsDeriveFromRoleAndMemoryLimit() {
-    assertThat(JvmFlags.of("node", 8L << 30, Sizing.DEDICATED))
-        .isEqualTo(
-            "-Xms3032m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
-                + " -XX:G1MixedGCCountTarget=23 -XX:+AlwaysPreTouch -Xmn256m");
-    assertThat(JvmFlags.of("node", 2L << 30, Sizing.DEDICATED))
-        .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=212m -Xmn256m");
-    assertThat(JvmFlags.of("node", 8L << 30, Sizing.SHARED))
-        .isEqualTo(
-            "-Xms3032m -Xmx3032m -XX:MaxDirectMemorySize=512m -Dvarve.historyHeap=2105540608"
-                + " -XX:G1MixedGCCountTarget=23 -Xmn256m");
-    assertThat(JvmFlags.of("node", 4L << 30, Sizing.BASE))
-        .isEqualTo("-Xms512m -Xmx1024m -XX:MaxDirectMemorySize=440m -Xmn256m");
-    assertThat(JvmFlags.of("gateway", 4L << 30, Sizing.DEDICATED))
-        .isEqualTo("-Xms128m -Xmx512m -XX:MaxDirectMemorySize=256m");
-  }
-
-  @Test
-  void explicitSizesAreFoundWhereverTheyAreSet(@TempDir Path directory) throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("node.yaml"),
-            "# blockCacheBytes: '6GiB'\r\nnodeId: a # ask @ops about blockCacheBytes\r\n");
-    List<String> config = List.of("node", "--config", file.toString());
-
-    assertThat(
-            JvmFlags.isSizedManually(
-                "-XX:+UseContainerSupport -XX:MaxGCPauseMillis=50",
-                config,
-                Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "")))
-        .isFalse();
-    assertThat(
-            JvmFlags.isSizedManually("", config, Map.of("VARVE_TUNING_BLOCK_CACHE_BYTES", "6GiB")))
-        .isTrue();
-    assertThat(JvmFlags.isSizedManually("", List.of("--set=tuning.historyCacheBytes=0"), Map.of()))
-        .isTrue();
-    assertThat(
-            List.of(
-                "-XX:+UseSerialGC",
-                "-Xmx4g",
-                "-Xms1g",
-                "-XX:InitialHeapSize=1g",
-                "-XX:MaxDirectMemorySize=4g",
-                "-Da=b @jvm.options",
-                "-XX:VMOptionsFile=f"))
-        .allMatch(options -> JvmFlags.isSizedManually(options, config, Map.of()));
-    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
-      Files.writeString(
-          file,
-          "# sizes\r\n{dataDirectory: 'a #1', tuning: {writeBufferBytes: 2GiB}}\r\n",
-          charset);
-      assertThat(JvmFlags.isSizedManually("", config, Map.of())).isTrue();
-      assertThat(JvmFlags.isSizedManually("", List.of("--config=" + file), Map.of())).isTrue();
-    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.varve.cli.command.CauseMessages;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
+import io.varve.config.CacheSizes;
 import io.varve.config.HostAndPort;
 import io.varve.config.MemoryBudget;
 import io.varve.node.NodeConfig;
@@ -43,7 +44,8 @@ public final class NodeCommand implements Callable<Integer> {
     NodeConfig loaded = config.load(console.environment());
     MemoryBudget memory = ProcessMemory.ofNode(console.environment());
     StoreOptions store = loaded.raft().store();
-    MemoryReport.log(memory.withStore(store.blockCacheBytes(), store.writeBufferBytes()));
+    MemoryReport.log(
+        memory.with(CacheSizes.ofStore(store.blockCacheBytes(), store.writeBufferBytes())));
     try (VarveNode node = start(loaded)) {
       Runnable close = node::close;
       AtomicBoolean stopped = new AtomicBoolean();

@@ -1,14 +1,17 @@
 package io.varve.cli.servers;
 
 import io.varve.cli.command.CommandException;
+import io.varve.config.CacheSizes;
 import io.varve.config.ConfigException;
 import io.varve.config.Overrides;
 import io.varve.node.NodeConfig;
 import io.varve.node.memory.ProcessMemory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -50,17 +53,33 @@ public final class NodeConfigOptions {
    */
   public NodeConfig load(Map<String, String> environment) {
     try {
-      Overrides overrides = NodeConfig.overrides().environment(environment);
-      settings.forEach(overrides::set);
-      if (nodeId != null) {
-        overrides.flag("--node-id", "nodeId", nodeId);
-      }
-      if (data != null) {
-        overrides.flag("--data", "dataDirectory", data);
-      }
-      return NodeConfig.load(config, overrides, ProcessMemory.ofNode(environment));
+      return NodeConfig.load(config, overrides(environment), ProcessMemory.ofNode(environment));
     } catch (ConfigException e) {
       throw CommandException.invalid(String.valueOf(e.getMessage()), "--config");
     }
+  }
+
+  /**
+   * Reads the configured sizes before the node starts. Empty for a pipe, which can be read only
+   * once.
+   *
+   * @throws ConfigException if the file or a size is not valid
+   */
+  Optional<CacheSizes> cacheSizes(Map<String, String> environment) {
+    return Files.isRegularFile(config)
+        ? Optional.of(NodeConfig.cacheSizes(config, overrides(environment)))
+        : Optional.empty();
+  }
+
+  private Overrides overrides(Map<String, String> environment) {
+    Overrides overrides = NodeConfig.overrides().environment(environment);
+    settings.forEach(overrides::set);
+    if (nodeId != null) {
+      overrides.flag("--node-id", "nodeId", nodeId);
+    }
+    if (data != null) {
+      overrides.flag("--data", "dataDirectory", data);
+    }
+    return overrides;
   }
 }
