@@ -57,7 +57,7 @@ class PackagedDocumentsTest {
         .allSatisfy(file -> assertCarries(files, file));
     assertCarries(files, "docs/README.md");
     for (String name : matches("docs/README.md", "\\]\\(([^)#]+)")) {
-      String page = "docs/" + name;
+      String page = Path.of("docs", name).normalize().toString();
       assertCarries(files, page);
       for (String image : matches(page, "!\\[[^]]*\\]\\(([^)]+)")) {
         assertCarries(files, Path.of(page).resolveSibling(image).normalize().toString());

@@ -66,6 +66,13 @@ class VersionTest {
   }
 
   @Test
+  void changelogStartsWithThisVersion() throws IOException {
+    assertThat(Files.readAllLines(Checkout.file("CHANGELOG.md")))
+        .filteredOn(line -> line.startsWith("## "))
+        .startsWith("## " + VERSION);
+  }
+
+  @Test
   void distributionPrintsVersionAndCommit() {
     String launcher = Checkout.file("deploy/target/varve/varve").toString();
 
