@@ -1,6 +1,7 @@
 // Writes a buffer with a released library, and resumes it with the current one. Runs in Node.js and in browsers.
 // The exported functions take { openVarve, store, url, decide }: `decide` has the gateway at `url` decide all intents.
 import { connect, until } from './released-client.mjs';
+import { resumeReducers, writeReducers } from './released-reducers.mjs';
 import { resumeReplica, writeReplica } from './released-replica.mjs';
 
 async function open(environment, network) {
@@ -132,4 +133,5 @@ export const SAMPLES = {
   '': { write: writeBuffer, resume: resumeBuffer },
   'lists-': { write: writeLists, resume: resumeLists },
   'replica-': { write: writeReplica, resume: resumeReplica },
+  'reducers-': { write: writeReducers, resume: resumeReducers },
 };

@@ -1,6 +1,7 @@
 // Shared by store-released.mjs and the tests of the buffers that it has stored in released/COMMIT.
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
+import { assertReducersResumed, changeReducers } from './released-reducers-fixtures.mjs';
 import { assertReplicaResumed, changeReplica } from './released-replica-fixtures.mjs';
 import { decideAll, file, html } from './run-page.mjs';
 
@@ -13,6 +14,11 @@ export function fileEnvironment({ openVarve, fileStore }, directory, gateway) {
   return { openVarve, store: () => fileStore(directory), url: gateway.url, decide: () => decideAll(gateway) };
 }
 
+/** The same for an open database of node:sqlite. */
+export function sqliteEnvironment(library, db, gateway) {
+  return { ...fileEnvironment(library, '', gateway), store: () => library.sqliteStore((sql, params = []) => db.prepare(sql).all(...params)) };
+}
+
 /** The files of a page that resumes the dump of a database, or writes a new database if that is null. */
 export function pageFiles(library, prefix, database) {
   return {
@@ -20,6 +26,7 @@ export function pageFiles(library, prefix, database) {
     '/sample.json': () => JSON.stringify({ prefix, database }),
     '/released-buffer.mjs': () => file('released-buffer.mjs'),
     '/released-client.mjs': () => file('released-client.mjs'),
+    '/released-reducers.mjs': () => file('released-reducers.mjs'),
     '/released-replica.mjs': () => file('released-replica.mjs'),
     '/released.mjs': () => file('browser/released.mjs'),
     '/page.html': () => html('released.mjs'),
@@ -78,4 +85,5 @@ export const STORED = RELEASES.flatMap((commit) => [
   { commit, prefix: '', outcome: 'sends its events and intents once', check: assertResumed },
   { commit, prefix: 'lists-', outcome: 'keeps its lists and its rejected event', prepare: changeLists, check: assertListsResumed },
   { commit, prefix: 'replica-', outcome: 'keeps its replica and commits or rejects each unit whole', prepare: changeReplica, check: assertReplicaResumed },
+  { commit, prefix: 'reducers-', outcome: 'keeps the states of its kept reducers', prepare: changeReducers, check: assertReducersResumed },
 ]).filter(({ commit, prefix }) => prefix === '' || existsSync(new URL(`released/${commit}/${prefix}file-store`, import.meta.url)));

@@ -1,7 +1,7 @@
 // Not named *.test.mjs, because it needs a newer Node.js than those do: LocalRuntimesTest runs it.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -9,8 +9,10 @@ import test, { after, describe } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { storeContract as backendContract } from '../src/store-contract.js';
 import { SqliteFile } from '../src/store/sqlite-store.js';
-import { sqliteStore } from '../target/varve-local.js';
+import { openVarve, sqliteStore } from '../target/varve-local.js';
 import { eventually, seeded } from './fake-gateway.mjs';
+import { SAMPLES } from './released-buffer.mjs';
+import { sqliteEnvironment, STORED } from './released-fixtures.mjs';
 import { OFFLINE, scenario } from './scenario.mjs';
 import { storeContract } from './store-contract.mjs';
 
@@ -162,3 +164,16 @@ test('refuses a wrong query function, a damaged file and a write after the trans
   const ended = await (await opened(synchronous(newFolder()))).transaction('write', async (tx) => tx);
   assert.throws(() => ended.put('rows', 'k', 1), /has ended/);
 });
+
+for (const { commit, prefix, outcome, prepare, check } of STORED) {
+  const saved = (extension) => new URL(`released/${commit}/${prefix}sqlite.${extension}`, import.meta.url);
+  if (!existsSync(saved('db'))) continue; // saved from 0.7 on
+  scenario(`the database of ${commit} opens intact and ${outcome}`, async (gateway, open, root) => {
+    const { log, state } = JSON.parse(readFileSync(saved('json'), 'utf8'));
+    gateway.load(log);
+    prepare?.(gateway);
+    cpSync(saved('db'), join(root, 'varve.db'));
+    const db = new DatabaseSync(join(root, 'varve.db'));
+    check(await SAMPLES[prefix].resume(sqliteEnvironment({ openVarve, sqliteStore }, db, gateway)), state, gateway);
+  });
+}

@@ -1,14 +1,16 @@
-// node store-released.mjs COMMIT: stores file stores and IndexedDB databases, written by that release's varve-local.js,
-// in released/COMMIT. Needs Chromium, and a JDK for `jar`.
+// node store-released.mjs COMMIT: stores file stores, and SQLite and IndexedDB databases, written by that release's
+// varve-local.js, in released/COMMIT. Needs a Node.js with node:sqlite, Chromium, and a JDK for `jar`.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
 import { FakeGateway } from './fake-gateway.mjs';
 import { SAMPLES } from './released-buffer.mjs';
-import { fileEnvironment, pageFiles, seedLists } from './released-fixtures.mjs';
+import { fileEnvironment, pageFiles, seedLists, sqliteEnvironment } from './released-fixtures.mjs';
+import { seedReducers } from './released-reducers-fixtures.mjs';
 import { seedReplica } from './released-replica-fixtures.mjs';
 import { runPage } from './run-page.mjs';
 
@@ -34,12 +36,19 @@ const save = (name, value) => writeFileSync(join(directory, name), `${JSON.strin
 mkdirSync(directory);
 
 const library = await import(`data:text/javascript;base64,${source.toString('base64')}`);
-for (const [prefix, prepare] of [[''], ['lists-', seedLists], ['replica-', seedReplica]]) {
-  const gateway = await new FakeGateway().start();
-  prepare?.(gateway);
-  const state = await SAMPLES[prefix].write(fileEnvironment(library, join(directory, `${prefix}file-store`), gateway));
-  await gateway.stop();
-  save(`${prefix}file-store.json`, { state, log: gateway.dump() });
+for (const [prefix, prepare] of [[''], ['lists-', seedLists], ['replica-', seedReplica], ['reducers-', seedReducers]]) {
+  const write = async (name, environmentOf) => {
+    const gateway = await new FakeGateway().start();
+    prepare?.(gateway);
+    const state = await SAMPLES[prefix].write(environmentOf(gateway));
+    await gateway.stop();
+    save(`${prefix}${name}.json`, { state, log: gateway.dump() });
+  };
+  await write('file-store', (gateway) => fileEnvironment(library, join(directory, `${prefix}file-store`), gateway));
+  const db = new DatabaseSync(join(directory, `${prefix}sqlite.db`));
+  await write('sqlite', (gateway) => sqliteEnvironment(library, db, gateway));
+  db.close();
+  rmSync(join(directory, `${prefix}sqlite.db-journal`), { force: true }); // empty
 
   const page = await runPage({ files: pageFiles(() => source, prefix, null), prepare });
   assert.equal(page.lines.at(-1), 'END');

@@ -18,6 +18,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.proto.features.Capability;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -158,6 +159,20 @@ class ReleasedFeaturesTest {
     assertGapThen(Filter.tags("room:hall"), 4L, 5L, 6L);
     assertGapThen(Filter.field("room", "attic"));
     assertGapThen(Filter.field("room", "hall"), 4L, 5L);
+  }
+
+  /** Before level 8, a log did not record which labels its expired events had. */
+  @Test
+  void expiryMarksSpareLabelsThatNoExpiredEventHad() throws IOException {
+    Filter inspector = Filter.tags("inspector:ada");
+    if (!Capability.LABEL_EXPIRY_MARKS.isIn(node.formatLevel())) {
+      assertGapThen(inspector);
+      return;
+    }
+    assertThat(read(client.log("expiry"), inspector)).map(Event::position).containsExactly(6L);
+    assertThat(read(client.log("expiry"), Filter.field("floor", 1))).isEmpty();
+    assertGapThen(Filter.streamType("Rooms"), 4L, 5L, 6L);
+    assertGapThen(Filter.anyOf(FilterItem.builder().streamId("2020").build()), 4L, 5L, 6L);
   }
 
   private static void assertGapThen(Filter filter, Long... positions) {

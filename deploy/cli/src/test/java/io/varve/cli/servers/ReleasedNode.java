@@ -59,6 +59,12 @@ final class ReleasedNode implements AutoCloseable {
     return sample.resolve(name);
   }
 
+  /** Returns the format level at which the sample was written. That of 0.6 does not record it. */
+  int formatLevel() throws IOException {
+    Path cluster = saved("cluster.json");
+    return Files.exists(cluster) ? ReleasedFiles.read(cluster).get("formatLevel").asInt() : 7;
+  }
+
   Path unpacked(String name) {
     return directory.resolve(name);
   }
