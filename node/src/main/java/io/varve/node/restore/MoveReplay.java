@@ -12,6 +12,7 @@ import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestoredStore;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class MoveReplay {
   private final StoreCore core;
   private final Set<String> movedInFork = new TreeSet<>();
   private final Map<String, LogMove> newest = new TreeMap<>();
+  private final Map<String, LogMove> atRestorePoint;
 
   /**
    * Starts with the store's own records. Its moves must have been {@linkplain
@@ -49,6 +51,7 @@ final class MoveReplay {
   MoveReplay(StoreCore core) {
     this.core = core;
     MoveRecord.ALL.all(core.reader(), "").forEach(this::keepNewest);
+    this.atRestorePoint = Map.copyOf(newest);
   }
 
   /** Adds a record that the store lacks. */
@@ -83,6 +86,39 @@ final class MoveReplay {
             move ->
                 move.getState() == MoveState.MOVE_STATE_SEALED ? move.getPeer() : move.getMovedTo())
         .filter(cluster -> !cluster.isEmpty());
+  }
+
+  /** Compares the store with the newest records. Call it before {@link #finish}. */
+  LogGaps gaps(List<String> droppedBeforeBackup) {
+    List<String> arrivedLater = new ArrayList<>();
+    List<String> partlyArrived = new ArrayList<>();
+    List<String> lackingSettings = new ArrayList<>();
+    List<String> movedAway = new ArrayList<>();
+    newest.forEach(
+        (name, move) -> {
+          Optional<CatalogEntry> entry = core.logs().find(name);
+          if (entry.filter(CatalogEntry::dropped).isPresent()) {
+            return;
+          }
+          Optional<LogMove> copy = entry.filter(CatalogEntry::isComplete).map(CatalogEntry::move);
+          LogMove before = atRestorePoint.getOrDefault(name, LogMove.getDefaultInstance());
+          if (move.getState() == MoveState.MOVE_STATE_OPEN
+              || move.getState() == MoveState.MOVE_STATE_SEALED) {
+            if (copy.isEmpty() || copy.get().getArrival() < move.getArrival()) {
+              arrivedLater.add(name);
+            } else if (before.getArrival() < move.getArrival()) {
+              lackingSettings.add(name);
+            }
+          } else if (move.getState() == MoveState.MOVE_STATE_ARRIVING) {
+            partlyArrived.add(name);
+          } else if (copy.isEmpty()
+              && !move.getMovedTo().isEmpty()
+              && before.getMovedTo().isEmpty()) {
+            movedAway.add(name);
+          }
+        });
+    return new LogGaps(
+        arrivedLater, partlyArrived, lackingSettings, movedAway, droppedBeforeBackup);
   }
 
   /** Writes the resulting states. Returns the logs that the store has but does not serve. */

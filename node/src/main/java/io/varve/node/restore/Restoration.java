@@ -25,6 +25,7 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -110,6 +112,7 @@ public final class Restoration {
    * @param moved the restored logs that are not served, because they have moved or were sealed
    * @param pausedBefore the logs whose timers were already paused in the backup
    * @param droppedIndexes the indexes that were dropped after the restore point, as "LOG NAME"
+   * @param formatLevel the active level, which may be below this release's
    */
   public record Result(
       UUID clusterId,
@@ -123,7 +126,9 @@ public final class Restoration {
       List<String> moved,
       RestoredTimers timers,
       List<String> pausedBefore,
-      List<String> droppedIndexes) {
+      List<String> droppedIndexes,
+      LogGaps gaps,
+      int formatLevel) {
 
     /** Returns the restored part of the default log. */
     public RestoreResult taken() {
@@ -254,12 +259,17 @@ public final class Restoration {
       throws IOException {
     long position = logs.get(LogNames.DEFAULT).position();
     List<NewEvent> revoked = new ArrayList<>();
+    Set<String> droppedBeforeBackup = new TreeSet<>();
     later.read(
         position,
         event -> {
           if (SystemSource.onRestore(event.getSource()) == SystemSource.OnRestore.REVOKE) {
             revoked.add(repeated(event));
           }
+          droppedLog(event)
+              .flatMap(core.logs()::find)
+              .filter(CatalogEntry::dropped)
+              .ifPresent(log -> droppedBeforeBackup.add(log.name()));
         });
     note(core, logs, uncut, revoked);
     List<String> pausedBefore =
@@ -276,6 +286,7 @@ public final class Restoration {
     later.read(position, event -> replay.add(repeated(event), spared::contains));
     Replay.Result replayed = replay.finish();
     RestoredGroups.forgetDropped(core, commands::apply);
+    LogGaps gaps = replay.moves().gaps(List.copyOf(droppedBeforeBackup));
     List<String> moved = replay.moves().finish();
 
     RestoredTimers timers = RestoredTimers.NONE;
@@ -302,7 +313,20 @@ public final class Restoration {
         moved,
         timers,
         pausedBefore,
-        droppedIndexes);
+        droppedIndexes,
+        gaps,
+        core.reader().formatLevel());
+  }
+
+  /** The log that a record drops, unless the record is a fork's. */
+  private static Optional<String> droppedLog(RecordedEvent event) {
+    return SystemSource.onRestore(event.getSource()) == SystemSource.OnRestore.ERASE
+            && !event.getTagsList().contains(ErasureRecord.OTHER_BRANCH)
+        ? ErasureRecord.ALL
+            .decode(event.getType(), event.getKey(), event.getData())
+            .filter(ErasureRecord::dropped)
+            .map(ErasureRecord::log)
+        : Optional.empty();
   }
 
   private static Optional<LogReader> find(StoreCore core, String name) {

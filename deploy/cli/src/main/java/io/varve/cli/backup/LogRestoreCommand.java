@@ -14,6 +14,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.indexes.IndexText;
 import io.varve.cli.moves.MoveSide;
 import io.varve.cli.text.Counts;
+import io.varve.cli.transfer.ImportResult;
 import io.varve.cli.transfer.LogCopy;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.Index;
@@ -22,7 +23,6 @@ import io.varve.client.PermissionDeniedException;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.IndexMessages;
-import io.varve.client.json.Json;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.restore.LogRestoration;
 import io.varve.node.restore.RestoredTimers;
@@ -36,6 +36,7 @@ import io.varve.statemachine.store.restore.RestoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -251,7 +252,8 @@ public final class LogRestoreCommand extends ClientCommand {
       output.remark(RestoreReport.reviewShares(result.replayed().sharesToReview()));
     }
     StoreCore store = source.store();
-    List<String> groups = warnOfGroups(GroupImages.prefixGroups(store.logs(), from), output);
+    List<Group> backedUp = GroupImages.prefixGroups(store.logs(), from);
+    List<String> groups = warnOfGroups(backedUp, output);
     List<String> continuing = GroupImages.names(store.logs(), from, prefixGroups);
     warnOfReactions(continuing, output);
     RestoredTimers timers =
@@ -268,8 +270,21 @@ public final class LogRestoreCommand extends ClientCommand {
       RestoreReport.printDryRun(as, continuing, groups, timers, output);
       return;
     }
+    List<String> leftOut =
+        names(backedUp.stream()).stream()
+            .filter(name -> !continuing.contains(name) && !groups.contains(name))
+            .toList();
     RestoreReport.printExact(
-        backup, from, as, result, copy.send(store, from, output), groups, timers, output);
+        backup,
+        from,
+        as,
+        result,
+        copy.send(store, from, output),
+        continuing,
+        groups,
+        leftOut,
+        timers,
+        output);
   }
 
   /** Marks in other logs name the original, and so do not cover the copy. */
@@ -311,10 +326,8 @@ public final class LogRestoreCommand extends ClientCommand {
       VarveClient client,
       Output output) {
     LogReader log = source.log().orElseThrow();
-    long position = result.position();
     List<String> groups = warnOfGroups(List.of(), output);
-    String remedy =
-        LogNames.isDefault(from) ? "'varve restore' keeps them." : "--exact keeps them.";
+    String remedy = RestoreReport.keepsThem(from);
     if (log.timerState().isPresent()) {
       output.remark("Warning: this copy leaves timers out. " + remedy);
     }
@@ -326,29 +339,29 @@ public final class LogRestoreCommand extends ClientCommand {
       return;
     }
     client.logs().create(as);
-    new LogCopy(log, source.store().restored(from).cut(), position)
-        .into(
-            client.log(as),
-            output,
-            out -> {
-              RestoreReport.writeDoubts(out, backup, from, position, result.maySplitAppend());
-              RestoreReport.writeFollowUps(out, result.replayed(), result.droppedIndexes());
-              Json.writeTexts(out, "groupsFromStart", groups);
-            },
-            RestoreReport.doubts(backup, from, position, result.maySplitAppend())
-                + RestoreReport.followUps(result.replayed(), result.droppedIndexes()));
-    log.indexes().all().stream()
-        .filter(index -> !index.isDropped())
-        .forEach(index -> recreate(IndexMessages.index(index.definition()), client, output));
+    ImportResult copied =
+        new LogCopy(log, source.store().restored(from).cut(), result.position())
+            .into(client.log(as), output);
+    List<String> missingIndexes = new ArrayList<>();
+    for (var stored : log.indexes().all()) {
+      if (!stored.isDropped()) {
+        Index index = IndexMessages.index(stored.definition());
+        if (!recreate(index, client, output)) {
+          missingIndexes.add(index.name());
+        }
+      }
+    }
+    RestoreReport.printEvents(backup, from, result, copied, groups, missingIndexes, output);
   }
 
-  /** The copied events stay usable if the token or the cluster does not allow indexes. */
-  private void recreate(Index index, VarveClient client, Output output) {
+  /** Returns false if the token or the cluster does not allow it. The copied events stay usable. */
+  private boolean recreate(Index index, VarveClient client, Output output) {
     try {
       if (client.log(as).indexes().create(index).state() != IndexStatus.State.READY) {
         output.remark(
             "The index " + index.name() + " is building: see 'varve index list --log " + as + "'.");
       }
+      return true;
     } catch (PermissionDeniedException | FailedPreconditionException | UnimplementedException e) {
       output.remark(
           "Warning: could not create the index "
@@ -357,6 +370,7 @@ public final class LogRestoreCommand extends ClientCommand {
               + IndexText.fields(index)
               + ") in the copy: "
               + e.getMessage());
+      return false;
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.cli.backup;
 
 import io.varve.backup.Backup;
+import io.varve.backup.BackupCatalog;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
 import io.varve.backup.BrokenBackupException;
@@ -82,8 +83,15 @@ public final class RestoreCommand implements Callable<Integer> {
       RestorePointOptions.requireTime(backup, until);
       ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
       var revocations = new Revocations(target).lackedBy(backup);
+      BackupCatalog catalog = backups.list(broken -> {});
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
-      RestoreReport.print(backup, result, config, progress.seconds(), output);
+      RestoreReport.print(
+          backup,
+          result,
+          RestoreGaps.of(backup, catalog, result),
+          config,
+          progress.seconds(),
+          output);
       output.flush();
       return ExitCode.DONE.code();
     } catch (IOException e) {

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Counts;
+import io.varve.cli.transfer.ImportResult;
 import io.varve.client.Share;
 import io.varve.client.internal.transport.ShareMessages;
 import io.varve.client.json.Json;
@@ -34,11 +35,15 @@ import java.util.stream.Stream;
 
 /** What the restore commands print. */
 final class RestoreReport {
+  private static final String CUT_REACTIONS =
+      " Groups do not repeat reactions that were cut: append those yourself.";
+
   private RestoreReport() {}
 
   static void print(
       Backup backup,
       Restoration.Result result,
+      RestoreGaps gaps,
       ClusterConfig config,
       double seconds,
       Output output) {
@@ -73,6 +78,7 @@ final class RestoreReport {
           writeFollowUps(out, replayed, result.droppedIndexes());
           writeTimers(out, result.timers());
           Json.writeTexts(out, "pausedBefore", result.pausedBefore());
+          gaps.write(out);
           writeLogs(out, backup, result);
           out.writeNumberField("head", result.head());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
@@ -89,7 +95,7 @@ final class RestoreReport {
             seconds,
             logLines(backup, result),
             result.logIdentity(),
-            repeated(result),
+            repeated(result) + gaps.text(),
             config.nodeId(),
             others.isEmpty()
                 ? ""
@@ -102,7 +108,9 @@ final class RestoreReport {
       String as,
       LogRestoration.Result result,
       ImageSummary copy,
+      List<String> groupsContinuing,
       List<String> groupsFromStart,
+      List<String> groupsLeftOut,
       RestoredTimers timers,
       Output output) {
     RestoreResult log = result.cut().orElseThrow();
@@ -117,8 +125,11 @@ final class RestoreReport {
           writeCut(out, backup, from, log);
           Json.writeTexts(out, "lackingKeys", log.lackingKeys());
           writeWithdrawn(out, replayed);
-          writeFollowUps(out, replayed, result.droppedIndexes());
+          Json.writeTexts(out, "sharesToReview", replayed.sharesToReview());
+          writeFollowUps(out, result);
+          Json.writeTexts(out, "groupsContinuing", groupsContinuing);
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
+          Json.writeTexts(out, "groupsLeftOut", groupsLeftOut);
           writeTimers(out, timers);
         },
         as
@@ -127,11 +138,45 @@ final class RestoreReport {
             + "\nIts identity is "
             + identity
             + "."
-            + (log.cut() > 0 ? " Groups do not repeat reactions that were cut." : "")
+            + (log.cut() > 0 ? CUT_REACTIONS : "")
+            + names(
+                "Prefix groups of the original that do not consume the copy (to keep one's progress, restore under a name that it matches in this cluster)",
+                groupsLeftOut)
             + timersText(timers, replayed.toRepeat())
             + lackingKeysText(log.lackingKeys())
             + withdrawnText(replayed)
-            + followUps(replayed, result.droppedIndexes()));
+            + followUps(result));
+  }
+
+  /** Prints the result of a copy without {@code --exact}. */
+  static void printEvents(
+      Backup backup,
+      String from,
+      LogRestoration.Result result,
+      ImportResult copied,
+      List<String> groupsFromStart,
+      List<String> missingIndexes,
+      Output output) {
+    output.result(
+        out -> {
+          copied.fields().to(out);
+          out.writeBooleanField("exact", false);
+          writeDoubts(out, backup, from, result.position(), result.maySplitAppend());
+          writeFollowUps(out, result);
+          Json.writeTexts(out, "groupsFromStart", groupsFromStart);
+          Json.writeTexts(out, "missingIndexes", missingIndexes);
+        },
+        copied.text()
+            + "\nThe copy has only events: its positions and versions may differ, it stores retried appends again, and it lacks the original's retention rules, schemas, quota and group progress. "
+            + keepsThem(from)
+            + names("Indexes that the copy lacks (use 'varve index create')", missingIndexes)
+            + doubts(backup, from, result.position(), result.maySplitAppend())
+            + followUps(result));
+  }
+
+  /** The remedy for what a copy without {@code --exact} leaves out. */
+  static String keepsThem(String log) {
+    return LogNames.isDefault(log) ? "'varve restore' keeps them." : "--exact keeps them.";
   }
 
   /** Prints what would act on a copy. */
@@ -164,6 +209,7 @@ final class RestoreReport {
     out.writeNumberField("position", log.position());
     out.writeNumberField("kept", log.kept());
     out.writeNumberField("cut", log.cut());
+    out.writeNumberField("expired", expired(log));
     out.writeStringField("chainHash", HexFormat.of().formatHex(log.chainHash().toByteArray()));
     writeDoubts(out, backup, name, log.position(), log.maySplitAppend());
   }
@@ -176,7 +222,14 @@ final class RestoreReport {
         + " kept, "
         + log.cut()
         + " cut"
+        + (expired(log) > 0
+            ? ", " + expired(log) + " expired before the backup (an earlier backup may have them)"
+            : "")
         + doubts(backup, name, log.position(), log.maySplitAppend());
+  }
+
+  private static long expired(RestoreResult log) {
+    return log.position() - log.kept();
   }
 
   private static void writeTimers(JsonGenerator out, RestoredTimers timers) throws IOException {
@@ -233,6 +286,9 @@ final class RestoreReport {
   private static String repeated(Restoration.Result result) {
     Replay.Result replayed = result.replayed();
     StringBuilder text = new StringBuilder();
+    if (logs(result).values().stream().anyMatch(log -> log.cut() > 0)) {
+      text.append(CUT_REACTIONS);
+    }
     if (result.revokedAgain() > 0) {
       text.append(" Later revocations that still apply: ")
           .append(result.revokedAgain())
@@ -242,12 +298,8 @@ final class RestoreReport {
     if (!replayed.sharesToReview().isEmpty()) {
       text.append('\n').append(reviewShares(replayed.sharesToReview()));
     }
-    if (replayed.erased() > 0) {
-      text.append("\nEvents that were erased later, and are erased again: ")
-          .append(replayed.erased())
-          .append('.');
-    }
     return text
+        + erasedText(replayed)
         + names(
             "Logs that were dropped later, and are dropped again (--spare keeps one)",
             replayed.dropped())
@@ -302,7 +354,7 @@ final class RestoreReport {
   }
 
   /** Writes what is uncertain about the end of a restored log. */
-  static void writeDoubts(
+  private static void writeDoubts(
       JsonGenerator out, Backup backup, String log, long position, boolean maySplitAppend)
       throws IOException {
     writeUnconfirmed(out, backup, log, position);
@@ -311,7 +363,7 @@ final class RestoreReport {
     }
   }
 
-  static String doubts(Backup backup, String log, long position, boolean maySplitAppend) {
+  private static String doubts(Backup backup, String log, long position, boolean maySplitAppend) {
     return (hasUnconfirmed(backup, log, position) ? BackupText.unconfirmed(backup, log) : "")
         + (maySplitAppend
             ? "\nThe cut may split an append: the events around it have the same recorded time,"
@@ -359,9 +411,24 @@ final class RestoreReport {
             ShareJson.word(share.access()));
   }
 
-  /** Writes what the operator has to do after any kind of restore. */
-  static void writeFollowUps(JsonGenerator out, Replay.Result replayed, List<String> droppedIndexes)
+  private static String erasedText(Replay.Result replayed) {
+    return replayed.erased() == 0
+        ? ""
+        : "\nEvents that were erased later, and are erased again: " + replayed.erased() + ".";
+  }
+
+  private static void writeFollowUps(JsonGenerator out, LogRestoration.Result result)
       throws IOException {
+    out.writeNumberField("erasedAgain", result.replayed().erased());
+    if (result.movedTo().isPresent()) {
+      out.writeStringField("movedTo", result.movedTo().get());
+    }
+    writeFollowUps(out, result.replayed(), result.droppedIndexes());
+  }
+
+  /** Writes what the operator has to do after any kind of restore. */
+  private static void writeFollowUps(
+      JsonGenerator out, Replay.Result replayed, List<String> droppedIndexes) throws IOException {
     Json.writeTexts(out, "droppedIndexes", droppedIndexes);
     out.writeArrayFieldStart("erasuresToRepeat");
     for (Replay.ToRepeat erasure : replayed.toRepeat()) {
@@ -373,7 +440,20 @@ final class RestoreReport {
     out.writeEndArray();
   }
 
-  static String followUps(Replay.Result replayed, List<String> droppedIndexes) {
+  private static String followUps(LogRestoration.Result result) {
+    return erasedText(result.replayed())
+        + result
+            .movedTo()
+            .map(
+                cluster ->
+                    "\nThe copy lacks the appends and erasures of the cluster "
+                        + cluster
+                        + ", to which the log has moved: repeat those erasures.")
+            .orElse("")
+        + followUps(result.replayed(), result.droppedIndexes());
+  }
+
+  private static String followUps(Replay.Result replayed, List<String> droppedIndexes) {
     return names(
             "Indexes that were dropped after the restore point, and so are missing or have a later definition (see 'varve index list')",
             droppedIndexes)
@@ -383,7 +463,7 @@ final class RestoreReport {
   }
 
   /** One line; empty without names. */
-  private static String names(String heading, List<String> names) {
+  static String names(String heading, List<String> names) {
     return names.isEmpty() ? "" : "\n" + heading + ": " + String.join(", ", names) + ".";
   }
 

@@ -24,14 +24,17 @@ import io.varve.client.VarveException;
 import io.varve.client.json.Json;
 import io.varve.node.moves.KnownCopies;
 import io.varve.node.moves.MoveStatus;
+import io.varve.proto.v1.Group;
 import io.varve.proto.v1.LogMove;
 import io.varve.sources.LogNames;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +58,8 @@ import picocli.CommandLine.Parameters;
 public final class LogMoveCommand extends ClientCommand {
   /** Outlasts a leader change, because the log stays sealed if the command gives up. */
   static final Duration DEADLINE = Duration.ofSeconds(60);
+
+  private static final String DESTROY_DISKS = "Destroy its disks";
 
   @Parameters(paramLabel = "NAME", description = "The log.")
   private String name = "";
@@ -149,33 +154,38 @@ public final class LogMoveCommand extends ClientCommand {
     }
     if (yes) {
       move(mover, output);
-      remindOfConsumers(mover, output);
     } else if (abort) {
-      reportAbort(mover.abort(), "", output);
+      reportAbort(mover.abort(), List.of(), output);
     } else if (finish) {
-      mover.finish();
-      report(
-          "finished",
-          "this cluster's copy is deleted; 'varve erase status' shows when it is purged. Back this cluster up, so that a restore knows of the move",
+      reportFinish(
+          mover.finish()
+              ? List.of()
+              : List.of(
+                  "The cluster at --to does not have this log. If another cluster has it, repeat this command with that one; otherwise recover it from a backup with 'varve log restore'"),
           output);
     } else {
       plan(mover, output);
-      remindOfConsumers(mover, output);
     }
   }
 
-  private void remindOfConsumers(LogMover mover, Output output) {
-    mover
-        .source()
-        .prefixGroups()
-        .forEach(
-            group ->
-                output.remark(
-                    "To get the events of "
-                        + name
-                        + ", "
-                        + MovePlan.name(group)
-                        + " needs a consumer at the target."));
+  /** What the log will lack at the target, each with its remedy. */
+  private List<String> lacksAtTarget(LogMover mover) {
+    List<String> lacks = new ArrayList<>();
+    lacks.add("Access tokens do not move: create the log's tokens at the target");
+    for (Group group : mover.source().prefixGroups()) {
+      lacks.add(
+          "To get the events of "
+              + name
+              + ", "
+              + MovePlan.name(group)
+              + " needs a consumer at the target");
+    }
+    if (mover.target().formatLevel() < mover.source().formatLevel()) {
+      lacks.add(
+          "The target is at format level %d, and lacks the features of this cluster's level %d: upgrade it, and run 'varve cluster activate' there"
+              .formatted(mover.target().formatLevel(), mover.source().formatLevel()));
+    }
+    return lacks;
   }
 
   private void plan(LogMover mover, Output output) {
@@ -191,35 +201,40 @@ public final class LogMoveCommand extends ClientCommand {
     if (!force) {
       plan.requireNoRisks();
     }
-    warnOfRisks(plan, output);
+    warnOfRisks(plan.risks(), output);
+    List<String> followUps = lacksAtTarget(mover);
     List<String> groups = plan.groupsToCreate().stream().map(MovePlan::name).toList();
     output.result(
         out -> {
-          writeOutcome(out, "planned");
+          writeOutcome(out, "planned", followUps);
           out.writeNumberField("head", plan.log().getHead());
           out.writeNumberField("bytes", plan.log().getBytes());
           out.writeNumberField("estimatedPauseSeconds", plan.pauseSeconds());
           Json.writeTexts(out, "risks", plan.risks());
         },
-        "%s can move: head %d, %s. Its writers would wait for roughly %d s.%s%nNothing was done: add --yes."
+        "%s can move: head %d, %s. Its writers would wait for roughly %d s.%s%s%nNothing was done: add --yes."
             .formatted(
                 name,
                 plan.log().getHead(),
                 Sizes.text(plan.log().getBytes()),
                 plan.pauseSeconds(),
-                groups.isEmpty()
-                    ? ""
-                    : " The target would get " + String.join(", ", groups) + "."));
+                groups.isEmpty() ? "" : " The target would get " + String.join(", ", groups) + ".",
+                lines(followUps)));
   }
 
-  private static void warnOfRisks(MovePlan plan, Output output) {
-    plan.risks().forEach(risk -> output.remark("Warning: " + risk + "."));
+  private static void warnOfRisks(List<String> risks, Output output) {
+    risks.forEach(risk -> output.remark("Warning: " + risk + "."));
   }
 
   private void move(LogMover mover, Output output) {
-    if (force && mover.source().state().getState() == MOVE_STATE_OPEN) {
-      warnOfRisks(MovePlan.of(mover.source(), mover.target()), output);
-    }
+    List<String> risks =
+        force && mover.source().state().getState() == MOVE_STATE_OPEN
+            ? MovePlan.of(mover.source(), mover.target()).risks()
+            : List.of();
+    warnOfRisks(risks, output);
+    List<String> followUps = new ArrayList<>(lacksAtTarget(mover));
+    followUps.add(
+        "Back up both clusters now, so that a restore knows of the move. Then delete this cluster's copy with --finish: until then, erasures miss it");
     double head = Math.max(1, mover.source().info().getHead());
     ProgressBar bar = new ProgressBar(output).alsoInLogs();
     AtomicBoolean copying = new AtomicBoolean();
@@ -242,19 +257,21 @@ public final class LogMoveCommand extends ClientCommand {
     }
     output.result(
         out -> {
-          writeOutcome(out, "moved");
+          writeOutcome(out, "moved", followUps);
           out.writeStringField("movedTo", moved.getMovedTo());
           out.writeNumberField("head", moved.getImage().getHead());
           out.writeStringField(
               "chainHash", HexFormat.of().formatHex(moved.getImage().getChainHash().toByteArray()));
           out.writeNumberField("seconds", Math.round(bar.seconds() * 1e3) / 1e3);
+          Json.writeTexts(out, "risks", risks);
         },
         String.format(
             Locale.ROOT,
-            "%s: moved at position %d, in %.1f s.%nBack up both clusters now, so that a restore knows of the move. Then delete this cluster's copy with --finish.",
+            "%s: moved at position %d, in %.1f s.%s",
             name,
             moved.getImage().getHead(),
-            bar.seconds()));
+            bar.seconds(),
+            lines(followUps)));
   }
 
   /** For when the other cluster is lost, or the log was arriving from a backup. */
@@ -269,7 +286,7 @@ public final class LogMoveCommand extends ClientCommand {
                 + ", which may have released it. Abort there, with --to; if that cluster is lost, add --force");
       }
       side.advance(step(MOVE_STEP_DISCARD, move.getNumber()));
-      reportAbort(true, "", output);
+      reportAbort(true, List.of(), output);
     } else if (move.getMovedTo().isEmpty()) {
       boolean unsealed = LogMover.unseal(side);
       LogMove aborted = side.state();
@@ -279,17 +296,19 @@ public final class LogMoveCommand extends ClientCommand {
       if (force && !unsealed && MoveStatus.isAborted(aborted)) {
         report(
             "unchanged",
-            "any copy in the cluster "
-                + aborted.getPeer()
-                + " now counts as deleted. Destroy its disks",
+            "any copy in the cluster " + aborted.getPeer() + " now counts as deleted",
+            List.of(DESTROY_DISKS),
             output);
         return;
       }
       reportAbort(
           unsealed,
-          force
-              ? ". The target's partial copy now counts as deleted. Destroy its disks"
-              : ". The target keeps its partial copy until you repeat this with --to",
+          MoveStatus.isAborted(aborted)
+              ? List.of(
+                  force
+                      ? "The target's partial copy now counts as deleted. " + DESTROY_DISKS
+                      : "The target keeps its partial copy until you repeat this with --to")
+              : List.of(),
           output);
     } else {
       throw LogMover.tooLate(side);
@@ -301,13 +320,16 @@ public final class LogMoveCommand extends ClientCommand {
     LogMove move = side.state();
     if (move.getState() == MOVE_STATE_RELEASED) {
       side.advance(step(MOVE_STEP_FINISH, move.getNumber()));
-      report("finished", "this cluster's copy is deleted", output);
+      reportFinish(List.of(), output);
     } else if (move.getFormerCopy()) {
       side.advance(step(MOVE_STEP_CONFIRM_FINISH, move.getArrival()));
       report(
-          "finished", "the former cluster's copy now counts as deleted. Destroy its disks", output);
+          "finished",
+          "the former cluster's copy now counts as deleted",
+          List.of(DESTROY_DISKS),
+          output);
     } else {
-      report("unchanged", "there is no move to finish here", output);
+      report("unchanged", "there is no move to finish here", List.of(), output);
     }
   }
 
@@ -333,22 +355,41 @@ public final class LogMoveCommand extends ClientCommand {
           "this copy of " + name + " " + risk + ". Nothing was done: add --force");
     }
     side.advance(step(MOVE_STEP_REOPEN, move.getNumber() + 1));
-    report("reopened", "reopened under a new identity. It " + risk, output);
+    report("reopened", "reopened under a new identity", List.of("It " + risk), output);
   }
 
-  private void reportAbort(boolean aborted, String more, Output output) {
+  private void reportAbort(boolean aborted, List<String> followUps, Output output) {
     report(
         aborted ? "aborted" : "unchanged",
-        aborted ? "the move is aborted" + more : "no move is under way",
+        aborted ? "the move is aborted" : "no move is under way",
+        followUps,
         output);
   }
 
-  private void report(String outcome, String text, Output output) {
-    output.result(out -> writeOutcome(out, outcome), name + ": " + text + ".");
+  private void reportFinish(List<String> more, Output output) {
+    List<String> followUps = new ArrayList<>(more);
+    followUps.add(
+        "Back this cluster up, so that a restore knows of the move. Its earlier backups keep the log's events until you delete them");
+    report(
+        "finished",
+        "this cluster's copy is deleted; 'varve erase status' shows when it is purged",
+        followUps,
+        output);
   }
 
-  private void writeOutcome(JsonGenerator out, String outcome) throws IOException {
+  private void report(String outcome, String text, List<String> followUps, Output output) {
+    output.result(
+        out -> writeOutcome(out, outcome, followUps), name + ": " + text + "." + lines(followUps));
+  }
+
+  private static String lines(List<String> followUps) {
+    return followUps.stream().map(line -> "\n" + line + ".").collect(Collectors.joining());
+  }
+
+  private void writeOutcome(JsonGenerator out, String outcome, List<String> followUps)
+      throws IOException {
     out.writeStringField("outcome", outcome);
     out.writeStringField("log", name);
+    Json.writeTexts(out, "followUps", followUps);
   }
 }

@@ -162,8 +162,10 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
 
   /**
    * Deletes the source's copy, once the target has the log and a backup of it, or has dropped it.
+   *
+   * @return whether the target knows of the log's arrival
    */
-  public void finish() {
+  public boolean finish() {
     LogMove here = source.state();
     if (here.getMovedTo().isEmpty()) {
       throw CommandException.refused(
@@ -175,12 +177,14 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
       requireSafeAtTarget(here, there);
     }
     source.advance(step(MOVE_STEP_FINISH, here.getNumber()));
-    if (hasArrived(here, there.getMove())) {
+    boolean arrived = hasArrived(here, there.getMove());
+    if (arrived) {
       target.advance(step(MOVE_STEP_CONFIRM_FINISH, here.getNumber()));
       if (there.getDropped()) {
         source.advance(step(MOVE_STEP_CONFIRM_DROP, here.getNumber()));
       }
     }
+    return arrived;
   }
 
   private void requireSafeAtTarget(LogMove released, DescribeMoveResponse there) {

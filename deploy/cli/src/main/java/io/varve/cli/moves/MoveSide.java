@@ -84,6 +84,10 @@ public final class MoveSide {
     return NodeIdentity.uuid(cluster.get().getClusterId()).toString();
   }
 
+  int formatLevel() {
+    return cluster.get().getFormatLevel();
+  }
+
   /**
    * Why the node that answered cannot take a log of this size, with its indexes and its copy in the
    * Raft log.

@@ -33,7 +33,10 @@ final class EntryCheck {
   private final boolean voidInvalid;
   private final boolean keepRecorded;
   private final Optional<AppendValidator> validator;
+  private final Skipped skipped = new Skipped();
   private Instant newest = Instant.MIN;
+  private boolean hasReadEvent;
+  private boolean dropsRecorded;
 
   /** Checks {@code limits} locally if present; otherwise the nodes check theirs. */
   EntryCheck(boolean voidInvalid, boolean keepRecorded, Optional<AppendLimits> limits) {
@@ -53,9 +56,15 @@ final class EntryCheck {
       checked = valid(entry);
     } catch (EntryException e) {
       if (voidInvalid && !e.isAmbiguous()) {
+        skipped.addInvalid(entry.place(), String.valueOf(e.getMessage()));
         return Checked.NOTHING;
       }
       throw e;
+    }
+    // Only the first event is checked, because reading the time parses the entry again.
+    if (!hasReadEvent && checked.event().isPresent()) {
+      hasReadEvent = true;
+      dropsRecorded = !keepRecorded && hasOwnRecordedTime(entry, checked.event().get());
     }
     if (validator.isPresent() && checked.recorded().isPresent()) {
       if (checked.recorded().get().isBefore(newest)) {
@@ -69,16 +78,42 @@ final class EntryCheck {
     return checked;
   }
 
+  private static boolean hasOwnRecordedTime(Entry entry, NewEvent event) {
+    try {
+      Optional<Instant> recorded = entry.content().recorded();
+      return recorded.isPresent() && !recorded.equals(event.occurred());
+    } catch (EntryException notATime) {
+      return false;
+    }
+  }
+
+  /** Counts an entry that passed this check, but that the log rejected. */
+  void rejected(String place, String why) {
+    skipped.addInvalid(place, why);
+  }
+
+  /** Reports what the entries read so far lose. */
+  ImportResult losses() {
+    return skipped
+        .report()
+        .plus(
+            new ImportResult(
+                out -> out.writeBooleanField("recordedIgnored", dropsRecorded),
+                dropsRecorded
+                    ? "\nThe file's recorded times are replaced by the time of the import. To keep them, import into a new log with --keep-recorded."
+                    : ""));
+  }
+
   private Checked valid(Entry entry) {
-    // Skip the original cluster's system records, and its markers for erased or expired events.
-    Optional<NewEvent> event =
-        entry
-            .content()
-            .event()
-            .filter(
-                one ->
-                    SystemSource.movesWithItsLog(one.source()) && !SystemType.isSystem(one.type()));
+    Optional<NewEvent> event = entry.content().event();
     if (event.isEmpty()) {
+      skipped.add(Skipped.Reason.OTHER);
+      return Checked.NOTHING;
+    }
+    // Skip the original cluster's system records, and its markers for erased or expired events.
+    if (!SystemSource.movesWithItsLog(event.get().source())
+        || SystemType.isSystem(event.get().type())) {
+      skipped.addSystemEvent(event.get().source(), event.get().type());
       return Checked.NOTHING;
     }
     requireSendable(event.get(), entry.characters());

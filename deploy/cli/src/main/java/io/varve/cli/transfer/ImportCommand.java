@@ -16,6 +16,7 @@ import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.json.Json;
 import io.varve.config.ConfigException;
 import io.varve.node.NodeConfig;
 import io.varve.node.memory.ProcessMemory;
@@ -33,6 +34,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -214,6 +217,7 @@ public final class ImportCommand extends EventsCommand {
     ForeignStreams streams =
         new ForeignStreams(event -> !dryRun && isFromAnotherImport(client, event, buffer));
     Set<String> printed = new HashSet<>();
+    Set<String> warnings = new LinkedHashSet<>();
     Entries entries;
     try {
       boolean rereadable = !file.equals("-") && Files.isRegularFile(Path.of(file));
@@ -228,7 +232,10 @@ public final class ImportCommand extends EventsCommand {
                   .open(
                       in,
                       file,
-                      mapping -> lines(mapping).filter(printed::add).forEach(output::remark)));
+                      mapping -> {
+                        warnings.addAll(mapping.warnings());
+                        lines(mapping).filter(printed::add).forEach(output::remark);
+                      }));
       if (columnFlags.detectsDecimal() && !dryRun) {
         if (rereadable) {
           try (InputStream ahead = Files.newInputStream(Path.of(file))) {
@@ -241,15 +248,23 @@ public final class ImportCommand extends EventsCommand {
     } catch (IOException e) {
       throw problems().unreadable(e);
     }
-    if (dryRun) {
-      new ImportPreview(
-              output, problems(), new EntryCheck(voidInvalid, keepRecorded, Optional.of(limits())))
-          .show(entries);
-    } else {
-      new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
-          .recheckingAll(streams.hasDeletions())
-          .append(entries, buffer, done);
-    }
+    ImportResult result =
+        dryRun
+            ? new ImportPreview(
+                    output,
+                    problems(),
+                    new EntryCheck(voidInvalid, keepRecorded, Optional.of(limits())))
+                .show(entries)
+            : new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
+                .recheckingAll(streams.hasDeletions())
+                .append(entries, buffer, done);
+    warnings.addAll(streams.remarks());
+    output.result(
+        out -> {
+          result.fields().to(out);
+          Json.writeTexts(out, "warnings", List.copyOf(warnings));
+        },
+        result.text());
     streams.remarks().forEach(output::remark);
     return ExitCode.DONE;
   }

@@ -33,7 +33,7 @@ final class ImportPreview {
    *
    * @throws CommandException if an entry is invalid or unreadable
    */
-  void show(Entries entries) {
+  ImportResult show(Entries entries) {
     long count = 0;
     long events = 0;
     try {
@@ -49,19 +49,20 @@ final class ImportPreview {
     }
     long all = count;
     long found = events;
-    output.result(
-        out -> {
-          out.writeStringField("outcome", "dry-run");
-          out.writeNumberField("lines", all);
-          out.writeNumberField("events", found);
-          out.writeNumberField("voids", all - found);
-        },
-        String.format(
-            Locale.ROOT,
-            "a dry run: %,d %s with %,d events; nothing was appended",
-            all,
-            entries.noun(),
-            found));
+    return new ImportResult(
+            out -> {
+              out.writeStringField("outcome", "dry-run");
+              out.writeNumberField("lines", all);
+              out.writeNumberField("events", found);
+              out.writeNumberField("voids", all - found);
+            },
+            String.format(
+                Locale.ROOT,
+                "a dry run: %,d %s with %,d events; nothing was appended",
+                all,
+                entries.noun(),
+                found))
+        .plus(check.losses());
   }
 
   private Optional<NewEvent> read(Entry entry) {

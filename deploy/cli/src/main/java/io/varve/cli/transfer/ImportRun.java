@@ -10,14 +10,13 @@ import io.varve.cli.entries.Entry;
 import io.varve.client.ErrorCode;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
-import io.varve.client.json.Json;
 import io.varve.proto.features.Capability;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 
-/** Runs one import, shows its progress and prints the result. */
+/** Runs one import, and shows its progress. */
 final class ImportRun {
   /** Entries between progress updates. */
   private static final int SHOW_EVERY = 100;
@@ -30,8 +29,6 @@ final class ImportRun {
   private boolean isCopy;
   private boolean recheckAll;
   private boolean inconsistent;
-  private Json.Writing moreFields = out -> {};
-  private String moreText = "";
 
   ImportRun(
       VarveClient client,
@@ -46,11 +43,9 @@ final class ImportRun {
     this.keepRecorded = keepRecorded;
   }
 
-  /** Marks this as a log copy: errors mention no file, and the result gets extra fields or text. */
-  ImportRun asCopy(Json.Writing fields, String text) {
+  /** Marks this as a log copy: errors mention no file, and the caller reports what is skipped. */
+  ImportRun asCopy() {
     isCopy = true;
-    moreFields = fields;
-    moreText = text;
     return this;
   }
 
@@ -67,7 +62,7 @@ final class ImportRun {
    * @param done fraction of the file read, 0 to 1; NaN = unknown
    * @throws CommandException if an entry is refused; the message says what has committed
    */
-  void append(Entries entries, String buffer, DoubleSupplier done) {
+  ImportResult append(Entries entries, String buffer, DoubleSupplier done) {
     if (keepRecorded) {
       requireRecordedTimes();
     }
@@ -76,7 +71,8 @@ final class ImportRun {
     // Resend the last committed entry: the log compares it, and so detects a different file
     // imported under the same name.
     long known = recheckAll ? 0 : Math.max(0, before.lastSequence() - 1);
-    OriginImport importing = new OriginImport(client, buffer, voidInvalid, keepRecorded, known);
+    EntryCheck check = new EntryCheck(voidInvalid, keepRecorded, Optional.empty());
+    OriginImport importing = new OriginImport(client, buffer, voidInvalid, check, known);
     long count = 0;
     try {
       Optional<Entry> passed = Optional.empty();
@@ -104,7 +100,22 @@ final class ImportRun {
           e.exit(), e.code(), e.getMessage() + "; " + goingOn(importing, e, buffer), e.field());
     }
     progress.clear();
-    report(importing, progress, buffer, count, entries.noun());
+    ImportResult result = result(importing, progress, buffer, count, entries.noun());
+    return isCopy
+        ? result
+        : result.plus(check.losses()).plus(earlierRuns(before.lastSequence(), entries.noun()));
+  }
+
+  private static ImportResult earlierRuns(long entries, String noun) {
+    return new ImportResult(
+        out -> out.writeNumberField("earlierLines", entries),
+        entries == 0
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                "\nEarlier runs under this name had imported or skipped the %s up to number %,d. Changes to those are ignored; --dry-run counts what the whole file skips.",
+                noun,
+                entries));
   }
 
   /** Nodes of early releases would silently ignore the times. */
@@ -168,10 +179,10 @@ final class ImportRun {
         : committed + "; fix the file and import it with --as " + buffer + " to resume";
   }
 
-  private void report(
+  private ImportResult result(
       OriginImport importing, ProgressBar progress, String buffer, long count, String noun) {
     double seconds = progress.seconds();
-    output.result(
+    return new ImportResult(
         out -> {
           out.writeStringField("outcome", "imported");
           out.writeStringField("as", buffer);
@@ -184,9 +195,8 @@ final class ImportRun {
           }
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
           out.writeNumberField("eventsPerSecond", progress.rate(importing.events()));
-          moreFields.to(out);
         },
-        text(importing, progress, count, noun) + moreText);
+        text(importing, progress, count, noun));
   }
 
   private static String text(

@@ -11,7 +11,6 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
-import io.varve.client.json.Json;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
@@ -42,8 +41,8 @@ public final class LogCopy {
     this.buffer = "restore-" + HexFormat.of().formatHex(log.logIdentity().toByteArray());
   }
 
-  /** Copies what has not committed yet, and prints the result with further fields or text. */
-  public void into(VarveClient copy, Output output, Json.Writing fields, String text) {
+  /** Copies what has not committed yet. */
+  public ImportResult into(VarveClient copy, Output output) {
     long committed = copy.originProgress(OriginImport.CLIENT, buffer).lastSequence();
     if (committed == 0 && copy.head().position() > 0) {
       throw CommandException.invalid("that log already has other events; name a new one", "--as");
@@ -55,9 +54,10 @@ public final class LogCopy {
           "--as");
     }
     try (Events events = new Events()) {
-      new ImportRun(copy, output, new FileProblems(buffer, ""), false, true)
-          .asCopy(fields, text)
-          .append(events, buffer, () -> (double) events.position / last);
+      return new ImportRun(copy, output, new FileProblems(buffer, ""), false, true)
+          .asCopy()
+          .append(events, buffer, () -> (double) events.position / last)
+          .plus(events.skipped.report());
     }
   }
 
@@ -86,23 +86,31 @@ public final class LogCopy {
 
   private final class Events implements Entries, AutoCloseable {
     private final EventCursor cursor = log.log(1, LogReader.Direction.FORWARD);
+    private final Skipped skipped = new Skipped();
     private Optional<AppendRow> append = Optional.empty();
     private long count;
     private long position;
 
     @Override
     public Optional<Entry> next() {
-      Optional<StoredEvent> next;
-      do {
-        next = cursor.next().filter(event -> event.position() <= last);
-      } while (next.filter(
-              event -> SystemSource.isReserved(event.source()) || SystemType.isSystem(event.type()))
-          .isPresent());
-      return next.map(event -> entry(Convert.event(event.toMessage())));
+      while (position < last) {
+        Optional<StoredEvent> next = cursor.next().filter(event -> event.position() <= last);
+        if (next.isEmpty() || next.get().position() > position + 1) {
+          skipped.add(Skipped.Reason.GAPS);
+        }
+        position = next.map(StoredEvent::position).orElse(last);
+        if (next.isPresent()) {
+          StoredEvent event = next.get();
+          if (!SystemSource.isReserved(event.source()) && !SystemType.isSystem(event.type())) {
+            return Optional.of(entry(Convert.event(event.toMessage())));
+          }
+          skipped.addSystemEvent(event.source(), event.type());
+        }
+      }
+      return Optional.empty();
     }
 
     private Entry entry(Event event) {
-      position = event.position();
       append =
           append.filter(row -> position <= row.lastPosition()).or(() -> appends.appendAt(position));
       return new Entry(

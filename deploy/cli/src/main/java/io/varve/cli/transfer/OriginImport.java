@@ -109,19 +109,15 @@ final class OriginImport {
    *
    * @param buffer the import's name
    * @param voidInvalid whether to void permanently invalid entries instead of stopping
-   * @param keepRecorded whether events keep their original recorded times
+   * @param check validates the entries, and counts those that are skipped
    * @param committed number of entries known to have committed
    */
   OriginImport(
-      VarveClient client,
-      String buffer,
-      boolean voidInvalid,
-      boolean keepRecorded,
-      long committed) {
+      VarveClient client, String buffer, boolean voidInvalid, EntryCheck check, long committed) {
     this.client = client;
     this.buffer = buffer;
     this.voidInvalid = voidInvalid;
-    this.check = new EntryCheck(voidInvalid, keepRecorded, Optional.empty());
+    this.check = check;
     this.committed = committed;
   }
 
@@ -293,6 +289,7 @@ final class OriginImport {
       run.overtaken++;
     } else if (error.code() == ErrorCode.INVALID_ARGUMENT && culprit.isPresent() && voidInvalid) {
       long number = culprit.get().number();
+      check.rejected(culprit.get().place(), aboutEvent(error));
       replace(
           run,
           new Run(
@@ -344,14 +341,11 @@ final class OriginImport {
   private static CommandException refused(
       Run run, Optional<Numbered> culprit, VarveException error) {
     Matcher field = EVENT_FIELD.matcher(error.field());
-    String message = Printable.line(String.valueOf(error.getMessage()));
     if (culprit.isPresent() && field.matches()) {
       return new CommandException(
           ExitCode.of(error),
           error.code().name(),
-          culprit.get().place()
-              + ": "
-              + message.replace(field.group(1) + " (", "the event (").replace(field.group(1), ""),
+          culprit.get().place() + ": " + aboutEvent(error),
           field.group(3));
     }
     String first = run.lines.get(0).place();
@@ -359,8 +353,20 @@ final class OriginImport {
     return new CommandException(
         ExitCode.of(error),
         error.code().name(),
-        first + (first.equals(last) ? "" : " to " + last) + ": " + message,
+        first
+            + (first.equals(last) ? "" : " to " + last)
+            + ": "
+            + Printable.line(String.valueOf(error.getMessage())),
         error.field());
+  }
+
+  /** An error's message, without the event's index in its run. */
+  private static String aboutEvent(VarveException error) {
+    Matcher field = EVENT_FIELD.matcher(error.field());
+    String message = Printable.line(String.valueOf(error.getMessage()));
+    return field.matches()
+        ? message.replace(field.group(1) + " (", "the event (").replace(field.group(1), "")
+        : message;
   }
 
   /** Waits for an answer, whatever it is. */

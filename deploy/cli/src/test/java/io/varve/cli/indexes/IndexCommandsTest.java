@@ -238,7 +238,9 @@ class IndexCommandsTest {
           List.of("log move original --yes --force --to ", restore + "exact --exact --target ")) {
         assertThat(run(words + older.target()).err()).contains("the target needs format level 7");
       }
-      assertThat(run(restore + "appended --target " + older.target()).err())
+      Cli.Result copied = run(restore + "appended --json --target " + older.target());
+      assertThat(copied.done().get("missingIndexes")).isEqualTo(Cli.json("[\"to\"]"));
+      assertThat(copied.err())
           .contains(
               "could not create the index to (data /cc, data /to, ignoring case)",
               "format level 7");

@@ -374,6 +374,8 @@ class ImportCommandTest {
     assertThat(result.exit()).as(result.err()).isZero();
     assertThat(result.onlyJson().get("events").asInt()).isEqualTo(3);
     assertThat(result.onlyJson().get("voids").asInt()).isEqualTo(4);
+    assertThat(result.onlyJson().get("skipped")).isEqualTo(Cli.json("{\"invalid\":3,\"other\":1}"));
+    assertThat(result.onlyJson().get("invalidExample").asText()).startsWith("line ");
     assertThat(data()).containsExactly("1", "5", "7");
     assertThat(cli.run("read", "--json", "--source", source).json())
         .extracting(event -> event.get("clientSeq").asInt())

@@ -226,7 +226,7 @@ class LogMoveTest {
     source.client(log).append(NewEvent.builder("order", "Ordered").build()).orThrow();
     Delivery before = tenants.fetchAsync("billing", "", 1, 1, Duration.ofSeconds(30)).join().get(0);
 
-    assertThat(move("--yes").err()).contains("billing of tenant-* needs a consumer at the target");
+    assertThat(move("--yes").out()).contains("billing of tenant-* needs a consumer at the target");
 
     Delivery after =
         target

@@ -1,0 +1,88 @@
+package io.varve.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.cli.SharedCluster;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** An import names what it skips or cannot keep. */
+@ExtendWith(SharedCluster.class)
+class ImportReportTest {
+  private final String name = "report-" + UUID.randomUUID();
+
+  private static String line(String source, String type) {
+    return "{\"source\":\"%s\",\"type\":\"%s\",\"recorded\":\"2020-01-01T00:00:00Z\"}\n"
+        .formatted(source, type);
+  }
+
+  @Test
+  void skippedEntriesAreCountedByReason(Cli cli) {
+    Cli export =
+        cli.input(
+            line(name, "Kept")
+                + line(name, "_varve/Erased")
+                + line(name, "_varve/ErasureNotice")
+                + line(name, "_varve/Missing")
+                + line("_varve/timers/a", "Set")
+                + line("_varve/shares/a", "Given")
+                + line("_varve/intents/a", "Join")
+                + line("_varve/access", "Created")
+                + "nonsense\n");
+
+    assertThat(export.run("import", "--dry-run", "--void-invalid").out())
+        .contains("Skipped erased events (1)", "varve timer import", "One is line 9: ");
+    assertThat(export.run("import", "--as", name, "--void-invalid", "--json").done().get("skipped"))
+        .isEqualTo(
+            Cli.json(
+                """
+                {"invalid":1,"erased":1,"gaps":1,"timers":1,"shares":1,"intents":1,"settings":1,"other":1}
+                """));
+  }
+
+  @Test
+  void ignoredRecordedTimesAreNamed(Cli cli) {
+    Cli export = cli.input(line(name, "T"));
+
+    assertThat(
+            export.run("import", "--as", name, "--json").done().get("recordedIgnored").asBoolean())
+        .isTrue();
+    assertThat(export.run("import", "--dry-run").out()).contains("--keep-recorded");
+    for (String flag : new String[] {"--keep-recorded", "--recorded-as-occurred"}) {
+      assertThat(export.run("import", "--dry-run", flag).out()).doesNotContain("recorded times");
+    }
+  }
+
+  @Test
+  void resumedImportNamesEntriesOfEarlierRuns(Cli cli) {
+    String rest = line(name, "B") + line(name, "C");
+    cli.input("nonsense\n" + rest).run("import", "--as", name, "--void-invalid", "--json").done();
+    Cli corrected = cli.input(line(name, "A") + rest);
+
+    assertThat(corrected.run("import", "--as", name).out())
+        .contains("lines up to number 3", "Changes to those are ignored");
+    assertThat(corrected.run("import", "--as", name, "--json").done().get("earlierLines").asInt())
+        .isEqualTo(3);
+  }
+
+  @Test
+  void jsonHasWarningOfUnusedColumn(Cli cli) {
+    JsonNode result =
+        cli.input("id,amount,remark\n1,2,lost\n")
+            .run(
+                "import",
+                "--as",
+                name,
+                "--source",
+                name + "/{id}",
+                "--type=T",
+                "--data=amount",
+                "--json")
+            .done();
+
+    assertThat(result.get("warnings")).singleElement().asString().contains("remark");
+  }
+}
