@@ -124,7 +124,7 @@ backup:
   keySecret: ""
   # For a role in place of keys.
   serviceAccountName: ""
-  # Such as [--s3-credentials, web-identity].
+  # Such as [--s3-credentials, web-identity] or [--keep, "48"]. A restore omits those that only a backup has.
   flags: []
   resources:
     requests: {cpu: 100m, memory: 1Gi}
@@ -136,5 +136,5 @@ housekeeping: false
 restore:
   # A backup's target. A new cluster starts from its newest backup; an installed one ignores this.
   from: ""
-  # Such as [--until-time, "2026-12-22T03:00:00Z"].
+  # Such as [--until-time, "2026-12-22T03:00:00Z"]. Each replaces the same flag of backup.flags.
   flags: []

@@ -169,6 +169,28 @@ envFrom: [{secretRef: {name: {{ quote . }}}}]
 {{- toJson $flags }}
 {{- end }}
 
+{{- /*
+The restore job's flags: the backup job's, except those that only "varve backup" means and those that restore.flags
+repeats, each with its value. ChartTest checks the list against the command's options.
+*/}}
+{{- define "varve.restoreFlags" }}
+{{- $omitted := list "--keep" "--keep-days" "--from" "--local" "--data" "--scratch" "--" }}
+{{- range .Values.restore.flags }}
+{{- $omitted = append $omitted (splitList "=" . | first) }}
+{{- end }}
+{{- $flags := list }}
+{{- $passed := true }}
+{{- range include "varve.backupFlags" . | fromJsonArray }}
+{{- if hasPrefix "--" . }}
+{{- $passed = not (has (splitList "=" . | first) $omitted) }}
+{{- end }}
+{{- if $passed }}
+{{- $flags = append $flags . }}
+{{- end }}
+{{- end }}
+{{- concat $flags .Values.restore.flags | toJson }}
+{{- end }}
+
 {{- define "varve.backupMounts" }}
 {{- if .Values.backup.volume }}
 - {name: backups, mountPath: /backups}

@@ -83,7 +83,7 @@ spec:
               fi
               exec varve "$@"
             - varve
-          args: {{ concat (list "restore" .Values.restore.from "--config" "/dev/null") (without (include "varve.backupFlags" . | fromJsonArray) "--local") .Values.restore.flags | toJson }}
+          args: {{ concat (list "restore" .Values.restore.from "--config" "/dev/null") (include "varve.restoreFlags" . | fromJsonArray) | toJson }}
           env:
             - {name: INSTALLED, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: varve.yaml, optional: true}}}
             - {name: VARVE_NODE_ID, value: {{ $name }}-0}

@@ -7,6 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.google.common.collect.Streams;
+import io.varve.cli.backup.BackupCommand;
+import io.varve.cli.backup.RestoreCommand;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Lifetime;
 import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.GatewayConfigFile;
@@ -34,6 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Tests the output of {@code helm template}, and that the Kustomize files match it. */
 @Tag("system")
@@ -118,23 +127,67 @@ class ChartTest {
             normalized(Manifest.rendered("kubectl kustomize " + directory).ofKind(kind)));
   }
 
-  /** After the loss of a majority, the manual has one set of values both back up and restore. */
-  @Test
-  void localFlagIsPassedOnlyToTheBackup() throws Exception {
-    Manifest all =
-        chart(
-            "varve",
-            GIVEN
-                + ",backup.target=s3://b/p,restore.from=s3://b/p,"
-                + "backup.flags={--local,--s3-credentials=web-identity}");
+  /** Fails if {@code varve backup} gains an option of its own that the chart gives the restore. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restoreJobGetsOnlyTheBackupFlagsThatBothCommandsShare(boolean attached) throws Exception {
+    GlobalOptions globals = new GlobalOptions();
+    Console console = Console.system(new Lifetime.OfProcess());
+    List<Object> fieldsOfRestore =
+        options(new RestoreCommand(globals, console), globals).stream()
+            .map(OptionSpec::userObject)
+            .toList();
+    List<String> flags = new ArrayList<>();
+    List<String> shared = new ArrayList<>();
+    for (OptionSpec option : options(new BackupCommand(globals, console), globals)) {
+      // Not by name: both commands have a --data, with different meanings.
+      boolean isShared = fieldsOfRestore.contains(option.userObject());
+      for (String name : option.usageHelp() ? new String[0] : option.names()) {
+        List<String> words =
+            attached
+                ? List.of(name + "=x")
+                : option.arity().max() == 0 ? List.of(name) : List.of(name, "x");
+        flags.addAll(words);
+        shared.addAll(isShared ? words : List.of());
+      }
+    }
 
-    assertThat(all.named("CronJob", "varve-backup").findValue("args"))
-        .map(JsonNode::asText)
-        .endsWith("--local", "--s3-credentials=web-identity");
-    assertThat(all.named("Job", "varve-restore").findValue("args"))
-        .map(JsonNode::asText)
-        .endsWith("--s3-credentials=web-identity")
-        .doesNotContain("--local");
+    Manifest all = withFlags(String.join(",", flags), "--pause-timers");
+
+    assertThat(shared).anyMatch(word -> word.startsWith("--key-file")).isNotEqualTo(flags);
+    assertThat(arguments(all.named("CronJob", "varve-backup")))
+        .endsWith(flags.toArray(String[]::new));
+    assertThat(String.join(" ", arguments(all.named("Job", "varve-restore"))))
+        .isEqualTo(
+            "restore s3://b/p --config /dev/null %s --pause-timers", String.join(" ", shared));
+  }
+
+  /** The command line rejects a repeated flag, and any flag after {@code --}. */
+  @Test
+  void restoreFlagsReplaceThoseOfTheBackup() throws Exception {
+    Manifest all =
+        withFlags("--s3-addressing,host,--s3-credentials=container,--", "--s3-addressing=path");
+
+    assertThat(arguments(all.named("Job", "varve-restore")))
+        .endsWith("/dev/null", "--s3-credentials=container", "--s3-addressing=path");
+  }
+
+  private static List<OptionSpec> options(Object... annotated) {
+    return Stream.of(annotated)
+        .flatMap(one -> CommandSpec.forAnnotatedObject(one).options().stream())
+        .toList();
+  }
+
+  private static Manifest withFlags(String ofBackup, String ofRestore) throws Exception {
+    return chart(
+        "varve",
+        GIVEN
+            + ",backup.target=s3://b/p,restore.from=s3://b/p,backup.flags={%s},restore.flags={%s}"
+                .formatted(ofBackup, ofRestore));
+  }
+
+  private static List<String> arguments(JsonNode job) {
+    return Streams.stream(job.findValue("args")).map(JsonNode::asText).toList();
   }
 
   /** Flattens the objects to one line per value, without tool-specific metadata. */
