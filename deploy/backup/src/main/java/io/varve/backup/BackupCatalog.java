@@ -1,5 +1,7 @@
 package io.varve.backup;
 
+import com.google.common.collect.Streams;
+import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreSummary;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -74,6 +76,11 @@ public final class BackupCatalog {
   /** Returns one log's backups, oldest first. */
   public List<Backup> of(UUID log) {
     return backups.stream().filter(backup -> backup.logIdentity().equals(log)).toList();
+  }
+
+  /** Returns the latest backup of the log that a store belongs to. */
+  public Optional<Backup> latestOf(StoreCopy copy) {
+    return Streams.findLast(of(Ids.of(copy.getLogIdentity())).stream());
   }
 
   /** Returns the most recently written backup. */

@@ -37,7 +37,11 @@ public interface BackupTarget extends AutoCloseable {
    */
   byte[] read(String name) throws IOException;
 
-  /** Creates or replaces a file, which is durable on return. */
+  /**
+   * Creates or replaces a file, which is durable on return.
+   *
+   * @throws TargetFullException if the target says that it is full
+   */
   void write(String name, byte[] content) throws IOException;
 
   /** Deletes files, ignoring missing ones. */

@@ -1,7 +1,6 @@
 package io.varve.backup;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Streams;
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
@@ -75,6 +74,10 @@ public final class BackupWriter {
           files.add(described(file, copy(store, file, chunks, onBytes)));
         }
       }
+      // A deletion that could not write its lease may have removed a chunk since the first listing.
+      if (!files.stream().allMatch(new HeldChunks(target)::hasAllOf)) {
+        throw new IOException("a file was deleted while this backup was written; run it again");
+      }
       mark.requireKept();
       target.write(Backups.manifest(backup.name()), new Manifest(backup, files).write());
       return new Written(backup, chunks.written());
@@ -131,8 +134,7 @@ public final class BackupWriter {
   private Map<BackupFile, BackupFile> known(StoreCopy copy, BackupCatalog before)
       throws IOException {
     Optional<Backup> last =
-        Streams.findLast(before.of(Ids.of(copy.getLogIdentity())).stream())
-            .filter(backup -> backup.node().equals(copy.getNodeId()));
+        before.latestOf(copy).filter(backup -> backup.node().equals(copy.getNodeId()));
     Map<BackupFile, BackupFile> known = new HashMap<>();
     try {
       for (BackupFile file :

@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class Deletion {
    */
   public record Deleted(List<String> backups, long bytes) {}
 
-  /** Selects the backups to delete. Called while the deletion lease blocks new backups. */
+  /** Selects the backups to delete. Called only if no backup is in progress. */
   @FunctionalInterface
   public interface Choice {
     /** Returns the names of the backups to delete. */
@@ -28,27 +29,30 @@ public final class Deletion {
   }
 
   /**
-   * Deletes the chosen backups, then all chunks that no backup of any log references.
+   * Deletes the chosen backups, then all chunks that no backup of any log references. Works on a
+   * target that is too full for any write.
    *
    * @return the result, or empty if nothing was deleted because a backup is in progress
    * @throws IOException also if a remaining manifest is invalid or inaccessible, so that its chunks
    *     are unknown; backups may have been deleted, but no chunks
    */
   public static Optional<Deleted> run(BackupTarget target, Choice choice) throws IOException {
-    Optional<TargetLease> mark = TargetLease.deleting(target);
-    if (mark.isEmpty()) {
-      return Optional.empty();
-    }
-    try (TargetLease lease = mark.get()) {
-      return Optional.of(run(target, choice, lease));
+    return run(target, choice, InstantSource.system());
+  }
+
+  static Optional<Deleted> run(BackupTarget target, Choice choice, InstantSource clock)
+      throws IOException {
+    try (DeletionGuard guard = new DeletionGuard(target, clock)) {
+      return guard.acquire() ? Optional.of(delete(target, choice, guard)) : Optional.empty();
     }
   }
 
-  static Deleted run(BackupTarget target, Choice choice, TargetLease lease) throws IOException {
+  private static Deleted delete(BackupTarget target, Choice choice, DeletionGuard guard)
+      throws IOException {
     List<String> chosen = choice.of(new Backups(target));
     target.delete(chosen.stream().map(Backups::manifest).toList());
     try {
-      return new Deleted(chosen, deleteUnusedFiles(target, lease));
+      return new Deleted(chosen, deleteUnusedFiles(target, guard));
     } catch (IOException e) {
       if (chosen.isEmpty()) {
         throw e;
@@ -59,24 +63,31 @@ public final class Deletion {
   }
 
   /** Returns the bytes freed. */
-  private static long deleteUnusedFiles(BackupTarget target, TargetLease lease) throws IOException {
+  private static long deleteUnusedFiles(BackupTarget target, DeletionGuard guard)
+      throws IOException {
     Set<String> used = usedChunks(new Backups(target));
     List<BackupTarget.Item> unused = new ArrayList<>(target.list(DirectoryTarget.PARTIAL));
     target.list(Backups.CHUNKS).stream()
         .filter(chunk -> !used.contains(chunk.name()))
         .forEach(unused::add);
-    lease.requireKept();
+    requireGuarded(guard, "");
     for (BackupTarget.Item file : unused) {
       target.delete(List.of(file.name()));
-      // After a long pause, a newer backup may have reused these chunks.
-      if (lease.mayHaveLapsed()) {
-        throw new IOException(
-            "the deletion stopped, because its lease lapsed. A backup made meanwhile may lack "
-                + file.name()
-                + ": take a new one");
-      }
+      requireGuarded(
+          guard, ". A backup made meanwhile may lack " + file.name() + ": take a new one");
     }
     return unused.stream().mapToLong(BackupTarget.Item::bytes).sum();
+  }
+
+  private static void requireGuarded(DeletionGuard guard, String consequence) throws IOException {
+    Optional<String> breach = guard.breach();
+    if (breach.isPresent()) {
+      throw new IOException(
+          "the deletion stopped, because "
+              + breach.get()
+              + consequence
+              + ". To finish the deletion, run 'varve backup delete' with --unused");
+    }
   }
 
   private static Set<String> usedChunks(Backups backups) throws IOException {

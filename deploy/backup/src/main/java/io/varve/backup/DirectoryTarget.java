@@ -85,13 +85,17 @@ final class DirectoryTarget implements BackupTarget {
     // A deletion empties PARTIAL, and only leases can be written while it runs.
     Path staging = name.contains(TargetLease.MARKS + "/") ? folder : root.resolve(PARTIAL);
     Path partial = staging.resolve(UUID.randomUUID().toString());
-    PrivateFiles.createDirectory(root);
-    Files.createDirectories(folder);
-    Files.createDirectories(staging);
     try {
-      DurableFiles.replace(target, partial, content);
-    } finally {
-      Files.deleteIfExists(partial);
+      PrivateFiles.createDirectory(root);
+      Files.createDirectories(folder);
+      Files.createDirectories(staging);
+      try {
+        DurableFiles.replace(target, partial, content);
+      } finally {
+        Files.deleteIfExists(partial);
+      }
+    } catch (IOException e) {
+      throw TargetFullException.classify(e);
     }
   }
 

@@ -27,7 +27,8 @@ public record Retention(int newest, Optional<Duration> age) {
   /**
    * Deletes the log's expired backups through {@link Deletion#run}.
    *
-   * @param made the backup just taken, which supplies the log and the current time
+   * @param made the backup just taken, or the latest if the next does not fit. It supplies the log
+   *     and the current time
    * @throws BrokenBackupException if a manifest is invalid
    */
   public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made) throws IOException {

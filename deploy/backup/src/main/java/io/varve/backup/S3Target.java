@@ -107,10 +107,11 @@ final class S3Target implements BackupTarget {
           put -> encryption.addTo(put.bucket(bucket).key(prefix + name).contentMD5(md5(content))),
           body);
     } catch (SdkException e) {
-      if (errorCode(e).equals(ACCESS_DENIED)) {
-        throw new IOException(failed(e).getMessage() + "; " + encryption.advice(), e);
+      IOException failure = TargetFullException.classify(failed(e));
+      if (errorCode(e).equals(ACCESS_DENIED) && !(failure instanceof TargetFullException)) {
+        throw new IOException(failure.getMessage() + "; " + encryption.advice(), e);
       }
-      throw failed(e);
+      throw failure;
     }
   }
 

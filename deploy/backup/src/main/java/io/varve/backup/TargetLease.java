@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -82,22 +81,33 @@ public final class TargetLease implements AutoCloseable {
   public static void awaitDeletions(BackupTarget target, Runnable onWait)
       throws IOException, InterruptedException {
     if (target.list(MARKS).stream().anyMatch(mark -> mark.name().startsWith(DELETES))) {
-      writing(target, onWait).close();
+      try {
+        writing(target, onWait).close();
+      } catch (TargetFullException e) {
+        // The backup's own lease waits again, or reports this.
+      }
     }
   }
 
-  /** Acquires a deletion lease, or returns empty if a backup is in progress. */
-  static Optional<TargetLease> deleting(BackupTarget target) throws IOException {
-    TargetLease mark = new TargetLease(target, DELETES, InstantSource.system());
-    boolean free = false;
-    try {
-      free = mark.others(WRITES).isEmpty();
-      return free ? Optional.of(mark) : Optional.empty();
-    } finally {
-      if (!free) {
-        mark.close();
-      }
-    }
+  /** Writes a deletion lease. It protects the deletion unless it {@link #seesBackup()}. */
+  static TargetLease deleting(BackupTarget target, InstantSource clock) throws IOException {
+    return new TargetLease(target, DELETES, clock);
+  }
+
+  /** Whether a backup holds a lease that is unexpired by the target's clock. */
+  boolean seesBackup() throws IOException {
+    return !others(WRITES).isEmpty();
+  }
+
+  /**
+   * Like {@link #seesBackup()}, for a process that has no lease to read the target's clock from.
+   */
+  static boolean seesBackup(BackupTarget target, Instant now) throws IOException {
+    return target.list(MARKS).stream().anyMatch(mark -> isHeld(mark, WRITES, now));
+  }
+
+  private static boolean isHeld(BackupTarget.Item mark, String kind, Instant now) {
+    return mark.name().startsWith(kind) && mark.modified().isAfter(now.minus(LIFE));
   }
 
   /** Returns the other leases of this kind that are unexpired by the target's clock. */
@@ -111,8 +121,7 @@ public final class TargetLease implements AutoCloseable {
                 () -> new IOException(target + " does not list a file that was just written to it"))
             .modified();
     return marks.stream()
-        .filter(mark -> mark.name().startsWith(kind) && !mark.name().equals(name))
-        .filter(mark -> mark.modified().isAfter(now.minus(LIFE)))
+        .filter(mark -> isHeld(mark, kind, now) && !mark.name().equals(name))
         .toList();
   }
 

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -105,7 +106,7 @@ class EncryptionTest {
 
   @Test
   void leaseNeedsNoDiskSpace() throws Exception {
-    try (TargetLease lease = TargetLease.deleting(open(keys)).orElseThrow()) {
+    try (TargetLease lease = TargetLease.deleting(open(keys), InstantSource.system())) {
       lease.renew();
 
       assertThat(storage.list("encrypted-marks"))

@@ -172,7 +172,7 @@ class RetentionTest {
 
   @Test
   void backupWaitsForDeletionLeaseUnlessExpired() throws Exception {
-    TargetLease deleting = TargetLease.deleting(target).orElseThrow();
+    TargetLease deleting = TargetLease.deleting(target, InstantSource.system());
     CompletableFuture<TargetLease> writing =
         CompletableFuture.supplyAsync(
             () -> {
@@ -261,10 +261,8 @@ class RetentionTest {
     InstantSource pausesAfterFirst =
         () -> Files.exists(first) ? BEGIN : BEGIN.plus(Duration.ofHours(1));
 
-    try (TargetLease lease = new TargetLease(target, "marks/deletes-", pausesAfterFirst)) {
-      assertThatThrownBy(() -> Deletion.run(target, all -> List.of(backup.name()), lease))
-          .hasMessageContaining("may lack " + chunks.get(0).name());
-    }
+    assertThatThrownBy(() -> Deletion.run(target, all -> List.of(backup.name()), pausesAfterFirst))
+        .hasMessageContaining("may lack " + chunks.get(0).name());
 
     assertThat(target.list("files")).isNotEmpty().hasSize(chunks.size() - 1);
   }

@@ -14,6 +14,7 @@ import io.varve.backup.Deletion;
 import io.varve.backup.NodeStore;
 import io.varve.backup.Retention;
 import io.varve.backup.StoppedNodeStore;
+import io.varve.backup.TargetFullException;
 import io.varve.backup.TargetLease;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
@@ -42,6 +43,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -121,6 +123,11 @@ public final class BackupCommand extends ClientCommand {
   private final GlobalOptions globals;
   private final Console console;
 
+  /** The latest earlier backup of the log being copied; empty if the copy is partial. */
+  private Optional<Backup> latest = Optional.empty();
+
+  private final List<String> pruned = new ArrayList<>();
+
   public BackupCommand(GlobalOptions globals, Console console) {
     super(globals, console);
     this.globals = globals;
@@ -148,36 +155,67 @@ public final class BackupCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
     try (BackupTarget target = at.open(console)) {
-      // List first, so that an unusable target fails before it puts load on the cluster.
-      BackupCatalog before =
-          new Backups(target)
-              .list(
-                  broken -> {
-                    if (broken instanceof BrokenBackupException.MissingKey) {
-                      throw CommandException.refused("no backup was made: " + broken.getMessage());
-                    }
-                    output.remark("varve: " + broken.getMessage());
-                  });
-      if (at.isEncrypted() && before.all().isEmpty()) {
-        output.remark(
-            "Warning: this starts an encrypted target. A restore from a former target misses later"
-                + " erasures and revocations, so delete it once you no longer need its backups.");
-      }
-      // Before the copy begins, because the node would discard it as idle.
-      TargetLease.awaitDeletions(
-          target,
-          () ->
-              output.remark(
-                  "varve: waiting for a deletion in the target; if it was killed, for up to ten minutes"));
-      if (data == null) {
-        return backUpAnyNode(client, target, before, output);
-      }
-      Instant taken = Instant.now();
-      try (CopiedStore store = stopped(data)) {
-        return back(store, target, before, taken, output);
+      try {
+        return backUp(client, target, output);
+      } catch (TargetFullException full) {
+        if (!makeSpace(target, full, output)) {
+          throw full;
+        }
+        return backUp(client, target, output);
       }
     } catch (IOException e) {
       throw at.failed(e);
+    }
+  }
+
+  /**
+   * Prunes as if the log's latest backup had just been taken, so that failing backups never age out
+   * the existing ones. Returns whether that freed any space.
+   */
+  private boolean makeSpace(BackupTarget target, TargetFullException full, Output output)
+      throws IOException {
+    if (latest.isEmpty() || (keep == null && keepDays == null)) {
+      return false;
+    }
+    output.remark("varve: the target is full, so it is pruned first: " + full.getMessage());
+    Optional<Deletion.Deleted> freed = deleteOld(target, latest.get(), output);
+    freed.ifPresent(
+        some ->
+            output.remark(
+                "varve: deleted %d older; %s freed"
+                    .formatted(some.backups().size(), Sizes.text(some.bytes()))));
+    return freed.filter(some -> some.bytes() > 0 || !some.backups().isEmpty()).isPresent();
+  }
+
+  private ExitCode backUp(VarveClient client, BackupTarget target, Output output)
+      throws IOException, InterruptedException {
+    // List first, so that an unusable target fails before it puts load on the cluster.
+    BackupCatalog before =
+        new Backups(target)
+            .list(
+                broken -> {
+                  if (broken instanceof BrokenBackupException.MissingKey) {
+                    throw CommandException.refused("no backup was made: " + broken.getMessage());
+                  }
+                  output.remark("varve: " + broken.getMessage());
+                });
+    if (at.isEncrypted() && before.all().isEmpty()) {
+      output.remark(
+          "Warning: this starts an encrypted target. A restore from a former target misses later"
+              + " erasures and revocations, so delete it once you no longer need its backups.");
+    }
+    // Before the copy begins, because the node would discard it as idle.
+    TargetLease.awaitDeletions(
+        target,
+        () ->
+            output.remark(
+                "varve: waiting for a deletion in the target; if it was killed, for up to ten minutes"));
+    if (data == null) {
+      return backUpAnyNode(client, target, before, output);
+    }
+    Instant taken = Instant.now();
+    try (CopiedStore store = stopped(data)) {
+      return back(store, target, before, taken, output);
     }
   }
 
@@ -235,6 +273,8 @@ public final class BackupCommand extends ClientCommand {
       CopiedStore store, BackupTarget target, BackupCatalog before, Instant taken, Output output)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
+    boolean whole = copy.getLacks().isEmpty();
+    latest = whole ? before.latestOf(copy) : Optional.empty();
     long bytes = copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
     ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
     BackupWriter.Written written;
@@ -251,12 +291,12 @@ public final class BackupCommand extends ClientCommand {
     if (store instanceof NodeStore running && !copy.getSalvaged()) {
       note(running, written.backup(), output);
     }
-    boolean whole = copy.getLacks().isEmpty();
-    Optional<Deletion.Deleted> deleted = Optional.empty();
     try {
-      deleted = whole ? deleteOld(target, written.backup(), output) : deleted;
+      if (whole) {
+        deleteOld(target, written.backup(), output);
+      }
     } finally {
-      report(written, copy.getLacks(), deleted, progress.seconds(), output);
+      report(written, copy.getLacks(), pruned, progress.seconds(), output);
     }
     return whole ? ExitCode.DONE : ExitCode.REFUSED;
   }
@@ -321,6 +361,7 @@ public final class BackupCommand extends ClientCommand {
     Retention retention =
         new Retention(keep == null ? 1 : keep, Optional.ofNullable(keepDays).map(Duration::ofDays));
     Optional<Deletion.Deleted> deleted = retention.apply(target, backup);
+    deleted.ifPresent(some -> pruned.addAll(some.backups()));
     if (deleted.isEmpty()) {
       output.remark(
           "varve: nothing was deleted, since another backup is being written, or was interrupted in the last ten minutes");
@@ -331,11 +372,10 @@ public final class BackupCommand extends ClientCommand {
   private static void report(
       BackupWriter.Written written,
       String lacks,
-      Optional<Deletion.Deleted> deleted,
+      List<String> gone,
       double seconds,
       Output output) {
     Backup backup = written.backup();
-    List<String> gone = deleted.map(Deletion.Deleted::backups).orElse(List.of());
     output.result(
         out -> {
           out.writeStringField("outcome", lacks.isEmpty() ? "complete" : "partial");

@@ -1,5 +1,6 @@
 package io.varve.cli.backup;
 
+import com.google.common.primitives.Booleans;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
@@ -49,6 +50,12 @@ public final class BackupDeleteCommand implements Callable<Integer> {
       description = "Backup to delete, even if its manifest is damaged.")
   private @Nullable String name;
 
+  @Option(
+      names = "--unused",
+      description =
+          "Delete no backup, only the files that failed backups and interrupted deletions left.")
+  private boolean unused;
+
   private final GlobalOptions globals;
   private final Console console;
 
@@ -59,15 +66,17 @@ public final class BackupDeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if ((log == null) == (name == null)) {
-      throw new UsageException("give either --log or --backup");
+    if (Booleans.countTrue(log != null, name != null, unused) != 1) {
+      throw new UsageException("give either --log or --backup, or --unused");
     }
     Output output = new Output(console, globals.json());
     try (BackupTarget target = at.open(console)) {
       Deletion.Deleted deleted =
-          Deletion.run(target, this::choose)
+          Deletion.run(target, unused ? backups -> List.of() : this::choose)
               .orElseThrow(
-                  () -> CommandException.refused("a backup is being written; nothing was deleted"));
+                  () ->
+                      CommandException.refused(
+                          "a backup is being written, or was interrupted in the last ten minutes; nothing was deleted"));
       output.result(
           out -> {
             out.writeStringField("outcome", "deleted");
@@ -79,7 +88,7 @@ public final class BackupDeleteCommand implements Callable<Integer> {
             out.writeNumberField("freedBytes", deleted.bytes());
           },
           "deleted "
-              + String.join(", ", deleted.backups())
+              + (unused ? "the unused files" : String.join(", ", deleted.backups()))
               + "; "
               + Sizes.text(deleted.bytes())
               + " freed");

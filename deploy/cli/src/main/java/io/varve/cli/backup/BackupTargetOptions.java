@@ -9,6 +9,7 @@ import io.varve.backup.S3Options;
 import io.varve.backup.S3Options.Addressing;
 import io.varve.backup.S3Options.Credentials;
 import io.varve.backup.TargetEncryption;
+import io.varve.backup.TargetFullException;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.FileProblems;
@@ -164,8 +165,11 @@ final class BackupTargetOptions {
     return CommandException.refused("cannot use " + name + ": " + e.getMessage() + reason(e));
   }
 
-  /** The messages of these exceptions are only a path. */
+  /** Adds what the message lacks, which for some exceptions is only a path. */
   private static String reason(IOException e) {
+    if (e instanceof TargetFullException) {
+      return ". The target is full: free space with 'varve backup delete', or keep fewer backups";
+    }
     for (Throwable cause : Throwables.getCausalChain(e)) {
       if (cause instanceof AccessDeniedException) {
         return ": permission denied";

@@ -54,6 +54,9 @@ final class MockAws implements AutoCloseable {
   /** The bucket's policy: a write must have signed exactly these encryption headers. */
   volatile Map<String, String> requiredEncryption = Map.of();
 
+  /** The bucket refuses every write while it holds more than this many bytes. */
+  volatile long quota = Long.MAX_VALUE;
+
   private final HttpServer server;
 
   MockAws() throws IOException {
@@ -68,6 +71,20 @@ final class MockAws implements AutoCloseable {
 
   String url() {
     return "http://127.0.0.1:" + port();
+  }
+
+  Map<String, String> environment() {
+    return Map.of(
+        "AWS_ACCESS_KEY_ID",
+        "a-key",
+        "AWS_SECRET_ACCESS_KEY",
+        "a-secret",
+        "AWS_ENDPOINT_URL",
+        url());
+  }
+
+  long used() {
+    return objects.values().stream().mapToLong(content -> content.length).sum();
   }
 
   private void handle(HttpExchange call) throws IOException {
@@ -125,6 +142,10 @@ final class MockAws implements AutoCloseable {
             .collect(Collectors.toMap(name -> name, headers::getFirst));
     if (!encryption.equals(requiredEncryption)) {
       error(call, 403, "AccessDenied");
+      return;
+    }
+    if (used() > quota) {
+      error(call, 403, "QuotaExceeded");
       return;
     }
     objects.put(key, body);

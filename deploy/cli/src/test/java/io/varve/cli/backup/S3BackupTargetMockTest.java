@@ -41,11 +41,7 @@ class S3BackupTargetMockTest {
   @BeforeEach
   void start(Cli unconfigured) throws IOException {
     aws = new MockAws();
-    cli =
-        unconfigured
-            .with("AWS_ACCESS_KEY_ID", "a-key")
-            .with("AWS_SECRET_ACCESS_KEY", "a-secret")
-            .with("AWS_ENDPOINT_URL", aws.url());
+    cli = unconfigured.with(aws.environment());
   }
 
   @AfterEach
