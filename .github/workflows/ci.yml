@@ -63,3 +63,28 @@ jobs:
             **/target/test-logs
             **/target/surefire-reports
             **/target/screenshots
+
+  # Not in a container, because kind's machines are containers of the runner's own engine.
+  kubernetes:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      # Each of five machines stores two images.
+      - name: Free disk space
+        run: sudo rm -rf /usr/local/lib/android
+      - uses: actions/cache@v4
+        with:
+          path: ~/.m2/repository
+          key: kubernetes-${{ hashFiles('**/pom.xml') }}
+      - run: .ci/run kubernetes
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-kubernetes
+          path: |
+            **/target/test-logs
+            **/target/surefire-reports
