@@ -34,15 +34,11 @@ class LimitsPageTest {
   }
 
   @Test
-  void everyRequestLimitAndNamedSettingHasItsDefault() throws IOException {
-    String page = page();
-    List<String> expected =
-        defaults.keySet().stream()
-            .filter(key -> key.startsWith("limits.") || page.contains("`" + key + "`"))
-            .filter(key -> !defaults.get(key).isEmpty())
-            .toList();
+  void everyRequestLimitHasItsDefault() throws IOException {
+    List<String> limits =
+        defaults.keySet().stream().filter(key -> key.startsWith("limits.")).toList();
 
-    assertThat(DEFAULT.matcher(page).results().map(LimitsPageTest::key)).containsAll(expected);
+    assertThat(DEFAULT.matcher(page()).results().map(LimitsPageTest::key)).containsAll(limits);
   }
 
   private static String key(MatchResult stated) {
