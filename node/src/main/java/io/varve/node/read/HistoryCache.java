@@ -137,7 +137,7 @@ final class HistoryCache {
     return new History.Epoch(reader.gone().erased(), indexDrops(filter, reader));
   }
 
-  private static long indexDrops(Filter filter, LogReader reader) {
+  static long indexDrops(Filter filter, LogReader reader) {
     return FieldFilters.hasFields(filter) ? reader.indexes().drops() : 0;
   }
 

@@ -6,6 +6,7 @@ import io.varve.node.wire.Events;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.RemovalCounts;
 import io.varve.sources.FieldFilters;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FieldIndex;
@@ -85,8 +86,14 @@ final class ReadPages {
   Optional<ReadResponse> next(CursorSlot slot) {
     boolean first = !begun;
     List<ByteString> events = new ArrayList<>();
+    RemovalCounts before = first ? removals() : null;
     if (slot.get() == null) {
       start(slot, events);
+    }
+    ReadResponse.Builder response = ReadResponse.newBuilder();
+    // Only counts that are the same on both sides of the snapshot describe it.
+    if (before != null && before.equals(removals())) {
+      response.setRemovals(before);
     }
     begun = true;
     EventCursor cursor = slot.get();
@@ -96,12 +103,29 @@ final class ReadPages {
       return Optional.empty();
     }
     return Optional.of(
-        ReadResponse.newBuilder()
+        response
             .setLogIdentity(log.identity().get())
             .setHead(head)
             .setLookedAt(skipped ? lookedAt : 0)
             .setUnknownFields(Events.encodedAsField(ReadResponse.EVENTS_FIELD_NUMBER, events))
             .build());
+  }
+
+  /** The counts by which a client validates a state that it has folded; null if it cannot. */
+  private @Nullable RemovalCounts removals() {
+    if (filter == null
+        || !range.sendsGapMarkers()
+        || range.selection() instanceof Selection.OneSource) {
+      return null;
+    }
+    RemovalTotals gone = reader.gone();
+    // System records expire all the time, and must not outdate every filter's state.
+    boolean mayHaveMatched = gone.expired() > 0 && reader.newestExpired(filter) > 0;
+    return RemovalCounts.newBuilder()
+        .setErased(gone.erased())
+        .setExpired(mayHaveMatched ? gone.expired() : 0)
+        .setDroppedIndexes(HistoryCache.indexDrops(filter, reader))
+        .build();
   }
 
   /**

@@ -6,11 +6,14 @@ import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.internal.transport.NodeWatch;
+import io.varve.proto.v1.RemovalCounts;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A blocking iterator over a read. */
-final class DefaultEventStream extends SingleUseIterable<Event> implements EventStream {
+final class DefaultEventStream extends SingleUseIterable<Event>
+    implements EventStream, ReportsRemovals {
 
   private final ReadCall call;
   private final BlockingItems items;
@@ -95,6 +98,11 @@ final class DefaultEventStream extends SingleUseIterable<Event> implements Event
   public long head() {
     items.requireMayWait();
     return BlockingWait.await(call.head(), deadlineNanos);
+  }
+
+  @Override
+  public Optional<RemovalCounts> removals() {
+    return call.removals();
   }
 
   private void requireOpen() {

@@ -11,9 +11,11 @@ import io.varve.client.internal.transport.TaskThread;
 import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.RemovalCounts;
 import io.varve.proto.v1.SmallRead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,6 +38,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
   private long lastPosition = NONE;
   private long lastVersion = NONE;
   private long received;
+  private Optional<RemovalCounts> removals = Optional.empty();
 
   /** Counts responses that report scan progress, with or without matches. */
   private long progress;
@@ -67,6 +70,11 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
   /** The head that bounds the read, once known. */
   CompletableFuture<Long> head() {
     return headFuture;
+  }
+
+  /** What the first response has reported. */
+  synchronized Optional<RemovalCounts> removals() {
+    return removals;
   }
 
   /**
@@ -148,6 +156,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
     log.learn(response.getLogIdentity(), response.getHead());
     if (head == NONE) {
       head = response.getHead();
+      removals = response.hasRemovals() ? Optional.of(response.getRemovals()) : Optional.empty();
       headFuture.complete(head);
     }
     List<Event> events = message.events();
