@@ -58,6 +58,7 @@
     <h2.version>2.4.240</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson-3.version>3.2.2</jackson-3.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -597,7 +598,7 @@
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-xml</artifactId>
-        <version>3.2.2</version>
+        <version>${jackson-3.version}</version>
       </dependency>
 
       <!-- Pins that make the versions above converge. -->

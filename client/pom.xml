@@ -81,6 +81,13 @@
       <artifactId>varve-node</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For events with Jackson 3's annotations, which the client refuses. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Tests of transactional checkpoints run against real databases. -->
     <dependency>
       <groupId>com.h2database</groupId>

@@ -1,9 +1,7 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.commands.EventSourceId;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.util.Collection;
@@ -13,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,26 +18,6 @@ import org.jspecify.annotations.Nullable;
  * classes lack it, and numbers in a {@code Map<String, Object>} may change type.
  */
 final class RoundTripCheck {
-
-  /** Whether a class has Jackson annotations, which may drop data on purpose. */
-  private static final ClassValue<Boolean> ANNOTATED =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-              .flatMap(
-                  at ->
-                      Stream.of(
-                          new AnnotatedElement[] {at},
-                          at.getDeclaredFields(),
-                          at.getDeclaredMethods()))
-              .flatMap(Stream::of)
-              .flatMap(element -> Stream.of(element.getAnnotations()))
-              .anyMatch(
-                  annotation ->
-                      annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class));
-        }
-      };
 
   private RoundTripCheck() {}
 
@@ -96,10 +73,11 @@ final class RoundTripCheck {
   }
 
   private static Optional<String> ofFields(Object written, Object read) {
-    if (!ANNOTATED.get(written.getClass())) {
-      for (Field field : InstanceFields.of(written.getClass())) {
-        Optional<String> found =
-            difference(InstanceFields.value(field, written), InstanceFields.value(field, read));
+    for (ComparedFields.Compared compared : ComparedFields.of(written.getClass())) {
+      Field field = compared.field();
+      Object value = InstanceFields.value(field, read);
+      if (!(compared.mayBeOmitted() && InstanceFields.isAbsent(value))) {
+        Optional<String> found = difference(InstanceFields.value(field, written), value);
         if (found.isPresent()) {
           return Optional.of("." + field.getName() + found.get());
         }
