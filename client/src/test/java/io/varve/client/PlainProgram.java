@@ -6,6 +6,7 @@ import io.varve.client.commands.Command;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Key;
 import io.varve.client.commands.Rejection;
@@ -99,9 +100,31 @@ final class PlainProgram {
   }
 
   @Command
-  record WithAnotherId(String room, EventSourceId guest) {
+  record OrderingStock(EventSourceId order, String sku) {
     Moved handle(Decision decision) {
-      return new WithoutKey(room).handle(decision);
+      return new WithoutKey(sku).handle(decision);
+    }
+  }
+
+  @EventType("Renamed")
+  record RenamedV1(String name) {}
+
+  @EventType(value = "Renamed", generation = 2)
+  record Renamed(@EventTag String name) {}
+
+  @Command
+  record WithOldGeneration(EventSourceId person) {
+    RenamedV1 handle(Decision decision) {
+      decision.events(person).forEach(event -> event.as(RenamedV1.class));
+      decision.events(Filter.tags("name:ann"));
+      return new RenamedV1("ann");
+    }
+  }
+
+  @Command
+  record PastItsDecision(EventSourceId account) {
+    Moved handle(Aggregates<Integer> counts) {
+      return new Moved(counts.load(account.value()).state());
     }
   }
 
@@ -162,7 +185,7 @@ final class PlainProgram {
               new WithWrongFilters(),
               new Overtaken("a", client),
               new WithoutPrefix("7"),
-              new WithAnotherId("room", EventSourceId.of("guest")),
+              new OrderingStock(EventSourceId.of("order/1"), "stock/pie"),
               new WithIgnoredKey("room", EventSourceId.of("guest")),
               new WithSharedState(EventSourceId.random()),
               new WithSharedState(EventSourceId.random()),
@@ -175,6 +198,19 @@ final class PlainProgram {
       Aggregates.of(
               client, EventTypes.of(Declined.class), Aggregate.of(0, (count, event) -> count + 1))
           .update("declined", count -> List.of(new Declined()));
+      Commands.builder(client)
+          .collaborators(
+              Aggregates.of(
+                  client, EventTypes.of(Moved.class), Aggregate.of(0, (n, event) -> n + 1)))
+          .build()
+          .run(new PastItsDecision(EventSourceId.of("b")));
+      EventTypes generations =
+          EventTypes.builder()
+              .upcast(RenamedV1.class, Renamed.class, old -> new Renamed(old.name()))
+              .build();
+      Commands upcasting = Commands.builder(client).eventTypes(generations).build();
+      upcasting.run(new WithOldGeneration(EventSourceId.of("c")));
+      upcasting.run(new WithOldGeneration(EventSourceId.of("c")));
       var failing =
           Projection.builder("failing", store)
               .filter(Filter.types("Declined"))

@@ -7,8 +7,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Folds the events of one source into a state. Implementations must be deterministic and
- * thread-safe, and change nothing but the state.
+ * Folds the events of a source or filter into a state. Define one with {@link #of(Class, Supplier,
+ * BiFunction)}. Implementations must be deterministic and thread-safe, and change nothing but the
+ * state.
  *
  * @param <S> the state type; immutable, because callers share cached instances, unless {@link
  *     #mutatesState}
@@ -102,6 +103,29 @@ public interface Aggregate<S> {
         return true;
       }
     };
+  }
+
+  /**
+   * Defines a state by its events' type, its initial value and its fold.
+   *
+   * <pre>{@code
+   * static final Aggregate<Account> FOLD =
+   *     Aggregate.of(AccountEvent.class, () -> new Account(0), Account::apply);
+   * }</pre>
+   *
+   * <p>A load registers the type's classes, and skips registered events of other types. It throws
+   * {@link io.varve.client.serialization.NewerEventException} at a type that is neither registered
+   * nor {@linkplain io.varve.client.serialization.EventTypes#ignoring ignored}, and {@link
+   * IllegalArgumentException} if {@code events} includes a class that is upcast, which the fold
+   * would never get.
+   *
+   * @param events an event class, a sealed type, or another supertype of registered classes
+   * @param initial creates the state without events
+   * @param apply returns the state after an event; never null
+   */
+  static <S, E> TypedAggregate<S> of(
+      Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> apply) {
+    return new TypedAggregate<>(events, initial, apply);
   }
 
   /** Creates an aggregate from an immutable initial state, and a fold that returns new states. */

@@ -13,6 +13,11 @@ import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.UpdateDecider.Decided;
 import io.varve.client.commands.RejectedException;
+import io.varve.client.internal.aggregates.ActiveDecision;
+import io.varve.client.internal.aggregates.LoaderOwner;
+import io.varve.client.internal.aggregates.MutationGuard;
+import io.varve.client.internal.aggregates.StateCache;
+import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.retry.DecisionRetry;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -34,7 +39,7 @@ import java.util.function.Function;
  *
  * @param <S> the state type
  */
-public final class Aggregates<S> {
+public final class Aggregates<S> extends LoaderOwner<S> {
 
   private final VarveClient client;
   private final RetryPolicy retry;
@@ -42,30 +47,13 @@ public final class Aggregates<S> {
   private final UpdateDecider<S> decider;
   private final StateLoader<S> states;
 
-  private Aggregates(Builder<S> builder) {
-    this.client = builder.client;
-    this.retry = builder.retry;
-    this.guard = new MutationGuard<>(builder.aggregate);
-    EventFold<S> fold =
-        new EventFold<>(builder.aggregate, guard, builder.codec, builder.deferUnknownTypes);
-    this.decider = new UpdateDecider<>(builder.aggregate, builder.codec, fold, guard);
-    this.states =
-        new StateLoader<>(
-            client,
-            builder.aggregate,
-            fold,
-            guard,
-            new StateCache<>(builder.cacheSize),
-            builder.snapshots.map(store -> store.forLog(client.logName()).orElse(store)),
-            builder.snapshotEvery);
-  }
-
-  private Aggregates(Aggregates<S> shared, String log) {
-    this.client = shared.client.log(log);
-    this.retry = shared.retry;
-    this.guard = shared.guard;
-    this.decider = shared.decider;
-    this.states = shared.states.forLog(client);
+  private Aggregates(StateLoader<S> states, RetryPolicy retry) {
+    super(states);
+    this.client = states.client();
+    this.retry = retry;
+    this.guard = states.guard();
+    this.decider = new UpdateDecider<>(states);
+    this.states = states;
   }
 
   /** Creates an instance for the client's log with the builder's defaults. */
@@ -92,7 +80,9 @@ public final class Aggregates<S> {
    *     SnapshotStore#forLog}
    */
   public Aggregates<S> forLog(String log) {
-    return log.equals(client.logName()) ? this : new Aggregates<>(this, log);
+    return log.equals(client.logName())
+        ? this
+        : new Aggregates<>(states.forLog(client.log(log)), retry);
   }
 
   /** The client of the log that holds the aggregates. */
@@ -101,7 +91,8 @@ public final class Aggregates<S> {
   }
 
   /**
-   * Loads a source's state, including every append acknowledged before this call.
+   * Loads a source's state, including every append acknowledged before this call. Inside a command,
+   * the load of a {@link TypedAggregate} is one of that command's decision.
    *
    * @throws io.varve.client.VarveException if the read fails
    * @throws io.varve.client.serialization.EventSerializationException if an event cannot be
@@ -109,7 +100,13 @@ public final class Aggregates<S> {
    *     wrote it
    */
   public AggregateState<S> load(String source) {
-    return states.caughtUp(Objects.requireNonNull(source, "source")).state();
+    Objects.requireNonNull(source, "source");
+    Optional<ActiveDecision> decision = ActiveDecision.in(client);
+    if (decision.isPresent() && states.aggregate() instanceof TypedAggregate) {
+      return decision.get().join(states, source);
+    }
+    decision.ifPresent(ActiveDecision::bypassed);
+    return states.caughtUp(source).state();
   }
 
   /**
@@ -182,7 +179,7 @@ public final class Aggregates<S> {
       Function<? super S, ? extends Iterable<?>> decide) {
     Objects.requireNonNull(decide, "decide");
     boolean wasMutable = guard.isMutable();
-    Optional<StateCache.Entry<S>> cached = states.cached(source);
+    Optional<StateCache.Entry<S>> cached = states.probablyCurrent(source);
     boolean asked = cached.isEmpty();
     StateCache.Entry<S> entry = cached.orElseGet(() -> states.caughtUp(source));
     DecisionRetry retries = new DecisionRetry(retry);
@@ -266,7 +263,8 @@ public final class Aggregates<S> {
       throw new IllegalArgumentException(
           "the append id " + appendId.id() + " was used for another source");
     }
-    return appended.map(earlier -> new UpdateResult.Updated<>(load(source), earlier, 1));
+    return appended.map(
+        earlier -> new UpdateResult.Updated<>(states.caughtUp(source).state(), earlier, 1));
   }
 
   /** Returns empty if the decision must be repeated on a state read from the log. */
@@ -300,7 +298,7 @@ public final class Aggregates<S> {
     S state = decided.after().apply(appended);
     AggregateState<S> after =
         new AggregateState<>(source, state, appended.version(source), appended.lastPosition());
-    return states.keep(after, before.snapshotVersion()).state();
+    return states.keep(after, before.identity(), before.snapshotVersion()).state();
   }
 
   /**
@@ -313,7 +311,7 @@ public final class Aggregates<S> {
     private final Aggregate<S> aggregate;
     private EventCodec codec;
     private RetryPolicy retry = RetryPolicy.defaults().withMaxAttempts(10);
-    private int cacheSize = 1_000;
+    private int cacheSize = StateLoader.CACHE_SIZE;
     private Optional<SnapshotStore<S>> snapshots = Optional.empty();
     private int snapshotEvery = 100;
     private boolean deferUnknownTypes;
@@ -363,16 +361,24 @@ public final class Aggregates<S> {
      * Leaves a source to a newer release if it has an event whose type is neither registered nor
      * {@linkplain EventTypes#ignoring ignored}: loads and updates throw {@link
      * io.varve.client.serialization.NewerEventException}. By default such events go to {@link
-     * Aggregate#applyUnknown}, so that decisions and snapshots omit them.
+     * Aggregate#applyUnknown}, so that decisions and snapshots omit them. A {@link TypedAggregate}
+     * always defers.
      */
     public Builder<S> deferUnknownTypes() {
       this.deferUnknownTypes = true;
       return this;
     }
 
-    /** Builds the instance. */
+    /**
+     * Builds the instance.
+     *
+     * @throws IllegalArgumentException if a {@link TypedAggregate} contradicts the event types
+     */
     public Aggregates<S> build() {
-      return new Aggregates<>(this);
+      return new Aggregates<>(
+          StateLoader.create(
+              client, aggregate, codec, deferUnknownTypes, cacheSize, snapshots, snapshotEvery),
+          retry);
     }
   }
 }

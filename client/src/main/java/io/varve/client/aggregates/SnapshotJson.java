@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import io.varve.client.internal.aggregates.IncompleteSnapshotException;
 import io.varve.client.serialization.JsonEventSerializer;
 import java.io.IOException;
 import java.util.HashMap;

@@ -6,6 +6,9 @@ import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.commands.RejectedException;
 import io.varve.client.commands.Rejection;
+import io.varve.client.internal.aggregates.EventFold;
+import io.varve.client.internal.aggregates.MutationGuard;
+import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.WarningPerClass;
 import java.time.Instant;
@@ -33,12 +36,11 @@ final class UpdateDecider<S> {
   private final EventFold<S> fold;
   private final MutationGuard<S> guard;
 
-  UpdateDecider(
-      Aggregate<S> aggregate, EventCodec codec, EventFold<S> fold, MutationGuard<S> guard) {
-    this.aggregate = aggregate;
-    this.codec = codec;
-    this.fold = fold;
-    this.guard = guard;
+  UpdateDecider(StateLoader<S> states) {
+    this.aggregate = states.aggregate();
+    this.fold = states.fold();
+    this.codec = fold.codec();
+    this.guard = states.guard();
   }
 
   /**

@@ -8,7 +8,6 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.DecisionMaker.Decided;
-import io.varve.client.retry.DecisionRetry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,7 +23,7 @@ final class AsyncCommandExecution {
   private final BoundaryPosition boundary;
   private final DecisionMaker decisions;
   private final CommandThreads threads;
-  private final RetryPolicy retry;
+  private final Optional<RetryPolicy> retry;
   private final Optional<Reaction> reaction;
 
   AsyncCommandExecution(
@@ -32,7 +31,7 @@ final class AsyncCommandExecution {
       BoundaryPosition boundary,
       DecisionMaker decisions,
       CommandThreads threads,
-      RetryPolicy retry,
+      Optional<RetryPolicy> retry,
       Optional<Reaction> reaction) {
     this.reaction = reaction;
     this.client = client;
@@ -49,9 +48,10 @@ final class AsyncCommandExecution {
     if (joined.isPresent()) {
       return CompletableFuture.completedFuture(joined.get());
     }
-    Tracing.Captured context = client.tracing().capture();
+    Execution execution =
+        new Execution(client.tracing().capture(), model, command, appendId, new Attempts(retry));
     if (appendId.isEmpty()) {
-      return unwrapped(attempt(context, model, command, appendId, new DecisionRetry(retry), 1));
+      return unwrapped(run(execution));
     }
     return unwrapped(
         committed(appendId.get())
@@ -59,54 +59,53 @@ final class AsyncCommandExecution {
                 before ->
                     before
                         .map(CompletableFuture::completedFuture)
-                        .orElseGet(
-                            () ->
-                                attempt(
-                                    context,
-                                    model,
-                                    command,
-                                    appendId,
-                                    new DecisionRetry(retry),
-                                    1))));
+                        .orElseGet(() -> run(execution))));
   }
 
-  private CompletableFuture<CommandResult> attempt(
+  private record Execution(
       Tracing.Captured context,
       CommandModel model,
       Object command,
       Optional<AppendId> appendId,
-      DecisionRetry retries,
-      int attempt) {
+      Attempts attempts) {}
+
+  private CompletableFuture<CommandResult> run(Execution it) {
     return boundary
-        .getAsync(model, attempt > 1)
+        .getAsync(it.model, it.attempts.isRepeated())
         .thenCompose(
             position ->
                 threads.submit(
-                    () -> context.call(() -> decisions.decide(model, command, position))))
+                    () ->
+                        it.context.call(
+                            () -> decisions.decide(it.model, it.command, position, it.attempts))))
         .thenCompose(
-            decided -> {
-              Optional<CommandResult> settled = CommandAppend.settled(decided);
-              if (settled.isPresent()) {
-                return CompletableFuture.completedFuture(settled.get());
+            decided ->
+                CommandAppend.settled(decided)
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> appendOrRepeat(it, decided)));
+  }
+
+  private CompletableFuture<CommandResult> appendOrRepeat(Execution it, Decided decided) {
+    return CompletableFuture.completedFuture(decided)
+        .thenApply(unused -> CommandAppend.request(it.model, decided, it.appendId, reaction))
+        .thenCompose(
+            request ->
+                it.context.call(() -> append(decided, request, it.appendId, it.attempts.number())))
+        .handle(
+            (result, failure) -> {
+              if (failure != null) {
+                return it.attempts.repeatsAfter(unwrap(failure), decided.unit().states())
+                    ? run(it)
+                    : CompletableFuture.<CommandResult>failedFuture(failure);
               }
-              AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
-              return context
-                  .call(() -> append(decided, request, appendId, attempt))
-                  .thenCompose(
-                      result ->
-                          CommandExecution.isTriedAgain(result, retries)
-                              ? later(retries.nextNanos())
-                                  .thenCompose(
-                                      unused ->
-                                          attempt(
-                                              context,
-                                              model,
-                                              command,
-                                              appendId,
-                                              retries,
-                                              attempt + 1))
-                              : CompletableFuture.completedFuture(result));
-            });
+              return switch (it.attempts.after(result, decided.unit().states())) {
+                case RETURN -> CompletableFuture.completedFuture(result);
+                case RUN_NOW -> run(it);
+                case RUN_AFTER_DELAY ->
+                    later(it.attempts.retries().nextNanos()).thenCompose(unused -> run(it));
+              };
+            })
+        .thenCompose(next -> next);
   }
 
   private CompletableFuture<CommandResult> append(

@@ -7,9 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a record as a command. It has one method {@code handle()}, or {@code handle(Decision)},
- * that returns the events to append; {@link Commands} says what it may return, and how the event
- * source is found.
+ * Marks a record as a command. It has one method {@code handle}, which returns an {@link Effect}.
+ * {@link Commands} says what that method may take, and what else it may return.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -70,8 +70,9 @@ final class CommandAppend {
       return new CommandResult.ConcurrencyViolation(
           request.conditions(), conflict.failed(), attempt);
     }
-    return appended(
-        (AppendResult.Appended) answer, request.conditions(), decided.unit().firstSource());
+    AppendResult.Appended appended = (AppendResult.Appended) answer;
+    decided.unit().committed(appended);
+    return appended(appended, request.conditions(), decided.unit().firstSource());
   }
 
   /** The result of an append that committed before, if it did. */

@@ -7,8 +7,8 @@ import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.DecisionMaker.Decided;
-import io.varve.client.retry.DecisionRetry;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Executes commands on the caller's thread: gets the boundary, decides and appends, retrying after
@@ -19,14 +19,14 @@ final class CommandExecution {
   private final VarveClient client;
   private final BoundaryPosition boundary;
   private final DecisionMaker decisions;
-  private final RetryPolicy retry;
+  private final Optional<RetryPolicy> retry;
   private final Optional<Reaction> reaction;
 
   CommandExecution(
       VarveClient client,
       BoundaryPosition boundary,
       DecisionMaker decisions,
-      RetryPolicy retry,
+      Optional<RetryPolicy> retry,
       Optional<Reaction> reaction) {
     this.reaction = reaction;
     this.client = client;
@@ -44,34 +44,37 @@ final class CommandExecution {
     if (before.isPresent()) {
       return before.get();
     }
-    DecisionRetry retries = new DecisionRetry(retry);
-    for (int attempt = 1; ; attempt++) {
-      Decided decided = decisions.decide(model, command, boundary.get(model, attempt > 1));
+    Attempts attempts = new Attempts(retry);
+    while (true) {
+      OptionalLong position = boundary.get(model, attempts.isRepeated());
+      Decided decided = decisions.decide(model, command, position, attempts);
       Optional<CommandResult> settled = CommandAppend.settled(decided);
       if (settled.isPresent()) {
         return settled.get();
       }
-      AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
+      CommandResult result;
       try {
-        CommandResult result =
-            CommandAppend.result(decided, request, client.append(request), attempt);
-        if (!isTriedAgain(result, retries)) {
-          return result;
-        }
+        AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
+        result = CommandAppend.result(decided, request, client.append(request), attempts.number());
       } catch (AppendIdReusedException reused) {
         return appendId.flatMap(this::committed).orElseThrow(() -> reused);
+      } catch (RuntimeException failure) {
+        if (attempts.repeatsAfter(failure, decided.unit().states())) {
+          continue;
+        }
+        throw failure;
       }
-      retries.pause("the command was retried");
+      switch (attempts.after(result, decided.unit().states())) {
+        case RETURN -> {
+          return result;
+        }
+        case RUN_AFTER_DELAY -> attempts.retries().pause("the command was retried");
+        case RUN_NOW -> {}
+      }
     }
   }
 
   private Optional<CommandResult> committed(AppendId appendId) {
     return CommandAppend.committed(client.getAppend(appendId));
-  }
-
-  /** Only concurrency violations are retried. */
-  static boolean isTriedAgain(CommandResult result, DecisionRetry retries) {
-    return result instanceof CommandResult.ConcurrencyViolation violation
-        && retries.mayFollow(violation.attempts());
   }
 }

@@ -60,13 +60,13 @@ final class CommandModel {
   private final boolean streamIdFlagged;
   private final boolean sourceFlagged;
 
-  private final MethodHandle handle; // (Object) Object, or (Object, Object) Object
-  private final boolean takesDecision;
+  private final MethodHandle handle; // (Object, Object[]) Object
+  private final List<Class<?>> parameters;
+  private final boolean returnsEffect;
   private final boolean returnsNothing;
 
   private final boolean providesSource;
   private final boolean createsSource;
-  private final boolean hasAmbiguousSource;
   private final Optional<Component> sourceComponent;
 
   /** The scope, if every label in it is constant. */
@@ -108,19 +108,16 @@ final class CommandModel {
     this.constantStreamId = constantStreamId(streamIdLabel);
     this.streamIdFlagged = streamIdLabel != null && streamIdLabel.concurrency();
     this.createsSource = command.createsSource();
-    List<RecordComponent> components = List.of(type.getRecordComponents());
-    this.hasAmbiguousSource =
-        !CanProvideEventSourceId.class.isAssignableFrom(type)
-            && components.stream().noneMatch(this::isKey)
-            && components.stream().anyMatch(component -> component.getType() == String.class);
     this.sourceFlagged = command.sourceConcurrency();
 
     Method method = handleMethod();
-    this.takesDecision = method.getParameterCount() == 1;
+    this.parameters = List.of(method.getParameterTypes());
+    this.returnsEffect = method.getReturnType() == Effect.class;
     this.returnsNothing = method.getReturnType() == void.class;
     ReturnTypes returned = new ReturnTypes(type, types);
     returned.check(method.getGenericReturnType());
-    this.handle = handle(method, takesDecision ? 2 : 1);
+    this.handle =
+        handle(method, 1 + parameters.size()).asSpreader(Object[].class, parameters.size());
 
     this.providesSource = CanProvideEventSourceId.class.isAssignableFrom(type);
     this.sourceComponent =
@@ -183,23 +180,11 @@ final class CommandModel {
       throw mistake("it has no method handle(): add one that returns the events to append");
     }
     if (found.size() > 1) {
-      throw mistake(
-          "it has "
-              + found.size()
-              + " handle methods: keep one, handle() or handle(Decision), and rename the others");
+      throw mistake("it has " + found.size() + " handle methods: keep one, and rename the others");
     }
     Method method = found.get(0);
     if (Modifier.isStatic(method.getModifiers())) {
       throw mistake("its handle method is static: make it an instance method");
-    }
-    Class<?>[] parameters = method.getParameterTypes();
-    if (parameters.length > 1 || (parameters.length == 1 && parameters[0] != Decision.class)) {
-      throw mistake(
-          "its handle method takes "
-              + Arrays.stream(parameters).map(Class::getName).toList()
-              + ": it must take no parameters or a "
-              + Decision.class.getName()
-              + "; pass other inputs as record components");
     }
     return method;
   }
@@ -307,9 +292,13 @@ final class CommandModel {
     return sourceTypeFlagged || streamTypeFlagged || streamIdFlagged || sourceFlagged;
   }
 
-  /** Whether its source is chosen by type alone, although a string component could name it too. */
-  boolean hasAmbiguousSource() {
-    return hasAmbiguousSource;
+  /** The types of the parameters of {@code handle()}. */
+  List<Class<?>> parameters() {
+    return parameters;
+  }
+
+  boolean returnsEffect() {
+    return returnsEffect;
   }
 
   boolean createsSource() {
@@ -381,11 +370,9 @@ final class CommandModel {
   }
 
   /** Calls {@code handle()}; returns null if it is void. Unchecked exceptions propagate. */
-  @Nullable Object handle(Object command, Decision decision) {
+  @Nullable Object handle(Object command, Object[] arguments) {
     try {
-      return takesDecision
-          ? handle.invokeExact(command, (Object) decision)
-          : handle.invokeExact(command);
+      return handle.invokeExact(command, arguments);
     } catch (RuntimeException | Error unchecked) {
       throw unchecked;
     } catch (Throwable checked) {

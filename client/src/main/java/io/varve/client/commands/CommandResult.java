@@ -38,6 +38,22 @@ public sealed interface CommandResult {
     return this;
   }
 
+  /**
+   * The position of the command's last event, for which a read model can be awaited; 0 if it has
+   * appended nothing.
+   *
+   * @throws RejectedException if the command was rejected
+   * @throws ConflictException after a concurrency violation
+   * @throws IllegalStateException for a nested command, whose events have not committed yet
+   */
+  default long position() {
+    if (orThrow() instanceof Appended appended) {
+      return appended.lastPosition();
+    }
+    throw new IllegalStateException(
+        "a nested command has no position: use the result of the outer command");
+  }
+
   /** Whether a concurrency check was made. */
   default boolean concurrencyChecked() {
     return !checks().isEmpty();

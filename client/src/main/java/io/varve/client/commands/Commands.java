@@ -1,19 +1,30 @@
 package io.varve.client.commands;
 
 import io.varve.client.AppendId;
+import io.varve.client.Filter;
 import io.varve.client.OverloadedException;
 import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.internal.aggregates.ActiveDecision;
+import io.varve.client.internal.aggregates.FilterLoader;
+import io.varve.client.internal.aggregates.Loaders;
+import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.text.WarningPerClass;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -21,11 +32,14 @@ import org.slf4j.LoggerFactory;
  * under the command's concurrency scope. Immutable and thread-safe; the {@code with…} methods
  * return a copy with one setting changed.
  *
- * <p><b>Return values.</b> {@code handle()} may return nothing ({@code void}); an event; {@link
- * EventForEventSourceId}, to set an event's source; {@link Handled}, to set the source of several;
- * {@link io.varve.client.serialization.EventWith}, to add a key, tags or metadata; a {@link
- * Rejection}; or an {@code Optional}, {@code Iterable}, {@code Stream} or array of these. Events
- * are appended in the order returned.
+ * <p><b>Parameters.</b> {@code handle()} may take a {@link Decision}, this {@code Commands}, and
+ * any {@linkplain Builder#collaborators collaborators}, in any order.
+ *
+ * <p><b>Return values.</b> {@code handle()} returns an {@link Effect}. It may also return nothing
+ * ({@code void}); an event; {@link EventForEventSourceId}, to set an event's source; {@link
+ * Handled}, to set the source of several; {@link io.varve.client.serialization.EventWith}, to add a
+ * key, tags or metadata; a {@link Rejection}; or an {@code Optional}, {@code Iterable}, {@code
+ * Stream} or array of these. Events are appended in the order returned.
  *
  * <p><b>The event source</b> is the first of these that applies: the one returned with the event;
  * {@link CanProvideEventSourceId}; the component that is an {@link EventSourceId} (of several, the
@@ -71,19 +85,20 @@ public final class Commands {
 
   /** State shared by derived {@code Commands} instances. */
   private static final class Core {
-    final EventCodec codec;
+    final DecisionMaker.Settings settings;
     final CommandThreads threads;
-    final Supplier<? extends EventSourceId> newSource;
     final ClassValue<CommandModel> models;
-    final boolean committedOnly;
 
     Core(Builder builder) {
-
-      this.codec = builder.codec;
+      this.settings =
+          new DecisionMaker.Settings(
+              builder.codec,
+              new Loaders(builder.codec, builder.aggregates),
+              new Collaborators(List.copyOf(builder.collaborators), builder.lookup),
+              builder.newSource,
+              builder.committedOnly);
       this.threads = new CommandThreads(builder.executor);
-      this.newSource = builder.newSource;
-      this.committedOnly = builder.committedOnly;
-      EventTypes types = codec.types();
+      EventTypes types = builder.codec.types();
       this.models =
           new ClassValue<>() {
             @Override
@@ -108,13 +123,10 @@ public final class Commands {
     this.boundary = boundary;
     this.retry = retry;
     BoundaryPosition position = new BoundaryPosition(client, boundary, core.threads);
-    DecisionMaker decisions =
-        new DecisionMaker(
-            client, core.codec, core.newSource, position, core.committedOnly, conclusion);
-    RetryPolicy policy = retry.orElse(RetryPolicy.none());
-    this.blocking = new CommandExecution(client, position, decisions, policy, reaction);
+    DecisionMaker decisions = new DecisionMaker(this, core.settings, position, conclusion);
+    this.blocking = new CommandExecution(client, position, decisions, retry, reaction);
     this.async =
-        new AsyncCommandExecution(client, position, decisions, core.threads, policy, reaction);
+        new AsyncCommandExecution(client, position, decisions, core.threads, retry, reaction);
   }
 
   /** Creates an instance for the client's log with the builder's defaults. */
@@ -129,7 +141,7 @@ public final class Commands {
 
   /**
    * Returns a copy for another log of the client, such as a tenant's. It is cheap, and shares the
-   * codec and executor.
+   * codec, executor and cache.
    *
    * @throws IllegalStateException if the boundary is the application's, whose positions belong to
    *     this log; set it on the copy
@@ -193,12 +205,50 @@ public final class Commands {
    */
   public Commands declare(Class<?>... commands) {
     for (Class<?> command : commands) {
-      CommandModel unused = core.models.get(command);
+      core.settings.collaborators().check(core.models.get(command));
     }
     return this;
   }
 
-  /** Executes a command on this thread and waits for the result. */
+  /**
+   * Executes a command on this thread, and throws unless it succeeds.
+   *
+   * @throws RejectedException if the command was rejected
+   * @throws io.varve.client.ConflictException if every attempt conflicted
+   */
+  public CommandResult run(Object command) {
+    return result(command, Optional.empty()).orThrow();
+  }
+
+  /** Like {@link #run(Object)}, but idempotent; see {@link #execute(Object, AppendId)}. */
+  public CommandResult run(Object command, AppendId appendId) {
+    return result(command, Optional.of(appendId)).orThrow();
+  }
+
+  /**
+   * Loads a source's state, with every append that was acknowledged before this call. It uses the
+   * commands' cache. Inside a {@code handle()} on this log, it equals {@link Decision#load}, which
+   * also lists the errors.
+   */
+  public <S> S load(Aggregate<S> aggregate, EventSourceId source) {
+    StateLoader<S> states = core.settings.loaders().of(aggregate, client);
+    String name = Objects.requireNonNull(source.value(), "source.value()");
+    return ActiveDecision.in(client)
+        .map(decision -> decision.join(states, name))
+        .orElseGet(() -> states.caughtUp(name).state())
+        .state();
+  }
+
+  /** Like {@link #load(Aggregate, EventSourceId)}, for all events that match a filter. */
+  public <S> S load(Aggregate<S> aggregate, Filter filter) {
+    StateLoader<S> states = core.settings.loaders().of(aggregate, client);
+    Optional<ActiveDecision> decision = ActiveDecision.in(client);
+    return decision.isPresent()
+        ? decision.get().join(states, filter)
+        : new FilterLoader<>(states, filter).caughtUp().state();
+  }
+
+  /** Like {@link #run(Object)}, but returns a rejection or conflict as the result. */
   public CommandResult execute(Object command) {
     return execute(command, Optional.empty());
   }
@@ -215,15 +265,20 @@ public final class Commands {
   }
 
   private CommandResult execute(Object command, Optional<AppendId> appendId) {
-    CommandModel model = model(command);
-    CommandResult result = span(model).call(() -> blocking.execute(model, command, appendId));
-    warnOfConflict(model, result);
+    CommandResult result = result(command, appendId);
+    warnOfConflict(model(command), result);
     return result;
+  }
+
+  private CommandResult result(Object command, Optional<AppendId> appendId) {
+    CommandModel model = model(command);
+    return span(model).call(() -> blocking.execute(model, command, appendId));
   }
 
   /** A reaction's conflict is thrown, and so cannot be overlooked. */
   private void warnOfConflict(CommandModel model, CommandResult result) {
-    if (result instanceof CommandResult.ConcurrencyViolation
+    if (result instanceof CommandResult.ConcurrencyViolation violation
+        && violation.attempts() == 1
         && retry.isEmpty()
         && reaction.isEmpty()) {
       NOT_RETRIED.warn(model.type());
@@ -273,6 +328,9 @@ public final class Commands {
     private Optional<RetryPolicy> retry = Optional.empty();
     private Optional<Executor> executor = Optional.empty();
     private Supplier<? extends EventSourceId> newSource = EventSourceId::random;
+    private final List<Aggregates<?>> aggregates = new ArrayList<>();
+    private final List<Object> collaborators = new ArrayList<>();
+    private Function<Class<?>, ? extends @Nullable Object> lookup = type -> null;
     private boolean committedOnly;
 
     private Builder(VarveClient client) {
@@ -288,9 +346,39 @@ public final class Commands {
       return this;
     }
 
-    /** The event types that {@link Decision} decodes from JSON. */
+    /**
+     * The application's event types, as JSON: its upcasters, its ignored types, and the classes
+     * that commands read, apart from those of the aggregate that they load.
+     */
     public Builder eventTypes(EventTypes types) {
       return codec(EventCodec.json(types));
+    }
+
+    /** Adds objects that {@code handle()} can take as parameters, matched by their types. */
+    public Builder collaborators(Object... objects) {
+      collaborators.addAll(List.of(objects));
+      return this;
+    }
+
+    /**
+     * Looks up the other parameters of {@code handle()} at each execution, as with Spring's {@code
+     * context::getBean}.
+     *
+     * @param lookup returns an instance of the class, or null if it has none. Its exceptions
+     *     propagate
+     */
+    public Builder collaboratorsFrom(Function<Class<?>, ? extends @Nullable Object> lookup) {
+      this.lookup = Objects.requireNonNull(lookup, "lookup");
+      return this;
+    }
+
+    /**
+     * Loads the aggregates of these instances through them, with their caches, snapshots and
+     * codecs. Any other aggregate gets a cache of 1,000 states for all logs, and no snapshots.
+     */
+    public Builder aggregates(Aggregates<?>... instances) {
+      aggregates.addAll(List.of(instances));
+      return this;
     }
 
     /** Where the boundary's position comes from. Default {@link Boundary#fresh()}. */
@@ -300,8 +388,9 @@ public final class Commands {
     }
 
     /**
-     * The retry policy for concurrency violations. By default there is no retry, and the first
-     * violation of each command class is logged. See {@link Commands#withRetry}.
+     * The retry policy for concurrency violations. By default, a command that {@linkplain
+     * Decision#load loads an aggregate} has 40 attempts, over about ten seconds. Any other has one,
+     * and the first violation of each class is logged. See {@link Commands#withRetry}.
      */
     public Builder retry(RetryPolicy retry) {
       this.retry = Optional.of(retry);

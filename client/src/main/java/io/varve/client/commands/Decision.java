@@ -2,6 +2,7 @@ package io.varve.client.commands;
 
 import io.varve.client.Filter;
 import io.varve.client.Share;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.serialization.DecodedEvent;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -11,9 +12,9 @@ import java.util.function.BiFunction;
  * rejected if the result has changed by then. The declared scope is checked as well; reads never
  * narrow it. A filter's types also match under their {@linkplain EventType#formerly former names}.
  *
- * <p>Reads are linearizable. After the committed events, they return the pending events of commands
- * that joined the same append. Those have position 0, the current time as their recorded time and,
- * when read by a filter, version 0.
+ * <p>A command ends as it would on linearizable reads. After the committed events, reads return the
+ * pending events of commands that joined the same append. Those have position 0, the current time
+ * as their recorded time and, when read by a filter, version 0.
  *
  * <p>Use it only on the thread that runs {@code handle()}, until that returns; otherwise its
  * methods throw {@link IllegalStateException}. Failed reads throw {@link
@@ -27,6 +28,35 @@ public interface Decision {
 
   /** The maximum number of events that {@link #events} returns. */
   int MAX_EVENTS = 10_000;
+
+  /**
+   * A source's state. Checked: the source still has exactly this version.
+   *
+   * <p>States are cached, so the cost does not grow with the history. A command that loads one is
+   * retried after a conflict, unless its retry policy says otherwise. Its first run may then get a
+   * stale state; unless that run's append commits, its result is discarded, and {@code handle()}
+   * runs again on the current state.
+   *
+   * @throws io.varve.client.EventsGoneException at an erased or expired event, unless the aggregate
+   *     folds those. {@link #includingGone} does not apply
+   * @throws io.varve.client.serialization.NewerEventException at an event type that is neither the
+   *     aggregate's, nor registered or ignored
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default <S> S load(Aggregate<S> aggregate, EventSourceId source) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support aggregates");
+  }
+
+  /**
+   * The state of all events that match, otherwise like {@link #load(Aggregate, EventSourceId)}. It
+   * is never stale. Checked: no other event that matches exists.
+   *
+   * @throws IllegalArgumentException if the filter selects an event type by a declared tag that one
+   *     of its generations lacks, or cannot be a condition
+   */
+  default <S> S load(Aggregate<S> aggregate, Filter filter) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support aggregates");
+  }
 
   /**
    * How many events a source has had; 0 = it does not exist. Checked: the source still has exactly

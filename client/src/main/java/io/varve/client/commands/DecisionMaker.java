@@ -1,8 +1,8 @@
 package io.varve.client.commands;
 
-import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.serialization.EventCodec;
 import java.util.List;
 import java.util.Optional;
@@ -18,52 +18,88 @@ final class DecisionMaker {
   /** The events and conditions of one decision, and its rejection, if any. */
   record Decided(UnitOfWork unit, Optional<Rejection> rejection) {}
 
+  /**
+   * The settings that all copies of a {@link Commands} share.
+   *
+   * @param committedOnly whether reads omit the pending events
+   */
+  record Settings(
+      EventCodec codec,
+      Loaders loaders,
+      Collaborators collaborators,
+      Supplier<? extends EventSourceId> newSource,
+      boolean committedOnly) {}
+
+  private final Commands commands;
   private final VarveClient client;
+  private final Settings settings;
   private final EventCodec codec;
-  private final Supplier<? extends EventSourceId> newSource;
   private final BoundaryPosition boundary;
-  private final boolean committedOnly;
   private final Optional<Conclusion> conclusion;
 
   DecisionMaker(
-      VarveClient client,
-      EventCodec codec,
-      Supplier<? extends EventSourceId> newSource,
+      Commands commands,
+      Settings settings,
       BoundaryPosition boundary,
-      boolean committedOnly,
       Optional<Conclusion> conclusion) {
-    this.conclusion = conclusion;
-    this.committedOnly = committedOnly;
-    this.client = client;
-    this.codec = codec;
-    this.newSource = newSource;
+    this.commands = commands;
+    this.client = commands.client();
+    this.settings = settings;
+    this.codec = settings.codec;
     this.boundary = boundary;
+    this.conclusion = conclusion;
   }
 
-  /** Runs a top-level command; see {@link CommandThreads#call} for the thread used. */
-  Decided decide(CommandModel model, Object command, OptionalLong position) {
+  /**
+   * Runs a top-level command; see {@link CommandThreads#call} for the thread used. A decision that
+   * appends nothing, or throws, rests on states that were read from the log.
+   */
+  Decided decide(CommandModel model, Object command, OptionalLong position, Attempts attempts) {
     return CommandThreads.call(
         client.tracing(),
         () -> {
-          UnitOfWork unit = new UnitOfWork(client, position);
-          Optional<Rejection> rejection = contribute(unit, model, command, unit.checks(), position);
-          if (conclusion.isEmpty()) {
-            return new Decided(unit, rejection);
+          while (true) {
+            UnitOfWork unit = new UnitOfWork(client, position, model, attempts, settings.loaders);
+            try {
+              Decided decided = run(unit, model, command, position);
+              if (CommandAppend.settled(decided).isEmpty()
+                  || !attempts.repeatsUnproven(unit.states())) {
+                return decided;
+              }
+            } catch (RuntimeException | AssertionError failure) {
+              if (!attempts.repeatsUnproven(unit.states())) {
+                throw failure;
+              }
+            }
           }
-          List<NewEvent> events =
-              conclusion
-                  .get()
-                  .events(
-                      rejection.isPresent() ? List.of() : List.copyOf(unit.events()), rejection);
-          if (rejection.isPresent()) {
-            unit.truncate(0, 0, 0);
-          } else {
-            unit.truncate(0, unit.timers().size(), unit.shares().size());
-          }
-          unit.add(
-              events, events.stream().findFirst().map(first -> EventSourceId.of(first.source())));
-          return new Decided(unit, Optional.empty());
         });
+  }
+
+  private Decided run(UnitOfWork unit, CommandModel model, Object command, OptionalLong position) {
+    Optional<Rejection> rejection = contribute(unit, model, command, unit.checks(), position);
+    if (conclusion.isPresent()) {
+      conclude(unit, conclusion.get(), rejection);
+    } else if (rejection.isPresent()) {
+      return new Decided(unit, rejection);
+    }
+    unit.states()
+        .prepare(
+            unit.events(),
+            unit.timers().stream().flatMap(timer -> timer.newEvent().stream()).toList());
+    return new Decided(unit, Optional.empty());
+  }
+
+  private static void conclude(
+      UnitOfWork unit, Conclusion conclusion, Optional<Rejection> rejection) {
+    List<NewEvent> events =
+        conclusion.events(
+            rejection.isPresent() ? List.of() : List.copyOf(unit.events()), rejection);
+    if (rejection.isPresent()) {
+      unit.truncate(0, 0, 0);
+    } else {
+      unit.truncate(0, unit.timers().size(), unit.shares().size());
+    }
+    unit.add(events, events.stream().findFirst().map(first -> EventSourceId.of(first.source())));
   }
 
   /**
@@ -134,7 +170,7 @@ final class DecisionMaker {
     Optional<EventSourceId> source = model.source(command);
     LogDecision decision =
         new LogDecision(
-            model.type(), client, codec, checks, committedOnly ? List.of() : unit.events());
+            model, unit, codec, checks, settings.committedOnly ? List.of() : unit.events());
     ReturnedEvents returned = handle(unit, model, command, decision);
     if (returned.rejection().isPresent()) {
       model.addScope(
@@ -150,9 +186,10 @@ final class DecisionMaker {
         .map(EventSourceId::value)
         .filter(contribution.sources()::contains)
         .ifPresent(own -> ReadChecks.checkKey(model, own, decision.sourcesRead()));
-    for (FilterItem item : decision.unmatched()) {
-      ReadChecks.checkUnmatched(model, item, codec.types(), contribution.events());
-    }
+    decision
+        .unmatched()
+        .forEach(
+            (item, types) -> ReadChecks.checkUnmatched(model, item, types, contribution.events()));
     model.addScope(checks, streamId, contribution.sources(), position.orElse(0));
     unit.add(contribution.events(), contribution.firstSource());
     unit.timers().addAll(contribution.timers());
@@ -162,21 +199,32 @@ final class DecisionMaker {
 
   private EventSourceId newSource(CommandModel model, LogDecision decision) {
     ReadChecks.checkRandomSource(model, decision.sourcesRead());
-    return newSource.get();
+    return settings.newSource.get();
   }
 
   private ReturnedEvents handle(
       UnitOfWork unit, CommandModel model, Object command, LogDecision decision) {
     UnitOfWork before = unit.enter(model);
     try {
-      Object value = model.handle(command, decision);
-      // Inside the try block, because lazily computed events are part of the decision.
-      return model.returnsNothing()
-          ? ReturnedEvents.nothing(model)
-          : ReturnedEvents.of(model, value);
+      Object[] arguments = settings.collaborators.arguments(model, decision, commands);
+      return decision.activate(
+          () -> {
+            Object value = model.handle(command, arguments);
+            // While the decision is active, because lazily computed events are part of it.
+            return model.returnsNothing()
+                ? ReturnedEvents.nothing(model)
+                : ReturnedEvents.of(model, value);
+          });
+    } catch (RejectedException rejected) {
+      // Usually from a nested command's run(). Commands of other return types pass it on.
+      if (!model.returnsEffect()) {
+        throw rejected;
+      }
+      return ReturnedEvents.of(model, rejected.rejection());
     } finally {
       unit.leave(before);
       decision.end();
+      unit.states().checkMutations();
     }
   }
 }

@@ -26,13 +26,12 @@ final class FoldCheck {
           "A fold of the command {} ignores its events. Unlike an aggregate's, it gets each as a DecodedEvent: unwrap it with event.as(Type.class). To only collect the events, use decision.events");
 
   private static final String REMEDY =
-      "create the initial state inside handle(), or change only copies";
+      "create the initial state inside handle(), or change only copies. If the field holds only a cache or a service, make it transient";
   private static final WarningPerClass SHARED =
       new WarningPerClass(
           LoggerFactory.getLogger(Commands.class),
           "A fold of the command {} starts from an object that has changed since an earlier command used it ({}): "
-              + REMEDY
-              + ". If the field holds only a cache or a service, make it transient");
+              + REMEDY);
 
   /** A check walks the whole state, so checks end when they have cost this much. */
   private static final int MAX_CHECKS = 100;

@@ -11,9 +11,15 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.ShareCheck;
-import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.AggregateState;
+import io.varve.client.internal.aggregates.ActiveDecision;
+import io.varve.client.internal.aggregates.FilterLoader;
+import io.varve.client.internal.aggregates.StateCache;
+import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
 import io.varve.client.text.Printable;
 import io.varve.client.text.WarningPerClass;
 import io.varve.sources.SystemSource;
@@ -21,7 +27,9 @@ import io.varve.sources.SystemType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,26 +37,36 @@ import java.util.function.BiFunction;
 import org.slf4j.LoggerFactory;
 
 /** Reads committed and pending events, and records each read as a condition. */
-final class LogDecision implements Decision {
+final class LogDecision extends ActiveDecision implements Decision {
 
   private static final WarningPerClass UNREGISTERED =
       new WarningPerClass(
           LoggerFactory.getLogger(Commands.class),
           "The command {} has read an event of the unregistered type '{}', which it cannot decode: add its class to the builder's eventTypes, or declare the type with EventTypes.ignoring");
 
+  private static final WarningPerClass MISSED_GENERATION =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class), "The command {} may miss events: {}");
+
+  private static final WarningPerClass BYPASSED =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "The command {} calls Aggregates.load, which adds no condition to its append, so that two commands can decide on the same state: use decision.load");
+
   private static final String NARROW =
       ". An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active"
           + ". To narrow the filter, add its event types, source type or source";
 
+  private final CommandModel model;
   private final Class<?> command;
-  private final VarveClient client;
+  private final UnitOfWork unit;
   private final EventCodec codec;
   private final ConditionSet checks;
   private final List<NewEvent> decided;
   private final Thread thread = Thread.currentThread();
   private final AtomicBoolean over;
   private final Set<String> sourcesRead;
-  private final List<FilterItem> unmatched;
+  private final Map<FilterItem, EventTypes> unmatched;
   private final boolean includesGone;
 
   /**
@@ -57,26 +75,30 @@ final class LogDecision implements Decision {
    * @param decided the pending append's events; grows as nested commands join
    */
   LogDecision(
-      Class<?> command,
-      VarveClient client,
+      CommandModel model,
+      UnitOfWork unit,
       EventCodec codec,
       ConditionSet checks,
       List<NewEvent> decided) {
+    super(unit.client());
     this.decided = decided;
-    this.command = command;
-    this.client = client;
+    this.model = model;
+    this.command = model.type();
+    this.unit = unit;
     this.codec = codec;
     this.checks = checks;
     this.over = new AtomicBoolean();
     this.sourcesRead = new HashSet<>();
-    this.unmatched = new ArrayList<>();
+    this.unmatched = new LinkedHashMap<>();
     this.includesGone = false;
   }
 
   private LogDecision(LogDecision strict) {
+    super(strict.client);
     this.decided = strict.decided;
+    this.model = strict.model;
     this.command = strict.command;
-    this.client = strict.client;
+    this.unit = strict.unit;
     this.codec = strict.codec;
     this.checks = strict.checks;
     this.over = strict.over;
@@ -108,6 +130,55 @@ final class LogDecision implements Decision {
       UNREGISTERED.warn(command, Printable.line(event.type()));
     }
     return decoded;
+  }
+
+  @Override
+  public <S> S load(Aggregate<S> aggregate, EventSourceId source) {
+    return join(unit.loader(aggregate), Objects.requireNonNull(source.value(), "source.value()"))
+        .state();
+  }
+
+  @Override
+  public <S> S load(Aggregate<S> aggregate, Filter filter) {
+    return join(unit.loader(aggregate), filter);
+  }
+
+  @Override
+  public <S> AggregateState<S> join(StateLoader<S> states, String source) {
+    requireActive();
+    sourcesRead.add(source);
+    AggregateState<S> committed = unit.states().load(states, source, unit.startLoad());
+    checks.version(source, committed.version());
+    List<NewEvent> pending = decidedOf(source);
+    return new AggregateState<>(
+        source,
+        unit.states().handOut(states, committed.state(), committed.version(), pending, command),
+        committed.version() + pending.size(),
+        committed.position());
+  }
+
+  @Override
+  public <S> S join(StateLoader<S> states, Filter requested) {
+    requireActive();
+    boolean unused = unit.startLoad();
+    FilterLoader<S> loader = new FilterLoader<>(states, requested);
+    Filter filter = loader.filter();
+    noteRead(filter);
+    StateCache.FilterEntry<S> committed = loader.caughtUp();
+    if (!committed.matched()) {
+      requested.anyOf().forEach(item -> unmatched.put(item, states.fold().codec().types()));
+    }
+    addScope(filter, committed.head());
+    unit.states().loaded(states, filter);
+    return unit.states().handOut(states, committed.state(), -1, decidedOf(filter), command);
+  }
+
+  /** A declared scope may cover the load. */
+  @Override
+  public void bypassed() {
+    if (!model.scoped()) {
+      BYPASSED.warn(command);
+    }
   }
 
   @Override
@@ -195,11 +266,8 @@ final class LogDecision implements Decision {
       Filter requested, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);
-    ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
-    filter.anyOf().stream()
-        .map(FilterItem::source)
-        .filter(source -> !source.isEmpty())
-        .forEach(sourcesRead::add);
+    noteRead(filter);
+    codec.types().generationMissedBy(filter).ifPresent(why -> MISSED_GENERATION.warn(command, why));
     S state = initial;
     long head;
     boolean matched = false;
@@ -212,18 +280,22 @@ final class LogDecision implements Decision {
       head = events.head();
     }
     if (!matched) {
-      unmatched.addAll(requested.anyOf());
+      requested.anyOf().forEach(item -> unmatched.put(item, codec.types()));
     }
-    checks.scope(filter, head);
-    if (head == 0 && filter.hasFields()) {
-      // A scope after position 0 does not conflict with the drop of an index.
-      checks.version(SystemSource.INDEXES.source(), 0);
-    }
+    addScope(filter, head);
     for (NewEvent next : decidedOf(filter)) {
       // Leave the version 0: reading it would make the whole source a condition.
       state = step.apply(state, codec.decodeOrThrow(next.recordedAt(0, 0, Instant.now())));
     }
     return state;
+  }
+
+  private void addScope(Filter filter, long head) {
+    checks.scope(filter, head);
+    if (head == 0 && filter.hasFields()) {
+      // A scope after position 0 does not conflict with the drop of an index.
+      checks.version(SystemSource.INDEXES.source(), 0);
+    }
   }
 
   @Override
@@ -265,8 +337,8 @@ final class LogDecision implements Decision {
     return sourcesRead;
   }
 
-  /** The items of the filters that have matched no committed event. */
-  List<FilterItem> unmatched() {
+  /** The items of the filters that have matched no committed event, with their readers' types. */
+  Map<FilterItem, EventTypes> unmatched() {
     return unmatched;
   }
 
@@ -274,6 +346,14 @@ final class LogDecision implements Decision {
     String name = Objects.requireNonNull(source.value(), "source.value()");
     sourcesRead.add(name);
     return name;
+  }
+
+  private void noteRead(Filter filter) {
+    ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
+    filter.anyOf().stream()
+        .map(FilterItem::source)
+        .filter(source -> !source.isEmpty())
+        .forEach(sourcesRead::add);
   }
 
   private void requireActive() {

@@ -36,13 +36,13 @@ final class ReadChecks {
     }
   }
 
-  /** Warns of a command that reads item/7, and writes to 7 or to the id of something else. */
+  /** Warns of a command that reads item/7, and writes to 7. */
   static void checkKey(CommandModel model, String own, Set<String> read) {
     if (model.createsSource() || read.contains(own)) {
       return;
     }
     for (String other : read) {
-      if (addsPrefix(other, own) || addsPrefix(own, other) || model.hasAmbiguousSource()) {
+      if (addsPrefix(other, own) || addsPrefix(own, other)) {
         WRONG_KEY.warn(model.type(), Printable.line(other), Printable.line(own));
       }
     }

@@ -3,17 +3,13 @@ package io.varve.client.commands;
 import java.util.Objects;
 
 /**
- * Rejects a command. When {@code handle()} returns one, nothing is appended and the result is
- * {@link CommandResult.Rejected}. Preferably implement it with records of the sealed return type of
- * {@code handle()}:
+ * Why a command is rejected. Nothing is appended, {@link Commands#run} throws {@link
+ * RejectedException}, and {@link Commands#execute} returns {@link CommandResult.Rejected}.
  *
  * <pre>{@code
- * sealed interface Outcome permits MoneyWithdrawn, NotEnoughMoney {}
+ * record NotEnoughMoney(long missing) implements Rejection {}
  *
- * @EventType("MoneyWithdrawn")
- * record MoneyWithdrawn(BigDecimal amount) implements Outcome {}
- *
- * record NotEnoughMoney(BigDecimal missing) implements Outcome, Rejection {}
+ * return Effect.reject(new NotEnoughMoney(amount - balance));
  * }</pre>
  *
  * <p>A rejection returned together with events rejects them all. An aggregate's update can return

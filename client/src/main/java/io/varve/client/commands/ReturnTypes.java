@@ -87,7 +87,8 @@ final class ReturnTypes {
   /** Whether every value of the type specifies its own source. */
   boolean namesSources(Type type) {
     if (type instanceof Class<?> plain) {
-      return plain == Handled.class
+      return plain == Effect.class
+          || plain == Handled.class
           || plain == EventForEventSourceId.class
           || plain == void.class
           || Rejection.class.isAssignableFrom(plain)
@@ -112,7 +113,8 @@ final class ReturnTypes {
   }
 
   private static boolean isOwn(Class<?> type) {
-    return type == Handled.class
+    return type == Effect.class
+        || type == Handled.class
         || type == EventWith.class
         || type == Timer.class
         || type == Share.class

@@ -60,6 +60,8 @@ final class ReturnedEvents {
       if (rejection == null) {
         rejection = no;
       }
+    } else if (value instanceof EffectParts effect) {
+      add(effect.parts(), source);
     } else if (value instanceof EventForEventSourceId one) {
       add(one.event(), Optional.of(one.eventSourceId()));
     } else if (value instanceof Handled handled) {

@@ -1,9 +1,14 @@
 package io.varve.client.commands;
 
+import io.varve.client.AppendResult;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.internal.aggregates.DecisionStates;
+import io.varve.client.internal.aggregates.Loaders;
+import io.varve.client.internal.aggregates.StateLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +31,25 @@ final class UnitOfWork {
   private final List<Timer> timers = new ArrayList<>(0);
   private final List<Share> shares = new ArrayList<>(0);
   private final ConditionSet checks = new ConditionSet();
+  private final DecisionStates states = new DecisionStates();
+  private final CommandModel outermost;
+  private final Attempts attempts;
+  private final Loaders loaders;
   private OptionalLong boundary;
   private Optional<EventSourceId> firstSource = Optional.empty();
   private int depth;
 
-  UnitOfWork(VarveClient client, OptionalLong boundary) {
+  UnitOfWork(
+      VarveClient client,
+      OptionalLong boundary,
+      CommandModel outermost,
+      Attempts attempts,
+      Loaders loaders) {
     this.client = client;
     this.boundary = boundary;
+    this.outermost = outermost;
+    this.attempts = attempts;
+    this.loaders = loaders;
   }
 
   /** Returns the unit bound to this thread, if any. */
@@ -66,6 +83,28 @@ final class UnitOfWork {
 
   VarveClient client() {
     return client;
+  }
+
+  DecisionStates states() {
+    return states;
+  }
+
+  <S> StateLoader<S> loader(Aggregate<S> aggregate) {
+    return loaders.of(aggregate, client);
+  }
+
+  /** Records a load, and returns whether it may skip the read. */
+  boolean startLoad() {
+    // A nested command must not make one that is older than loads run twice.
+    if (depth == 1 || outermost.returnsEffect()) {
+      attempts.allowRepeats();
+    }
+    return attempts.maySkipRead();
+  }
+
+  void committed(AppendResult.Appended appended) {
+    states.committed(appended);
+    loaders.appended(client.logName(), appended.versions());
   }
 
   ConditionSet checks() {

@@ -17,7 +17,6 @@ import java.util.DoubleSummaryStatistics;
 import java.util.IdentityHashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +44,9 @@ public final class StateContents {
   private static final Pattern IMMUTABLE_COLLECTION =
       Pattern.compile(
           "java\\.util\\.(ImmutableCollections|Collections\\$(Empty|Singleton)).*|kotlin\\.collections\\.Empty.*|com\\.google\\.common\\.collect\\.\\w*Immutable.*");
+
+  /** Finds the word in hash, cachedHashCode and hashcode, but not in hashtags. */
+  private static final Pattern HASH_CODE = Pattern.compile("(?i:hash(code)?)(?![a-z])");
 
   /** Services and immutable values whose internal caches change when they are used. */
   private static final List<Class<?>> OPAQUE =
@@ -240,18 +242,14 @@ public final class StateContents {
   }
 
   private static boolean holdsState(Field field) {
-    String name = field.getName().toLowerCase(Locale.ROOT);
+    String name = field.getName();
     boolean isCache =
-        (field.getType() == int.class && name.contains("hash"))
+        (field.getType() == int.class && HASH_CODE.matcher(name).find())
             || field.getType().getName().equals("kotlin.Lazy");
-    // Guava's multimaps keep their contents in a transient field.
-    boolean isSerializedByHand =
-        field.getDeclaringClass().getName().startsWith("com.google.common.collect.")
-            && name.equals("map");
     return !isCache
         && !field.isSynthetic()
         && !Modifier.isStatic(field.getModifiers())
-        && (!Modifier.isTransient(field.getModifiers()) || isSerializedByHand);
+        && !Modifier.isTransient(field.getModifiers());
   }
 
   private static boolean isOfJdk(Class<?> type) {

@@ -1,10 +1,14 @@
 package io.varve.client.serialization;
 
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +36,14 @@ final class DeclaredTags {
           Long.class,
           BigInteger.class);
 
+  private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+
   /** A tagged record component or field. */
-  private record Tagged(String member, EventTag tag, Getter getter) {}
+  private record Tagged(String member, Type type, EventTag tag, Getter getter) {
+    String name() {
+      return tag.value().isEmpty() ? member : tag.value();
+    }
+  }
 
   private interface Getter {
     @Nullable Object get(Object event) throws ReflectiveOperationException;
@@ -46,7 +57,9 @@ final class DeclaredTags {
           for (Field field : InstanceFields.of(type)) {
             EventTag tag = field.getAnnotation(EventTag.class);
             if (tag != null) {
-              byName.put(field.getName(), new Tagged(field.getName(), tag, field::get));
+              byName.put(
+                  field.getName(),
+                  new Tagged(field.getName(), field.getGenericType(), tag, field::get));
             }
           }
           // A Java record may override an accessor, which then gives the value.
@@ -57,7 +70,9 @@ final class DeclaredTags {
               Method accessor = component.getAccessor();
               accessor.setAccessible(true);
               byName.put(
-                  component.getName(), new Tagged(component.getName(), tag, accessor::invoke));
+                  component.getName(),
+                  new Tagged(
+                      component.getName(), component.getGenericType(), tag, accessor::invoke));
             }
           }
           return List.copyOf(byName.values());
@@ -70,10 +85,39 @@ final class DeclaredTags {
   static Set<String> of(Object event) throws ReflectiveOperationException {
     Set<String> tags = new LinkedHashSet<>();
     for (Tagged tagged : TAGGED.get(event.getClass())) {
-      String name = tagged.tag.value().isEmpty() ? tagged.member : tagged.tag.value();
-      texts(tagged.member, tagged.getter.get(event)).forEach(text -> tags.add(name + ":" + text));
+      tags(tagged.name(), tagged.member, tagged.getter.get(event)).forEach(tags::add);
     }
     return tags;
+  }
+
+  static Stream<String> tags(String name, String member, @Nullable Object value) {
+    return texts(member, value).map(text -> name + ":" + text);
+  }
+
+  /** Returns the names of the tags that a class declares. */
+  static Set<String> names(Class<?> event) {
+    return TAGGED.get(event).stream().map(Tagged::name).collect(Collectors.toSet());
+  }
+
+  /** Returns the boxed classes of the values that give a class's events a tag of this name. */
+  static List<Class<?>> valueClasses(Class<?> event, String name) {
+    return TAGGED.get(event).stream()
+        .filter(tagged -> tagged.name().equals(name))
+        .<Class<?>>map(tagged -> valueClass(TYPES.constructType(tagged.type)))
+        .toList();
+  }
+
+  private static Class<?> valueClass(JavaType type) {
+    if (type.isCollectionLikeType()) {
+      return valueClass(type.getContentType());
+    }
+    return type.hasRawClass(Optional.class)
+        ? valueClass(type.containedTypeOrUnknown(0))
+        : boxed(type.getRawClass());
+  }
+
+  static Class<?> boxed(Class<?> type) {
+    return type.isPrimitive() ? ClassUtil.wrapperType(type) : type;
   }
 
   private static Stream<String> texts(String member, @Nullable Object value) {

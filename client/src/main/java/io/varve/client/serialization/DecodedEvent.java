@@ -15,28 +15,19 @@ public sealed interface DecodedEvent {
   Event event();
 
   /**
-   * Returns the decoded object if it is an instance of this class.
+   * Returns the decoded object if it is an instance of this class. An object always has its type's
+   * newest class, so asking for a class that is upcast logs a warning.
    *
    * @throws EventSerializationException if the event has the class's event type, but the class is
-   *     not registered
+   *     not registered. A sealed type may have classes that are {@linkplain EventTypes#ignoring
+   *     ignored}
    */
   default <T> Optional<T> as(Class<T> type) {
-    if (this instanceof Unknown unknown
-        && unknown.reason() == Reason.TYPE_NOT_REGISTERED
-        && EventTypes.isNamed(type, event().type())) {
-      throw new EventSerializationException(
-          "the "
-              + event().type()
-              + " at position "
-              + event().position()
-              + " was requested as "
-              + type.getName()
-              + ", which is not registered: add it to the EventTypes",
-          null);
+    if (this instanceof Known known && type.isInstance(known.value())) {
+      return Optional.of(type.cast(known.value()));
     }
-    return this instanceof Known known && type.isInstance(known.value())
-        ? Optional.of(type.cast(known.value()))
-        : Optional.empty();
+    UnwrapCheck.check(this, type);
+    return Optional.empty();
   }
 
   /**

@@ -77,6 +77,11 @@ public final class EventCodec {
     return new EventCodec(types, tolerant, true);
   }
 
+  /** Returns a copy with the same serializers, for other event types. */
+  public EventCodec withTypes(EventTypes other) {
+    return new EventCodec(other, serializers, lenient);
+  }
+
   /** Returns the registered event types. */
   public EventTypes types() {
     return types;
@@ -176,7 +181,11 @@ public final class EventCodec {
    */
   public DecodedEvent decode(Event event) {
     if (!types.knows(event.type())) {
-      return new DecodedEvent.Unknown(event, DecodedEvent.Reason.TYPE_NOT_REGISTERED);
+      var unknown = new DecodedEvent.Unknown(event, DecodedEvent.Reason.TYPE_NOT_REGISTERED);
+      if (types.ignores(event.type())) {
+        UnwrapCheck.addIgnored(unknown);
+      }
+      return unknown;
     }
     try {
       DecodedEvent decoded = read(event);

@@ -130,7 +130,8 @@ public final class EventTypes {
 
   /**
    * Returns a copy that also declares these types as irrelevant to this program. Typed handlers of
-   * projections and consumers skip their events, even when they defer unknown types.
+   * projections and consumers skip their events, even when they defer unknown types, and so do
+   * aggregates.
    *
    * @throws IllegalArgumentException if a name belongs to a registered type
    */
@@ -144,6 +145,40 @@ public final class EventTypes {
       all.add(name);
     }
     return new EventTypes(this, all);
+  }
+
+  /**
+   * Returns a copy that also registers a class, or the classes of a sealed type. Those that are
+   * registered already keep their names and upcasters.
+   *
+   * @throws IllegalArgumentException as {@link #of}, or if one of the classes is ignored
+   */
+  public EventTypes with(Class<?> type) {
+    Builder builder = new Builder(this);
+    concreteClasses(type).filter(one -> !ids.containsKey(one)).forEach(builder::add);
+    return builder.build().ignoring(ignored.toArray(String[]::new));
+  }
+
+  /** Returns a class itself or, for a sealed type, its permitted classes at any depth. */
+  static Stream<Class<?>> concreteClasses(Class<?> type) {
+    if (type.isSealed() && !type.isEnum()) {
+      return Stream.of(type.getPermittedSubclasses()).flatMap(EventTypes::concreteClasses);
+    }
+    return Modifier.isAbstract(type.getModifiers()) ? Stream.empty() : Stream.of(type);
+  }
+
+  /** Returns the registered classes, of all generations. */
+  public Set<Class<?>> classes() {
+    return ids.keySet();
+  }
+
+  /**
+   * Describes the events that a filter misses, because it selects a type by a {@linkplain
+   * io.varve.client.commands.EventTag declared tag} that one of the type's generations lacks. Empty
+   * if there are none.
+   */
+  public Optional<String> generationMissedBy(Filter filter) {
+    return upcasters.isEmpty() ? Optional.empty() : GenerationTags.missedBy(filter, this);
   }
 
   /** Whether this type was declared with {@link #ignoring}. */
@@ -346,6 +381,15 @@ public final class EventTypes {
 
     private Builder() {}
 
+    private Builder(EventTypes types) {
+      classes.putAll(types.classes);
+      ids.putAll(types.ids);
+      upcasters.putAll(types.upcasters);
+      newer.putAll(types.newer);
+      others.putAll(types.others);
+      renamed.putAll(types.renamed);
+    }
+
     /**
      * Adds classes under the names their {@link EventType} gives them. A sealed type stands for all
      * its permitted classes.
@@ -523,6 +567,10 @@ public final class EventTypes {
                   + newest
                   + ": add an upcaster to generation "
                   + (id.generation() + 1));
+        }
+        if (id.generation() < newest) {
+          UnwrapCheck.addUpcast(
+              entry.getValue(), types.classOf(new EventTypeId(id.name(), newest)).orElseThrow());
         }
       }
       requireNewest(types, newer, "newer");

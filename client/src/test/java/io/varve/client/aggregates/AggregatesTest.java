@@ -15,6 +15,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.RejectedException;
 import io.varve.client.commands.Rejection;
+import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
 import java.time.Instant;

@@ -147,6 +147,19 @@ class MutableStateTest {
   }
 
   @Test
+  void lazyFieldOfSharedInitialObjectIsNotRefusedBeforeFirstCopy() {
+    var ledgers =
+        of(Aggregate.of(new Ledger(List.of()), (ledger, event) -> ledger.with((Moved) event)));
+
+    ledgers.update(source, ledger -> List.of(new Moved(0))).orThrow();
+    ledgers.update(source, ledger -> List.of(new Moved(ledger.balance()))).orThrow();
+    ledgers.update(source, ledger -> List.of(new Moved(ledger.balance() + 30))).orThrow();
+
+    assertThat(ledgers.load(source).state().balance()).isEqualTo(30);
+    assertThat(ledgers.load(RealNode.unique("other")).state().balance()).isZero();
+  }
+
+  @Test
   void sharedInitialObjectThatTheUpdateChangesIsRefused() {
     var accounts = of(Aggregate.of(new Account(), (account, event) -> account));
 

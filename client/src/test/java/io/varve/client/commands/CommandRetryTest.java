@@ -3,7 +3,7 @@ package io.varve.client.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.RetryPolicy;
-import io.varve.client.retry.DecisionRetry;
+import io.varve.client.internal.aggregates.DecisionStates;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +40,13 @@ class CommandRetryTest {
   @MethodSource("cases")
   void retriesOnlyConcurrencyViolationsUpToMaxAttempts(
       CommandResult result, int allowed, boolean expected) {
-    DecisionRetry retries = new DecisionRetry(RetryPolicy.defaults().withMaxAttempts(allowed));
-    assertThat(CommandExecution.isTriedAgain(result, retries)).isEqualTo(expected);
+    Attempts attempts = new Attempts(Optional.of(RetryPolicy.defaults().withMaxAttempts(allowed)));
+    DecisionStates states = new DecisionStates();
+    if (result instanceof CommandResult.ConcurrencyViolation violation) {
+      while (attempts.number() < violation.attempts()) {
+        attempts.after(violation, states);
+      }
+    }
+    assertThat(attempts.after(result, states) != Attempts.Next.RETURN).isEqualTo(expected);
   }
 }

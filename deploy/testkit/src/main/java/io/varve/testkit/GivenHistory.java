@@ -28,12 +28,17 @@ final class GivenHistory {
 
   private final Optional<EmbeddedVarve> node;
 
-  GivenHistory(VarveClient client, EventCodec codec, Optional<EmbeddedVarve> node) {
+  GivenHistory(
+      VarveClient client,
+      EventCodec codec,
+      Optional<EmbeddedVarve> node,
+      List<Object> collaborators) {
     this.node = node;
     this.client = client;
     // Given events may come from another program and need not be decodable by this one.
     this.codec = codec.lenient();
-    this.commands = Commands.builder(client).codec(codec).build();
+    this.commands =
+        Commands.builder(client).codec(codec).collaborators(collaborators.toArray()).build();
   }
 
   /**

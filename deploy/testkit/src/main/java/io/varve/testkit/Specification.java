@@ -54,11 +54,16 @@ public final class Specification {
   private final Optional<EventCodec> codec;
 
   private final Optional<EmbeddedVarve> node;
+  private final List<Object> collaborators;
 
   record TimePasses(Duration time) {}
 
   private Specification(
-      VarveClient client, Optional<EventCodec> codec, Optional<EmbeddedVarve> node) {
+      VarveClient client,
+      Optional<EventCodec> codec,
+      Optional<EmbeddedVarve> node,
+      List<Object> collaborators) {
+    this.collaborators = collaborators;
     this.client = client;
     this.codec = codec;
     this.node = node;
@@ -66,7 +71,7 @@ public final class Specification {
 
   /** Creates a specification on the default log of its own node, on which time can pass. */
   public static Specification on(EmbeddedVarve node) {
-    return new Specification(node.client(), Optional.empty(), Optional.of(node));
+    return new Specification(node.client(), Optional.empty(), Optional.of(node), List.of());
   }
 
   /**
@@ -85,16 +90,23 @@ public final class Specification {
    */
   public static Specification with(VarveClient client) {
     return new Specification(
-        Objects.requireNonNull(client, "client"), Optional.empty(), Optional.empty());
+        Objects.requireNonNull(client, "client"), Optional.empty(), Optional.empty(), List.of());
   }
 
   /**
    * Returns a copy that uses the application's codec. It is needed for upcasters, other formats,
-   * classes without {@code @EventType}, and classes that {@code handle()} returns only as {@code
-   * Object}.
+   * classes without {@code @EventType}, and classes that a command reads or appends, but that are
+   * neither given nor in an aggregate that it loads.
    */
   public Specification codec(EventCodec codec) {
-    return new Specification(client, Optional.of(codec), node);
+    return new Specification(client, Optional.of(codec), node, collaborators);
+  }
+
+  /**
+   * Returns a copy that supplies these objects to the commands' {@code handle()}, by their types.
+   */
+  public Specification collaborators(Object... objects) {
+    return new Specification(client, codec, node, List.of(objects));
   }
 
   /**
@@ -136,7 +148,7 @@ public final class Specification {
     public Outcome when(Object command) {
       Objects.requireNonNull(command, "command");
       EventClasses types = EventClasses.of(codec).with(before).with(meanwhile).withCommand(command);
-      GivenHistory history = new GivenHistory(client, types.codec(), node);
+      GivenHistory history = new GivenHistory(client, types.codec(), node, collaborators);
       before.forEach(given -> history.happens("given", given));
       if (command instanceof TimePasses && meanwhile.isEmpty()) {
         long head = client.head().position();
@@ -166,6 +178,7 @@ public final class Specification {
       Commands commands =
           Commands.builder(interleaving.client())
               .codec(types.codec())
+              .collaborators(collaborators.toArray())
               .retry(RetryPolicy.none())
               .build();
       Optional<CommandResult> result = Optional.empty();

@@ -57,8 +57,7 @@ public final class JvmFlags {
   /**
    * Reads a node's sizes. Empty if that is impossible, or if the node will only print a message.
    */
-  static Optional<CacheSizes> cacheSizes(
-      List<String> arguments, Map<String, String> environment) {
+  static Optional<CacheSizes> cacheSizes(List<String> arguments, Map<String, String> environment) {
     if (arguments.contains("--help") || arguments.contains("-h")) {
       return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.varve.testing;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -11,8 +12,9 @@ import com.tngtech.archunit.lang.ArchRule;
 /** Forbids package cycles. Each module checks its own packages, so that the build fails early. */
 public final class PackageCycles {
   /**
-   * Allows only the two cycles fixed by the client's public API: its builder creates the
-   * implementation, and events and commands use annotations from each other's packages.
+   * Allows only the cycles fixed by the client's public API: its classes create their
+   * implementations, events and commands use annotations from each other's packages, and commands
+   * load aggregates, whose updates can be rejected.
    */
   public static final ArchRule NONE =
       slices()
@@ -24,6 +26,9 @@ public final class PackageCycles {
           .ignoreDependency(
               resideInAPackage("io.varve.client.serialization"),
               resideInAPackage("io.varve.client.commands"))
+          .ignoreDependency(
+              resideInAPackage("io.varve.client.aggregates"),
+              resideInAnyPackage("io.varve.client.internal.aggregates", "io.varve.client.commands"))
           .as("no cycle goes through several packages");
 
   private PackageCycles() {}

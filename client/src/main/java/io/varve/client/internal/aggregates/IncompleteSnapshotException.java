@@ -1,15 +1,16 @@
-package io.varve.client.aggregates;
+package io.varve.client.internal.aggregates;
 
+import io.varve.client.aggregates.Snapshot;
 import java.io.IOException;
 import java.util.Set;
 
 /** A snapshot lacks fields that its state's class has. */
-final class IncompleteSnapshotException extends IOException {
+public final class IncompleteSnapshotException extends IOException {
   private static final long serialVersionUID = 1L;
 
   private final transient Snapshot<?> snapshot;
 
-  IncompleteSnapshotException(Snapshot<?> snapshot, Set<String> fields) {
+  public IncompleteSnapshotException(Snapshot<?> snapshot, Set<String> fields) {
     super(
         "the snapshot lacks the fields " + fields + " of " + snapshot.state().getClass().getName());
     this.snapshot = snapshot;

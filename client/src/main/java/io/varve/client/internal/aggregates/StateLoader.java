@@ -1,10 +1,17 @@
-package io.varve.client.aggregates;
+package io.varve.client.internal.aggregates;
 
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.AggregateState;
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.aggregates.JdbcSnapshotStore;
+import io.varve.client.aggregates.Snapshot;
+import io.varve.client.aggregates.SnapshotStore;
+import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.Printable;
 import io.varve.client.text.WarningPerClass;
 import io.varve.client.text.Warnings;
@@ -19,12 +26,15 @@ import org.slf4j.LoggerFactory;
  * Loads the states of one log's sources, from the cache, snapshots and events. A mutable state
  * belongs to its caller alone: neither the cache nor a snapshot store gets it. Thread-safe.
  */
-final class StateLoader<S> {
+public final class StateLoader<S> {
   private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
   private static final WarningPerClass SHARING_STORE =
       new WarningPerClass(
           LOG,
           "The snapshots in {} are not used, because it returns one mutable state to every load: store states in a serialized form");
+
+  /** The default number of cached states. */
+  public static final int CACHE_SIZE = 1_000;
 
   private final VarveClient client;
   private final Aggregate<S> aggregate;
@@ -34,7 +44,31 @@ final class StateLoader<S> {
   private final Optional<SnapshotStore<S>> snapshots;
   private final int snapshotEvery;
 
-  StateLoader(
+  /**
+   * Creates a loader with a cache of its own.
+   *
+   * @throws IllegalArgumentException if a typed aggregate contradicts the codec's types
+   */
+  public static <S> StateLoader<S> create(
+      VarveClient client,
+      Aggregate<S> aggregate,
+      EventCodec codec,
+      boolean defersUnknown,
+      int cacheSize,
+      Optional<SnapshotStore<S>> snapshots,
+      int snapshotEvery) {
+    MutationGuard<S> guard = new MutationGuard<>(aggregate);
+    return new StateLoader<>(
+        client,
+        aggregate,
+        new EventFold<>(aggregate, guard, codec, defersUnknown),
+        guard,
+        new StateCache<>(cacheSize),
+        snapshots.map(store -> store.forLog(client.logName()).orElse(store)),
+        snapshotEvery);
+  }
+
+  private StateLoader(
       VarveClient client,
       Aggregate<S> aggregate,
       EventFold<S> fold,
@@ -51,8 +85,34 @@ final class StateLoader<S> {
     this.snapshotEvery = snapshotEvery;
   }
 
-  /** Returns a loader for another log's client, which shares the cache. */
-  StateLoader<S> forLog(VarveClient other) {
+  public VarveClient client() {
+    return client;
+  }
+
+  public Aggregate<S> aggregate() {
+    return aggregate;
+  }
+
+  public EventFold<S> fold() {
+    return fold;
+  }
+
+  public MutationGuard<S> guard() {
+    return guard;
+  }
+
+  StateCache<S> cache() {
+    return cache;
+  }
+
+  /** Returns a loader for another client, which shares the cache. */
+  public StateLoader<S> forLog(VarveClient other) {
+    if (other == client) {
+      return this;
+    }
+    if (other.logName().equals(client.logName())) {
+      return new StateLoader<>(other, aggregate, fold, guard, cache, snapshots, snapshotEvery);
+    }
     Optional<SnapshotStore<S>> ofLog =
         snapshots.map(
             store ->
@@ -66,13 +126,26 @@ final class StateLoader<S> {
     return new StateLoader<>(other, aggregate, fold, guard, cache, ofLog, snapshotEvery);
   }
 
-  /** The cached state, which may be stale. */
-  Optional<StateCache.Entry<S>> cached(String source) {
+  /**
+   * The cached state, if it is worth deciding on without a read. It may be stale, so only an append
+   * that expects its version proves it. Empty if a snapshot is due, which a read then saves.
+   */
+  public Optional<StateCache.Entry<S>> probablyCurrent(String source) {
+    return cached(source)
+        .filter(
+            entry -> !entry.outdated() && !isSnapshotDue(entry.state(), entry.snapshotVersion()));
+  }
+
+  private boolean isSnapshotDue(AggregateState<S> state, long snapshotVersion) {
+    return snapshots.isPresent() && state.version() - snapshotVersion >= snapshotEvery;
+  }
+
+  private Optional<StateCache.Entry<S>> cached(String source) {
     return guard.mayCache() ? cache.get(source, client.logIdentity()) : Optional.empty();
   }
 
   /** A snapshot shows that a state is no longer current. The events before it may have expired. */
-  static final class OutdatedException extends RuntimeException {
+  public static final class OutdatedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
@@ -81,7 +154,7 @@ final class StateLoader<S> {
    *
    * @throws OutdatedException if there is a newer snapshot
    */
-  S copyOf(AggregateState<S> state) {
+  public S copyOf(AggregateState<S> state) {
     AggregateState<S> start = snapshotOrNothing(state.source()).state();
     if (start.version() > state.version()) {
       throw new OutdatedException();
@@ -91,7 +164,7 @@ final class StateLoader<S> {
         : foldUntil(start, event -> event.version() > state.version()).state();
   }
 
-  AggregateState<S> loadUntil(String source, Predicate<Event> isLater) {
+  public AggregateState<S> loadUntil(String source, Predicate<Event> isLater) {
     return foldUntil(nothing(source).state(), isLater);
   }
 
@@ -113,7 +186,7 @@ final class StateLoader<S> {
     return loaded;
   }
 
-  void forget(String source) {
+  public void forget(String source) {
     cache.remove(source);
     try {
       if (snapshots.isPresent()) {
@@ -134,14 +207,23 @@ final class StateLoader<S> {
   }
 
   /** The current state. */
-  StateCache.Entry<S> caughtUp(String source) {
+  public StateCache.Entry<S> caughtUp(String source) {
     boolean wasMutable = guard.isMutable();
+    Optional<UUID> before = client.logIdentity();
     StateCache.Entry<S> entry = caughtUp(cached(source).orElseGet(() -> snapshotOrNothing(source)));
     guard.requireSeparateStates();
     // If the fold has just turned out to change states, this one may have been shared.
     return guard.isMutable() == wasMutable
-        ? keep(entry.state(), entry.snapshotVersion())
+        ? keep(entry.state(), identityOfRead(before), entry.snapshotVersion())
         : caughtUp(source);
+  }
+
+  /**
+   * The identity to cache a read's result under. If the client has switched to a restored log
+   * meanwhile, this is the old one, so that the result is not used again.
+   */
+  Optional<UUID> identityOfRead(Optional<UUID> before) {
+    return before.or(client::logIdentity);
   }
 
   private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from) {
@@ -281,12 +363,10 @@ final class StateLoader<S> {
   }
 
   /** Caches a state, and saves a snapshot if one is due. */
-  StateCache.Entry<S> keep(AggregateState<S> state, long snapshotVersion) {
-    Optional<UUID> identity = client.logIdentity();
+  public StateCache.Entry<S> keep(
+      AggregateState<S> state, Optional<UUID> identity, long snapshotVersion) {
     long snapshot = snapshotVersion;
-    if (snapshots.isPresent()
-        && identity.isPresent()
-        && state.version() - snapshotVersion >= snapshotEvery) {
+    if (identity.isPresent() && isSnapshotDue(state, snapshotVersion)) {
       try {
         snapshots
             .get()

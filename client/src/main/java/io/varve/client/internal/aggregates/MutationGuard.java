@@ -1,5 +1,7 @@
-package io.varve.client.aggregates;
+package io.varve.client.internal.aggregates;
 
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.Aggregates;
 import io.varve.client.internal.StateContents;
 import io.varve.client.internal.StateContents.Change;
 import io.varve.client.internal.StateContents.Kind;
@@ -7,18 +9,18 @@ import io.varve.client.text.WarningPerClass;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether an aggregate changes its states in place, so that callers must not share them.
- * It refuses only what is certainly wrong, and logs changes that may be those of a cache.
- * Thread-safe.
+ * It refuses changes of an initial object that sources share, and logs the others. Thread-safe.
  */
-final class MutationGuard<S> {
+public final class MutationGuard<S> {
   private static final String REMEDY =
-      "create each source's own state with Aggregate.mutable(State::new, State::apply), or change only copies. If the field holds only a cache or a service, make it transient";
+      "create each source's own state with Aggregate.mutable, or with a supplier and mutable(), or change only copies. If the field holds only a cache or a service, make it transient";
   private static final WarningPerClass UNDECLARED =
       new WarningPerClass(
           LoggerFactory.getLogger(Aggregates.class),
@@ -68,7 +70,7 @@ final class MutationGuard<S> {
   }
 
   /** Whether states change in place, as declared or detected. Never becomes false again. */
-  boolean isMutable() {
+  public boolean isMutable() {
     return mutable;
   }
 
@@ -95,27 +97,35 @@ final class MutationGuard<S> {
    *
    * @param code the class by which checks are counted
    */
-  <R> R watch(S state, Class<?> code, Supplier<R> run) {
-    boolean shared = state == sample().state;
-    boolean skip =
-        mutable ? !shared : returnsCopies && checks.getOrDefault(code, 0) >= CHECKS_PER_CLASS;
-    // A fold may pass through null, as after a deletion.
-    if (skip || state == null) {
-      return run.get();
-    }
-    StateContents before = new StateContents(state);
-    int cost = before.cost();
-    checks.merge(code, cost, Integer::sum);
-    isLarge = cost > 1;
+  public <R> R watch(S state, Class<?> code, Supplier<R> run) {
+    Consumer<@Nullable Object> check = watch(state, code);
     R result = null;
     try {
       result = run.get();
       return result;
     } finally {
       // Also after an exception: a cached state may have been changed first.
-      boolean returned = result == state;
-      before.change().ifPresent(change -> onChange(state, change, shared, returned));
+      check.accept(result);
     }
+  }
+
+  /**
+   * Starts to watch a state. Call the result with what the code has returned, when it has ended.
+   */
+  Consumer<@Nullable Object> watch(S state, Class<?> code) {
+    boolean shared = state == sample().state;
+    boolean skip =
+        mutable ? !shared : returnsCopies && checks.getOrDefault(code, 0) >= CHECKS_PER_CLASS;
+    // A fold may pass through null, as after a deletion.
+    if (skip || state == null) {
+      return result -> {};
+    }
+    StateContents before = new StateContents(state);
+    int cost = before.cost();
+    checks.merge(code, cost, Integer::sum);
+    isLarge = cost > 1;
+    return result ->
+        before.change().ifPresent(change -> onChange(state, change, shared, result == state));
   }
 
   private void onChange(S state, Change change, boolean shared, boolean returned) {
@@ -131,13 +141,15 @@ final class MutationGuard<S> {
   }
 
   /** Throws if one source's events have changed the initial state of the others. */
-  void requireSeparateStates() {
+  public void requireSeparateStates() {
     Sample initial = sample();
     // This finds what the checks of single events did not see, as when an update has applied one.
     boolean neverCopies = returnsShared && !returnsCopies;
     if ((mutable || neverCopies) && sharedChange == null) {
       Change change = initial.contents.change().orElse(null);
-      if (change != null && (neverCopies || change.kind() == Kind.OWN_ELEMENTS)) {
+      // Outside the fold, a null field that is set may be a cache.
+      Kind certain = neverCopies ? Kind.MODIFIED : Kind.OWN_ELEMENTS;
+      if (change != null && change.kind().compareTo(certain) >= 0) {
         sharedChange = change;
       } else if (change != null) {
         UNDECLARED.warn(initial.state.getClass(), change.name());

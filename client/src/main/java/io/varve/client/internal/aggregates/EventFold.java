@@ -1,12 +1,18 @@
-package io.varve.client.aggregates;
+package io.varve.client.internal.aggregates;
 
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.StateContents;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypeId;
+import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decodes events and passes each to the right method of an {@link Aggregate}. Thread-safe. */
-final class EventFold<S> {
+public final class EventFold<S> {
   private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
 
   /** Devices can invent any number of types. */
@@ -27,14 +33,25 @@ final class EventFold<S> {
   private final EventCodec codec;
   private final boolean defersUnknown;
   private final boolean appliesUnknown;
+
+  /** The registered types that a typed aggregate skips without decoding them. */
+  private final Set<String> foreignTypes;
+
   private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
   EventFold(
       Aggregate<S> aggregate, MutationGuard<S> guard, EventCodec codec, boolean defersUnknown) {
     this.aggregate = aggregate;
     this.guard = guard;
-    this.codec = codec;
-    this.defersUnknown = defersUnknown;
+    if (aggregate instanceof TypedAggregate<S> typed) {
+      this.codec = codec.withTypes(codec.types().with(typed.eventClass()));
+      this.defersUnknown = true;
+      this.foreignTypes = foreignTypes(typed.eventClass(), this.codec.types());
+    } else {
+      this.codec = codec;
+      this.defersUnknown = defersUnknown;
+      this.foreignTypes = Set.of();
+    }
     try {
       this.appliesUnknown =
           aggregate
@@ -47,16 +64,49 @@ final class EventFold<S> {
     }
   }
 
+  private static Set<String> foreignTypes(Class<?> events, EventTypes types) {
+    Set<String> foreign = new HashSet<>(types.names());
+    for (Class<?> type : types.classes()) {
+      if (events.isAssignableFrom(type)) {
+        EventTypeId id = types.idOf(type);
+        types
+            .classOf(new EventTypeId(id.name(), id.generation() + 1))
+            .ifPresent(
+                newer -> {
+                  throw new IllegalArgumentException(
+                      ("an aggregate of %s would never get a %s, because those events are upcast to"
+                              + " %s: fold the newest class instead, and take the old one out of the"
+                              + " aggregate's type")
+                          .formatted(events.getName(), type.getName(), newer.getName()));
+                });
+        foreign.remove(id.name());
+      }
+    }
+    if (foreign.equals(types.names())) {
+      throw new IllegalArgumentException(
+          "an aggregate of %s would get no events: make that type sealed, or register its classes"
+              .formatted(events.getName()));
+    }
+    return Set.copyOf(foreign);
+  }
+
+  /** The codec, with the aggregate's own types. */
+  public EventCodec codec() {
+    return codec;
+  }
+
   /** Whether the aggregate overrides {@link Aggregate#applyUnknown}. */
-  boolean appliesUnknown() {
+  public boolean appliesUnknown() {
     return appliesUnknown;
   }
 
-  S apply(S state, Event event) {
+  public S apply(S state, Event event) {
     if (event.isErased() || event.isMissing()) {
       return guard.fold(state, Event.class, () -> aggregate.applyGone(state, event));
     }
-    if (event.isErasureNotice() || codec.types().ignores(event.type())) {
+    if (event.isErasureNotice()
+        || codec.types().ignores(event.type())
+        || foreignTypes.contains(codec.types().currentName(event.type()))) {
       return state;
     }
     if (defersUnknown) {
@@ -81,12 +131,12 @@ final class EventFold<S> {
   }
 
   /** Rejects a new event that would make a later load fail, or give another state. */
-  void checkEvent(S state, String type, Object event) {
+  public void checkEvent(S state, String type, Object event) {
     check(type, event, value -> changes(state, value));
   }
 
   /** Like {@link #checkEvent}, for an event that a timer will append to the same source. */
-  void checkTimerEvent(S state, String type, Object event) {
+  public void checkTimerEvent(S state, String type, Object event) {
     check(
         type,
         event,
@@ -101,18 +151,23 @@ final class EventFold<S> {
   }
 
   private void check(String type, Object event, Predicate<Object> changesState) {
-    if (defersUnknown && !codec.types().knows(type) && !codec.types().ignores(type)) {
-      throw new IllegalArgumentException(
-          "the event type '"
-              + type
-              + "' is not registered, so the source could not be loaded again: add it to the EventTypes, or declare it with EventTypes.ignoring");
-    }
+    requireLoadable(type);
     Object value = EventWith.of(event).event();
     if (skips(type) && changesState.test(value)) {
       throw new IllegalArgumentException(
           value.getClass().getName()
               + " changes the aggregate's state, but is not registered, and would be left out when"
               + " the source is loaded: add it to the EventTypes");
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} if an event of this type would stop later loads. */
+  public void requireLoadable(String type) {
+    if (defersUnknown && !codec.types().knows(type) && !codec.types().ignores(type)) {
+      throw new IllegalArgumentException(
+          "the event type '"
+              + type
+              + "' is not registered, so the state could not be loaded again: add it to the EventTypes, or declare it with EventTypes.ignoring");
     }
   }
 

@@ -1,0 +1,140 @@
+package io.varve.client.aggregates;
+
+import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An aggregate that is defined by its events' type; see {@link Aggregate#of(Class, Supplier,
+ * BiFunction)}. Immutable and thread-safe: each setting returns a copy.
+ *
+ * @param <S> the state type
+ */
+public final class TypedAggregate<S> implements Aggregate<S> {
+  /** Equal definitions share a cache, so one that is created at each use still has one. */
+  private record Fold<S, E>(
+      Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> step) {
+    S apply(S state, Object event) {
+      return events.isInstance(event)
+          ? Objects.requireNonNull(
+              step.apply(state, events.cast(event)),
+              () -> "the fold returned null for a " + event.getClass().getName())
+          : state;
+    }
+  }
+
+  private record Settings<S>(
+      @Nullable UnaryOperator<S> erased,
+      @Nullable UnaryOperator<S> missing,
+      int foldVersion,
+      boolean mutable) {}
+
+  private final Fold<S, ?> fold;
+  private final Settings<S> settings;
+
+  <E> TypedAggregate(
+      Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> step) {
+    this(
+        new Fold<>(
+            Objects.requireNonNull(events, "events"),
+            Objects.requireNonNull(initial, "initial"),
+            Objects.requireNonNull(step, "apply")),
+        new Settings<>(null, null, 1, false));
+  }
+
+  private TypedAggregate(Fold<S, ?> fold, Settings<S> settings) {
+    this.fold = fold;
+    this.settings = settings;
+  }
+
+  /**
+   * Folds each {@linkplain Event#isErased erased event} with this function. Without it, a load that
+   * reaches one throws {@link EventsGoneException}. An erased event has no type, so the function
+   * must be right for any event of the source. Filters by type, tag or field match no erased event.
+   */
+  public TypedAggregate<S> onErased(UnaryOperator<S> erased) {
+    Objects.requireNonNull(erased, "erased");
+    return new TypedAggregate<>(
+        fold, new Settings<>(erased, settings.missing, settings.foldVersion, settings.mutable));
+  }
+
+  /**
+   * Folds each {@linkplain Event#isMissing gap of expired events} with this function. Without it, a
+   * load that reaches one throws {@link EventsGoneException}.
+   */
+  public TypedAggregate<S> onMissing(UnaryOperator<S> missing) {
+    Objects.requireNonNull(missing, "missing");
+    return new TypedAggregate<>(
+        fold, new Settings<>(settings.erased, missing, settings.foldVersion, settings.mutable));
+  }
+
+  /** Sets the {@linkplain #foldVersion version of the fold}, for snapshots. Default 1. */
+  public TypedAggregate<S> withFoldVersion(int version) {
+    return new TypedAggregate<>(
+        fold, new Settings<>(settings.erased, settings.missing, version, settings.mutable));
+  }
+
+  /** Declares that the state {@linkplain #mutatesState changes in place}, and so is not cached. */
+  public TypedAggregate<S> mutable() {
+    return new TypedAggregate<>(
+        fold, new Settings<>(settings.erased, settings.missing, settings.foldVersion, true));
+  }
+
+  /** The class or supertype of the events that it folds. */
+  public Class<?> eventClass() {
+    return fold.events;
+  }
+
+  @Override
+  public S initial() {
+    return fold.initial.get();
+  }
+
+  @Override
+  public S apply(S state, Object event) {
+    return fold.apply(state, event);
+  }
+
+  @Override
+  public S applyGone(S state, Event gone) {
+    UnaryOperator<S> step = gone.isErased() ? settings.erased : settings.missing;
+    if (step == null) {
+      throw new EventsGoneException(
+          gone,
+          "if the state of %s is right without them, say so with the aggregate's %s"
+              .formatted(fold.events.getName(), gone.isErased() ? "onErased" : "onMissing"));
+    }
+    return Objects.requireNonNull(step.apply(state), "the state after erased or expired events");
+  }
+
+  @Override
+  public int foldVersion() {
+    return settings.foldVersion;
+  }
+
+  @Override
+  public boolean mutatesState() {
+    return settings.mutable;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TypedAggregate<?> that
+        && fold.equals(that.fold)
+        && settings.equals(that.settings);
+  }
+
+  @Override
+  public int hashCode() {
+    return fold.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return "the aggregate of " + fold.events.getName();
+  }
+}

@@ -1,0 +1,93 @@
+package io.varve.client.commands;
+
+import io.varve.client.FailedPreconditionException;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.RetryPolicy;
+import io.varve.client.StorageFullException;
+import io.varve.client.internal.aggregates.DecisionStates;
+import io.varve.client.retry.DecisionRetry;
+import java.util.Optional;
+
+/**
+ * Decides whether one execution runs its command again. A run on a cached state that turns out
+ * unproven is repeated on states from the log, and does not count. Not thread-safe.
+ */
+final class Attempts {
+  /** For commands that load aggregates. Its delays add up to about ten seconds. */
+  private static final RetryPolicy DEFAULT = RetryPolicy.defaults().withMaxAttempts(40);
+
+  /** What follows an append. */
+  enum Next {
+    RETURN,
+    RUN_NOW,
+    RUN_AFTER_DELAY
+  }
+
+  private final DecisionRetry retries;
+  private boolean mayRepeat;
+  private boolean isRepeated;
+  private int number = 1;
+
+  /** The policy is empty unless the application has chosen one. */
+  Attempts(Optional<RetryPolicy> policy) {
+    this.retries = new DecisionRetry(policy.orElse(DEFAULT));
+    this.mayRepeat = policy.isPresent();
+  }
+
+  /** Called when the command loads an aggregate, which makes it one that is retried by default. */
+  void allowRepeats() {
+    mayRepeat = true;
+  }
+
+  /** Whether this run may decide on a cached state without a read. */
+  boolean maySkipRead() {
+    return !isRepeated && mayRepeat && retries.mayFollow(1);
+  }
+
+  boolean isRepeated() {
+    return isRepeated;
+  }
+
+  /** The number of this attempt, from 1. */
+  int number() {
+    return number;
+  }
+
+  DecisionRetry retries() {
+    return retries;
+  }
+
+  /** Whether to repeat a run that has appended nothing, because its states may have been stale. */
+  boolean repeatsUnproven(DecisionStates states) {
+    isRepeated |= states.isUnverified();
+    return states.isUnverified();
+  }
+
+  /** Whether to repeat a run whose append has failed. */
+  boolean repeatsAfter(Throwable failure, DecisionStates states) {
+    // These say that nothing has committed, and the current state may lead to another result.
+    boolean isRefusal =
+        failure instanceof CommandFailedException
+            || failure instanceof InvalidArgumentException
+            || failure instanceof PermissionDeniedException
+            || failure instanceof FailedPreconditionException
+            || failure instanceof StorageFullException;
+    return isRefusal && repeatsUnproven(states);
+  }
+
+  Next after(CommandResult result, DecisionStates states) {
+    if (!(result instanceof CommandResult.ConcurrencyViolation)) {
+      return Next.RETURN;
+    }
+    if (repeatsUnproven(states)) {
+      return Next.RUN_NOW;
+    }
+    if (!mayRepeat || !retries.mayFollow(number)) {
+      return Next.RETURN;
+    }
+    number++;
+    isRepeated = true;
+    return Next.RUN_AFTER_DELAY;
+  }
+}

@@ -1,0 +1,50 @@
+package io.varve.client.commands;
+
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies the arguments of {@code handle()}. Thread-safe.
+ *
+ * @param given objects that are matched by their types
+ * @param lookup asked for a type that none of them has; returns null if it has none either
+ */
+record Collaborators(List<Object> given, Function<Class<?>, ? extends @Nullable Object> lookup) {
+
+  Object[] arguments(CommandModel model, Decision decision, Commands commands) {
+    Object[] arguments = new Object[model.parameters().size()];
+    for (int i = 0; i < arguments.length; i++) {
+      Class<?> type = model.parameters().get(i);
+      arguments[i] =
+          type == Decision.class ? decision : type == Commands.class ? commands : find(model, type);
+    }
+    return arguments;
+  }
+
+  /** Throws {@link CommandDeclarationException} if an argument cannot be supplied. */
+  void check(CommandModel model) {
+    model.parameters().stream()
+        .filter(type -> type != Decision.class && type != Commands.class)
+        .forEach(type -> find(model, type));
+  }
+
+  private Object find(CommandModel model, Class<?> type) {
+    List<Object> matching = given.stream().filter(type::isInstance).toList();
+    if (matching.size() > 1) {
+      throw new CommandDeclarationException(
+          model.type(),
+          "its handle method takes a %s, and %s collaborators have that type: take a more specific one"
+              .formatted(type.getName(), matching.size()));
+    }
+    Object found = matching.isEmpty() ? lookup.apply(type) : matching.get(0);
+    if (!type.isInstance(found)) {
+      throw new CommandDeclarationException(
+          model.type(),
+          ("its handle method takes a %s, which is neither a %s nor a collaborator: give one to the"
+                  + " builder's collaborators, or pass such inputs as record components")
+              .formatted(type.getName(), Decision.class.getName()));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,61 @@
+package io.varve.client.internal.aggregates;
+
+import io.varve.client.Filter;
+import io.varve.client.VarveClient;
+import io.varve.client.aggregates.AggregateState;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decision of the command that a thread is handling. A load from its log joins it, and so
+ * becomes a condition, even through a service that knows nothing of the command.
+ */
+public abstract class ActiveDecision {
+  private static final ThreadLocal<@Nullable ActiveDecision> CURRENT = new ThreadLocal<>();
+
+  protected final VarveClient client;
+
+  protected ActiveDecision(VarveClient client) {
+    this.client = client;
+  }
+
+  /** Returns this thread's decision, if its command goes to the client's log. */
+  public static Optional<ActiveDecision> in(VarveClient log) {
+    return Optional.ofNullable(CURRENT.get()).filter(decision -> isSameLog(decision.client, log));
+  }
+
+  private static boolean isSameLog(VarveClient one, VarveClient other) {
+    return one == other
+        || (one.logName().equals(other.logName()) && identity(one).equals(identity(other)));
+  }
+
+  private static UUID identity(VarveClient client) {
+    return client.logIdentity().orElseGet(() -> client.head().logIdentity());
+  }
+
+  /** Runs a command's code with this decision bound to the thread. */
+  public final <R> R activate(Supplier<R> code) {
+    ActiveDecision outer = CURRENT.get();
+    CURRENT.set(this);
+    try {
+      return code.get();
+    } finally {
+      if (outer == null) {
+        CURRENT.remove();
+      } else {
+        CURRENT.set(outer);
+      }
+    }
+  }
+
+  /** Loads a source's state with the pending events, and adds the condition. */
+  public abstract <S> AggregateState<S> join(StateLoader<S> states, String source);
+
+  /** Loads a filter's state with the pending events, and adds the condition. */
+  public abstract <S> S join(StateLoader<S> states, Filter filter);
+
+  /** Reports a load that adds no condition. */
+  public abstract void bypassed();
+}

@@ -1,0 +1,146 @@
+package io.varve.client.internal.aggregates;
+
+import io.varve.client.AppendResult;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
+import io.varve.client.aggregates.AggregateState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states that one run of a command and its nested commands has loaded. It checks the new events
+ * against them before the append, and advances the cache afterwards. Not thread-safe.
+ */
+public final class DecisionStates {
+  private record OfSource<S>(StateLoader<S> states, StateCache.Entry<S> entry) {}
+
+  private record OfFilter(StateLoader<?> states, Filter filter) {}
+
+  private final List<OfSource<?>> sources = new ArrayList<>();
+  private final List<OfFilter> filters = new ArrayList<>();
+  private final List<Consumer<@Nullable Object>> mutationChecks = new ArrayList<>();
+  private final List<Consumer<AppendResult.Appended>> cacheUpdates = new ArrayList<>();
+  private boolean unverified;
+
+  /** Whether a state came from the cache alone, so that only a committed append proves it. */
+  public boolean isUnverified() {
+    return unverified;
+  }
+
+  /** Returns a source's committed state, without a read if that is allowed and it is cached. */
+  public <S> AggregateState<S> load(StateLoader<S> states, String source, boolean maySkipRead) {
+    Optional<StateCache.Entry<S>> cached =
+        maySkipRead ? states.probablyCurrent(source) : Optional.empty();
+    unverified |= cached.isPresent();
+    StateCache.Entry<S> entry = cached.orElseGet(() -> states.caughtUp(source));
+    sources.add(new OfSource<>(states, entry));
+    return entry.state();
+  }
+
+  /** Records a load by a filter. */
+  public void loaded(StateLoader<?> states, Filter filter) {
+    filters.add(new OfFilter(states, filter));
+  }
+
+  /**
+   * Returns the state that a command gets: the committed one, followed by the pending events.
+   *
+   * @param version the source's committed version; negative for a filter, whose events get 0
+   */
+  public <S> S handOut(
+      StateLoader<S> states, S committed, long version, List<NewEvent> pending, Class<?> command) {
+    S state = foldNew(states, committed, version, pending);
+    mutationChecks.add(states.guard().watch(state, command));
+    return state;
+  }
+
+  private static <S> S foldNew(
+      StateLoader<S> states, S start, long version, List<NewEvent> events) {
+    S state = start;
+    long next = version;
+    for (NewEvent event : events) {
+      states.fold().requireLoadable(event.type());
+      state =
+          states.fold().apply(state, event.recordedAt(0, version < 0 ? 0 : ++next, Instant.now()));
+    }
+    return state;
+  }
+
+  /** Looks for changes that the commands have made in their states. Call it however they end. */
+  public void checkMutations() {
+    mutationChecks.forEach(check -> check.accept(null));
+    mutationChecks.clear();
+  }
+
+  /**
+   * Folds the new events into the states of their sources, so that an event which would stop later
+   * loads is not appended.
+   *
+   * @param later the events that the append's timers will add
+   * @throws IllegalArgumentException if an aggregate does not know an event's type
+   */
+  public void prepare(List<NewEvent> events, List<NewEvent> later) {
+    for (OfFilter loaded : filters) {
+      if (!loaded.filter.hasFields()) {
+        Stream.concat(events.stream(), later.stream())
+            .filter(event -> loaded.filter.matches(event.recordedAt(0, 0, Instant.EPOCH)))
+            .forEach(event -> loaded.states.fold().requireLoadable(event.type()));
+      }
+    }
+    for (OfSource<?> loaded : sources) {
+      Stream.concat(events.stream(), later.stream())
+          .filter(event -> event.source().equals(loaded.entry.state().source()))
+          .forEach(event -> loaded.states.fold().requireLoadable(event.type()));
+      // A command may have changed a mutable state, and there is no other copy to fold into.
+      if (!loaded.states.guard().isMutable()) {
+        prepare(loaded, events);
+      }
+    }
+  }
+
+  private <S> void prepare(OfSource<S> loaded, List<NewEvent> events) {
+    StateLoader<S> states = loaded.states;
+    AggregateState<S> before = loaded.entry.state();
+    String source = before.source();
+    List<Integer> own =
+        IntStream.range(0, events.size())
+            .filter(index -> events.get(index).source().equals(source))
+            .boxed()
+            .toList();
+    S after =
+        foldNew(states, before.state(), before.version(), own.stream().map(events::get).toList());
+    states.guard().requireSeparateStates();
+    // A fold of raw events sees their positions and times, which only the next read knows.
+    if (own.isEmpty() || states.fold().appliesUnknown() || !states.guard().mayCache()) {
+      return;
+    }
+    long version = before.version() + own.size();
+    cacheUpdates.add(
+        appended -> {
+          if (appended.versions().getOrDefault(source, 0L) == version) {
+            long position = appended.firstPosition() + own.get(own.size() - 1);
+            states
+                .cache()
+                .put(
+                    new StateCache.Entry<>(
+                        new AggregateState<>(source, after, version, position),
+                        loaded.entry.identity(),
+                        loaded.entry.snapshotVersion()));
+          }
+        });
+  }
+
+  /** Caches the prepared states. Runs no code of the application, and does not block. */
+  public void committed(AppendResult.Appended appended) {
+    // A replayed append may be an earlier attempt's, with other events.
+    if (!appended.replayed() && !appended.doneBefore()) {
+      cacheUpdates.forEach(update -> update.accept(appended));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.varve.client.internal.aggregates;
+
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.Filter;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.aggregates.StateCache.FilterEntry;
+import io.varve.client.internal.read.ReportsRemovals;
+import io.varve.client.serialization.EventTypes;
+import io.varve.proto.v1.RemovalCounts;
+import io.varve.sources.SystemSource;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Loads the state of a filter. Neither an erasure nor an expiry adds an event that the filter
+ * matches, so a cached state is continued only while the log reports the same counts of them.
+ */
+public final class FilterLoader<S> {
+  private final StateLoader<S> states;
+  private final Filter filter;
+
+  /**
+   * Prepares a load.
+   *
+   * @throws IllegalArgumentException if the filter misses a generation of an event type
+   */
+  public FilterLoader(StateLoader<S> states, Filter requested) {
+    EventTypes types = states.fold().codec().types();
+    Optional<String> missed = types.generationMissedBy(requested);
+    if (missed.isPresent()) {
+      throw new IllegalArgumentException(missed.get());
+    }
+    this.states = states;
+    this.filter = types.withFormerNames(requested);
+  }
+
+  /** The filter that is read, with the former names of its types. */
+  public Filter filter() {
+    return filter;
+  }
+
+  /** The current state, by a linearizable read. */
+  public FilterEntry<S> caughtUp() {
+    MutationGuard<S> guard = states.guard();
+    boolean wasMutable = guard.isMutable();
+    Optional<UUID> identity = states.client().logIdentity();
+    Optional<FilterEntry<S>> cached =
+        guard.mayCache() ? states.cache().get(filter, identity) : Optional.empty();
+    FilterEntry<S> entry =
+        cached.flatMap(start -> read(start, identity)).orElseGet(() -> fromStart(identity));
+    guard.requireSeparateStates();
+    if (guard.isMutable() != wasMutable) {
+      return caughtUp(); // The fold has just turned out to change states, which may have been
+      // shared.
+    }
+    if (guard.mayCache() && entry.removals().isPresent()) {
+      states.cache().put(filter, entry);
+    }
+    return entry;
+  }
+
+  private FilterEntry<S> fromStart(Optional<UUID> identity) {
+    states.cache().remove(filter); // It may hold erased data, and this load may fail.
+    S initial = states.aggregate().initial();
+    return read(new FilterEntry<>(initial, 0, false, identity, Optional.empty()), identity)
+        .orElseThrow();
+  }
+
+  /** Continues a state. Empty if events that it may have folded have been removed since. */
+  private Optional<FilterEntry<S>> read(FilterEntry<S> start, Optional<UUID> identity) {
+    VarveClient client = states.client();
+    ReadOptions options =
+        ReadOptions.builder().filter(filter).fromPosition(start.head() + 1).tellMissing().build();
+    try (EventStream stream = client.read(options)) {
+      Iterator<Event> events = stream.iterator();
+      // Unlike head(), this leaves a node that does not respond.
+      boolean more = events.hasNext();
+      Optional<RemovalCounts> removals =
+          stream instanceof ReportsRemovals counted ? counted.removals() : Optional.empty();
+      if (start.removals().isPresent() && !start.removals().equals(removals)) {
+        return Optional.empty();
+      }
+      S state = start.state();
+      boolean matched = start.matched() || more;
+      for (; more; more = events.hasNext()) {
+        Event event = events.next();
+        // These are not the application's events, and can expire uncounted.
+        if (event.isMissing() || !SystemSource.isBookkeeping(event.source())) {
+          state = states.fold().apply(state, event);
+        }
+      }
+      return Optional.of(
+          new FilterEntry<>(
+              state, stream.head(), matched, states.identityOfRead(identity), removals));
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.varve.client.internal.aggregates;
+
+import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.serialization.EventCodec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The loader of each aggregate that a set of commands uses, in any log. Thread-safe. */
+public final class Loaders {
+  /** A definition that captures a command's data is a new one at each execution. */
+  private static final int MAX_AGGREGATES = 256;
+
+  private final EventCodec codec;
+  private final Map<Aggregate<?>, StateLoader<?>> configured = new HashMap<>();
+  private final Map<Aggregate<?>, StateLoader<?>> created = LruMap.create(MAX_AGGREGATES);
+
+  /**
+   * Creates a registry.
+   *
+   * @param owners have the loaders of their aggregates; the others get default ones
+   * @throws IllegalArgumentException if two of them have the same aggregate
+   */
+  public Loaders(EventCodec codec, List<? extends LoaderOwner<?>> owners) {
+    this.codec = codec;
+    for (LoaderOwner<?> owner : owners) {
+      if (configured.putIfAbsent(owner.loader.aggregate(), owner.loader) != null) {
+        throw new IllegalArgumentException(
+            "there are two Aggregates for " + owner.loader.aggregate() + ": keep one");
+      }
+    }
+  }
+
+  /** Returns an aggregate's loader for a client's log. */
+  @SuppressWarnings("unchecked") // Each loader is stored under its own aggregate.
+  public <S> StateLoader<S> of(Aggregate<S> aggregate, VarveClient client) {
+    StateLoader<?> loader = configured.get(Objects.requireNonNull(aggregate, "aggregate"));
+    if (loader == null) {
+      loader =
+          created.computeIfAbsent(
+              aggregate,
+              unused ->
+                  StateLoader.create(
+                      client, aggregate, codec, true, StateLoader.CACHE_SIZE, Optional.empty(), 1));
+    }
+    return ((StateLoader<S>) loader).forLog(client);
+  }
+
+  /** Records the versions after an append, so that no command decides on an earlier state. */
+  public void appended(String log, Map<String, Long> versions) {
+    List<StateLoader<?>> all = new ArrayList<>(created.values());
+    all.addAll(configured.values());
+    for (StateLoader<?> loader : all) {
+      versions.forEach(loader.cache().forLog(log)::outdate);
+    }
+  }
+}

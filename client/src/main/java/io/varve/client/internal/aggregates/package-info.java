@@ -1,0 +1,5 @@
+/** Loads and caches the states of aggregates, for commands and updates alike. Not public API. */
+@NullMarked
+package io.varve.client.internal.aggregates;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,382 @@
+package io.varve.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.Erasures;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.EventsGoneException;
+import io.varve.client.Filter;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.CommandResult;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventTag;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.RejectedException;
+import io.varve.client.internal.read.ReportsRemovals;
+import io.varve.client.serialization.DeclaredTag;
+import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.serialization.EventTypes;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs random purchases on two clients, between deliveries, erasures and expiries. Each purchase
+ * loads an account by its source and a stock by its tag, and must end as it does when it folds both
+ * from the log. Its events and rejections contain the states that it saw.
+ */
+final class ShopModel {
+  enum Bug {
+    NONE,
+    /** As if a command that rejects on a cached state were not run again. */
+    KEEPS_FIRST_REJECTION,
+    /** As if reads did not report erasures. */
+    HIDES_ERASURES
+  }
+
+  @EventType
+  record Booked(long amount, String seen) {}
+
+  @EventType
+  record Stocked(@EventTag String sku, long amount) {}
+
+  /** A sum, and the number of erased events in it or whether it has a gap. */
+  record Total(long sum, int gone) {
+    static final Total ZERO = new Total(0, 0);
+
+    Total plus(long amount) {
+      return new Total(sum + amount, gone);
+    }
+
+    Total erased() {
+      return new Total(sum, gone + 1);
+    }
+
+    Total missing() {
+      return new Total(sum, 1);
+    }
+  }
+
+  private static final DeclaredTag<String> SKU = DeclaredTag.of(Stocked.class, "sku", String.class);
+  private static final Aggregate<Total> STRICT_ACCOUNT =
+      Aggregate.of(Booked.class, () -> Total.ZERO, (total, event) -> total.plus(event.amount()));
+  private static final Aggregate<Total> ACCOUNT =
+      Aggregate.of(Booked.class, () -> Total.ZERO, (total, event) -> total.plus(event.amount()))
+          .onErased(Total::erased);
+  private static final Aggregate<Total> STOCK =
+      Aggregate.of(Stocked.class, () -> Total.ZERO, (total, event) -> total.plus(event.amount()))
+          .onMissing(Total::missing);
+
+  private static final String STRICT = "account/0";
+
+  /**
+   * One purchase. A source by itself keeps its cached state after an expiry, so only stock expires.
+   */
+  private record Purchase(EventSourceId account, String sku, long amount, EventSourceId shelf) {
+    Effect decide(Decision decision, boolean cached) {
+      boolean strict = account.value().equals(STRICT);
+      Filter tag = SKU.filter(sku);
+      Total money =
+          cached
+              ? decision.load(strict ? STRICT_ACCOUNT : ACCOUNT, account)
+              : (strict ? decision : decision.includingGone())
+                  .fold(account, Total.ZERO, ShopModel::step);
+      Total stock =
+          cached
+              ? decision.load(STOCK, tag)
+              : decision.includingGone().fold(tag, Total.ZERO, ShopModel::step);
+      String seen = money + " " + stock;
+      return money.sum() < amount || stock.sum() < 1
+          ? Effect.reject(seen)
+          : Effect.append(account, new Booked(-amount, seen))
+              .and(Effect.append(shelf, new Stocked(sku, -1)));
+    }
+  }
+
+  private static Total step(Total total, DecodedEvent event) {
+    if (event.event().isErased()) {
+      return total.erased();
+    }
+    return event.event().isMissing()
+        ? total.missing()
+        : total.plus(
+            event.as(Booked.class).map(Booked::amount).orElse(0L)
+                + event.as(Stocked.class).map(Stocked::amount).orElse(0L));
+  }
+
+  @Command
+  record Decide(BiFunction<Decision, Commands, Effect> decide) {
+    Effect handle(Decision decision, Commands commands) {
+      return decide.apply(decision, commands);
+    }
+  }
+
+  /** Ends a decision without an append. The message has its events. */
+  private static final class DryRun extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    DryRun(String events) {
+      super(events);
+    }
+  }
+
+  private final Random random;
+  private final Bug bug;
+  private final VarveClient log;
+  private final Commands uncached;
+  private final List<Commands> instances;
+  private final Set<String> outcomes = new HashSet<>();
+  private final List<String> history = new ArrayList<>();
+  private @Nullable Runnable beforeAppend;
+
+  ShopModel(long seed, List<VarveClient> clients, Bug bug) {
+    this.random = new Random(seed);
+    this.bug = bug;
+    this.log = clients.get(0);
+    this.uncached =
+        Commands.builder(log).eventTypes(EventTypes.of(Booked.class, Stocked.class)).build();
+    this.instances = clients.stream().map(client -> Commands.of(intercepted(client))).toList();
+  }
+
+  /** The kinds of steps and results that have occurred. */
+  Set<String> outcomes() {
+    return outcomes;
+  }
+
+  void run(int steps) {
+    for (int i = 0; i < steps; i++) {
+      int choice = random.nextInt(20);
+      if (choice < 6) {
+        refill(pick(instances));
+      } else if (choice < 8) {
+        erase();
+      } else if (choice < 9) {
+        expire();
+      } else {
+        purchase();
+      }
+    }
+  }
+
+  void runWithoutCache(int steps) {
+    IntStream.range(0, steps).forEach(i -> refill(uncached));
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private EventSourceId source(String prefix) {
+    return EventSourceId.of(prefix + random.nextInt(4));
+  }
+
+  private String sku() {
+    return "sku-" + random.nextInt(2);
+  }
+
+  private void refill(Commands commands) {
+    Effect effect =
+        random.nextInt(3) > 0
+            ? Effect.append(source("account/"), new Booked(random.nextInt(100), ""))
+            : Effect.append(source("shelf/"), new Stocked(sku(), 1 + random.nextInt(5)));
+    history.add(effect.toString());
+    commands.run(new Decide((decision, nested) -> effect));
+  }
+
+  private void erase() {
+    String source = source(random.nextBoolean() ? "account/" : "shelf/").value();
+    List<Long> positions =
+        read(ReadOptions.builder().source(source).tellMissing().build()).stream()
+            .filter(event -> event.type().equals("Booked") || event.type().equals("Stocked"))
+            .map(Event::position)
+            .toList();
+    if (!positions.isEmpty()) {
+      long position = pick(positions);
+      history.add("erase " + position);
+      log.erasures().erase(new Erasures.Selection.Positions(List.of(position)), "request");
+      outcomes.add("erased");
+    }
+  }
+
+  private void expire() {
+    String source = source("shelf/").value();
+    long version = log.version(source) / 2;
+    if (version > 0) {
+      history.add("trim " + source + " to " + version);
+      log.rules().trim(source, version);
+      outcomes.add("expired");
+    }
+  }
+
+  private void purchase() {
+    List<Purchase> purchases =
+        IntStream.range(0, random.nextInt(4) == 0 ? 2 : 1)
+            .mapToObj(
+                i -> new Purchase(source("account/"), sku(), random.nextInt(60), source("shelf/")))
+            .toList();
+    if (purchases.size() > 1) {
+      outcomes.add("nested");
+    }
+    history.add(purchases.toString());
+    AtomicReference<String> expected = new AtomicReference<>(byFolding(purchases));
+    // If the purchase is expected to commit, the append that the rival precedes is a right one.
+    if (expected.get().startsWith("appended") && random.nextInt(3) == 0) {
+      Purchase first = purchases.get(0);
+      long amount = random.nextInt(80) - 40;
+      beforeAppend =
+          () -> {
+            uncached.run(
+                new Decide(
+                    (decision, nested) ->
+                        amount % 2 == 0
+                            ? Effect.append(first.account, new Booked(amount, "rival"))
+                            : Effect.append(first.shelf, new Stocked(first.sku, -1))));
+            history.add("overtaken by " + amount);
+            outcomes.add("overtaken");
+            expected.set(byFolding(purchases));
+          };
+    }
+    String actual = byLoading(pick(instances), purchases);
+    beforeAppend = null;
+    outcomes.add(actual.split(" ", 2)[0]);
+    assertThat(actual).as("differs from a fold after %s", history).isEqualTo(expected.get());
+  }
+
+  private String byFolding(List<Purchase> purchases) {
+    return outcome(
+        () ->
+            uncached.run(
+                new Decide(
+                    (decision, commands) -> {
+                      purchases.forEach(
+                          one ->
+                              commands.run(
+                                  new Decide((inner, unused) -> one.decide(inner, false))));
+                      List<Event> pending =
+                          decision
+                              .includingGone()
+                              .events(Filter.types("Booked", "Stocked"))
+                              .stream()
+                              .map(DecodedEvent::event)
+                              .filter(event -> event.position() == 0)
+                              .toList();
+                      throw new DryRun(describe(pending));
+                    })));
+  }
+
+  private String byLoading(Commands instance, List<Purchase> purchases) {
+    AtomicReference<RejectedException> firstRejection = new AtomicReference<>();
+    Decide command =
+        new Decide(
+            (decision, commands) -> {
+              if (bug == Bug.KEEPS_FIRST_REJECTION && firstRejection.get() != null) {
+                throw firstRejection.get();
+              }
+              try {
+                for (Purchase nested : purchases.subList(0, purchases.size() - 1)) {
+                  commands.run(new Decide((inner, unused) -> nested.decide(inner, true)));
+                }
+                Effect last = purchases.get(purchases.size() - 1).decide(decision, true);
+                if (bug == Bug.KEEPS_FIRST_REJECTION) {
+                  commands.run(new Decide((inner, unused) -> last));
+                  return Effect.none();
+                }
+                return last;
+              } catch (RejectedException rejected) {
+                firstRejection.set(rejected);
+                throw rejected;
+              }
+            });
+    return outcome(
+        () -> {
+          var result = (CommandResult.Appended) instance.run(command);
+          long count = result.lastPosition() - result.firstPosition() + 1;
+          return describe(
+              read(
+                  ReadOptions.builder().fromPosition(result.firstPosition()).limit(count).build()));
+        });
+  }
+
+  private static String outcome(Supplier<?> command) {
+    try {
+      return "appended " + command.get();
+    } catch (DryRun decided) {
+      return "appended " + decided.getMessage();
+    } catch (RejectedException rejected) {
+      return "rejected " + rejected.rejection();
+    } catch (EventsGoneException gone) {
+      return "gone";
+    }
+  }
+
+  private static String describe(List<Event> events) {
+    return events.stream().map(event -> event.source() + event.data().toUtf8()).toList().toString();
+  }
+
+  private List<Event> read(ReadOptions options) {
+    try (EventStream events = log.read(options)) {
+      return events.stream().toList();
+    }
+  }
+
+  private VarveClient intercepted(VarveClient client) {
+    return proxy(
+        VarveClient.class,
+        (proxy, method, arguments) -> {
+          Runnable rival = beforeAppend;
+          if (method.getName().equals("append") && rival != null) {
+            beforeAppend = null;
+            rival.run();
+          }
+          Object result = invoke(method, client, arguments);
+          return bug == Bug.HIDES_ERASURES && result instanceof EventStream events
+              ? withoutErasures(events)
+              : result;
+        });
+  }
+
+  private static EventStream withoutErasures(EventStream events) {
+    return proxy(
+        EventStream.class,
+        (proxy, method, arguments) ->
+            method.getName().equals("removals")
+                ? ((ReportsRemovals) events)
+                    .removals()
+                    .map(all -> all.toBuilder().setErased(0).build())
+                : invoke(method, events, arguments),
+        ReportsRemovals.class);
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler, Class<?>... more) {
+    List<Class<?>> types = new ArrayList<>(List.of(more));
+    types.add(type);
+    return type.cast(
+        Proxy.newProxyInstance(type.getClassLoader(), types.toArray(Class<?>[]::new), handler));
+  }
+
+  private static Object invoke(Method method, Object target, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException failed) {
+      throw failed.getCause();
+    }
+  }
+}
