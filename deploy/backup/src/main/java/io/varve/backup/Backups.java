@@ -185,6 +185,19 @@ public final class Backups {
     }
   }
 
+  /**
+   * Reads all of a backup's chunks, without storing them.
+   *
+   * @throws BrokenBackupException naming a missing or corrupt chunk
+   */
+  public void checkChunks(Backup backup) throws IOException {
+    for (BackupFile file : files(backup.name())) {
+      for (String sha256 : file.chunks()) {
+        chunk(backup, file, sha256);
+      }
+    }
+  }
+
   /** Reads a chunk and checks its hash. */
   byte[] chunk(Backup backup, BackupFile file, String sha256) throws IOException {
     String name = CHUNKS + "/" + sha256;

@@ -178,12 +178,19 @@ public final class BackupCommand extends ClientCommand {
       return false;
     }
     output.remark("varve: the target is full, so it is pruned first: " + full.getMessage());
+    try {
+      // No new backup replaces the deleted ones yet, and there may never be one.
+      new Backups(target).checkChunks(latest.get());
+    } catch (BrokenBackupException broken) {
+      output.remark("varve: nothing was pruned, because " + broken.getMessage());
+      return false;
+    }
     Optional<Deletion.Deleted> freed = deleteOld(target, latest.get(), output);
     freed.ifPresent(
         some ->
             output.remark(
-                "varve: deleted %d older; %s freed"
-                    .formatted(some.backups().size(), Sizes.text(some.bytes()))));
+                "varve: deleted the older backups %s; %s freed"
+                    .formatted(some.backups(), Sizes.text(some.bytes()))));
     return freed.filter(some -> some.bytes() > 0 || !some.backups().isEmpty()).isPresent();
   }
 

@@ -168,7 +168,7 @@ final class BackupTargetOptions {
   /** Adds what the message lacks, which for some exceptions is only a path. */
   private static String reason(IOException e) {
     if (e instanceof TargetFullException) {
-      return ". The target is full: free space with 'varve backup delete', or keep fewer backups";
+      return ". The target is full: free space with 'varve backup delete', or keep fewer backups. --keep and --keep-days prune no backups of other clusters, or from before a restore";
     }
     for (Throwable cause : Throwables.getCausalChain(e)) {
       if (cause instanceof AccessDeniedException) {

@@ -82,6 +82,16 @@ class FullBucketTest {
   }
 
   @Test
+  void damagedLatestBackupStopsThePruning() {
+    aws.objects.replaceAll((name, data) -> name.contains("/files/") ? new byte[data.length] : data);
+
+    Cli.Result refused = cli.run("backup", TARGET, "--keep=1");
+
+    assertThat(refused.err()).contains("nothing was pruned", "is damaged", "The target is full");
+    assertThat(names()).containsExactly(older, newer);
+  }
+
+  @Test
   void backupThatDoesNotFitIsNotCountedAsKept() {
     Cli.Result refused = cli.run("backup", TARGET, "--keep=2");
 
