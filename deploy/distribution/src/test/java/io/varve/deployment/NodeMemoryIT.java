@@ -86,6 +86,8 @@ class NodeMemoryIT {
     "VARVE_JAVA_OPTS=-Xms3g -Xmx3g -XX:+AlwaysPreTouch",
     "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC -Xms3g -XX:+AlwaysPreTouch",
     "JDK_JAVA_OPTIONS=-XX:+UseG1GC -Xms3g",
+    "JAVA_TOOL_OPTIONS=-XX:+UseZGC -XX:SoftMaxHeapSize=400m",
+    "VARVE_JAVA_OPTS=-XX:+UseG1GC -XX:+UseStringDeduplication -Xmn512m",
     "VARVE_SERVER_JAVA_OPTS=-javaagent:/only/for/the/node.jar"
   })
   void commandRunsWithANodesOptionsAndTakesNoLargeHeap(String variable) {
@@ -96,6 +98,7 @@ class NodeMemoryIT {
 
       assertThat(output)
           .contains("Usage: varve " + command)
+          .doesNotContain("[warning]")
           .containsPattern("AlwaysPreTouch += false");
       assertThat(output).doesNotContainPattern("InitialHeapSize += " + (3L << 30));
     }

@@ -71,7 +71,7 @@ final class HistoryCache {
     if (configuredBytes > maxBytes) {
       LOG.warn(
           "tuning.historyCacheBytes is {} MiB, but a heap of {} MiB fits only {} MiB, which the cache"
-              + " will use. Lower the setting, or give the node more memory:"
+              + " will use. Lower the setting, remove any -Xmx, or give the node more memory:"
               + " docs/configuration.md#dividing-the-memory-yourself",
           configuredBytes >> 20,
           heapBytes >> 20,

@@ -100,8 +100,11 @@ public final class JvmFlags {
       flags.add("-XX:+AlwaysPreTouch");
     }
     if (options.collector().isEmpty()) {
+      // By the memory, not by -Xmx: a file of options may name the collector that this gives.
       flags.addAll(
-          heap < MIN_G1_HEAP ? List.of("-XX:+UseParallelGC", "-Xmn" + mib(heap / 4)) : g1(heap));
+          base.heap() < MIN_G1_HEAP
+              ? List.of("-XX:+UseParallelGC", "-Xmn" + mib(Math.min(heap, base.heap()) / 4))
+              : g1(heap));
       flags.add("-XX:MetaspaceSize=128m"); // spares two full collections at the start
     }
     return flags;

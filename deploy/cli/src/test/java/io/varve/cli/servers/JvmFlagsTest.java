@@ -98,7 +98,14 @@ class JvmFlagsTest {
   void collectorIsTunedForTheOperatorsHeap() {
     assertThat(node(32 * GIB, "-Xmx17g"))
         .contains("-Xmn24m", "-XX:G1HeapRegionSize=4m", "-XX:G1MixedGCCountTarget=136");
-    assertThat(node(8 * GIB, "-Xmx256m")).contains("-XX:+UseParallelGC", "-Xmn64m");
+    assertThat(node(GIB, "-Xmx256m")).contains("-XX:+UseParallelGC", "-Xmn64m");
+  }
+
+  @Test
+  void operatorsHeapDoesNotChangeTheCollector() {
+    assertThat(node(4 * GIB, "-Xmx768m @g1.opts")).contains("-XX:+UseG1GC");
+    assertThat(node(3 * GIB / 2, "-Xmx1g -XX:VMOptionsFile=parallel.opts"))
+        .contains("-XX:+UseParallelGC");
   }
 
   @Test
