@@ -25,7 +25,14 @@ spec:
           containers:
             - name: backup
               {{- include "varve.container" . | nindent 14 }}
-              args: {{ concat (list "backup" $backup.target "--keep-days" (toString $backup.keepDays) "--deadline" "60") (include "varve.backupFlags" . | fromJsonArray) | toJson }}
+              {{- $args := list "backup" $backup.target }}
+              {{- /* The command refuses a flag that is given twice. */}}
+              {{- range list (list "--keep-days" (toString $backup.keepDays)) (list "--deadline" "60") }}
+              {{- if not (regexMatch (printf "(^| )%s( |=)" (first .)) (join " " $backup.flags)) }}
+              {{- $args = concat $args . }}
+              {{- end }}
+              {{- end }}
+              args: {{ concat $args (include "varve.backupFlags" . | fromJsonArray) | toJson }}
               env:
                 {{- include "varve.commandLine" . | nindent 16 }}
                 {{- if include "varve.secured" . }}

@@ -172,6 +172,14 @@ class ChartTest {
         .endsWith("/dev/null", "--s3-credentials=container", "--s3-addressing=path");
   }
 
+  @Test
+  void backupFlagsReplaceThoseOfTheChart() throws Exception {
+    JsonNode job = withFlags("--keep-days=7", "--pause-timers").named("CronJob", "varve-backup");
+
+    assertThat(arguments(job.at("/spec/jobTemplate")))
+        .containsExactly("backup", "s3://b/p", "--deadline", "60", "--keep-days=7");
+  }
+
   private static List<OptionSpec> options(Object... annotated) {
     return Stream.of(annotated)
         .flatMap(one -> CommandSpec.forAnnotatedObject(one).options().stream())
