@@ -104,8 +104,13 @@ final class MoveReplay {
           LogMove before = atRestorePoint.getOrDefault(name, LogMove.getDefaultInstance());
           if (move.getState() == MoveState.MOVE_STATE_OPEN
               || move.getState() == MoveState.MOVE_STATE_SEALED) {
-            if (copy.isEmpty() || copy.get().getArrival() < move.getArrival()) {
+            if (copy.isEmpty()) {
               arrivedLater.add(name);
+            } else if (copy.get().getArrival() < move.getArrival()) {
+              // Without a peer, a restored cluster has only recovered the log from a backup.
+              if (!move.getPeer().isEmpty()) {
+                arrivedLater.add(name);
+              }
             } else if (before.getArrival() < move.getArrival()) {
               lackingSettings.add(name);
             }

@@ -51,7 +51,10 @@ final class ExactCopy {
               + as
               + " is "
               + (known.getDropped() ? "dropped" : MoveStatus.word(move))
-              + " in this cluster",
+              + " in this cluster"
+              + (vacant && !known.getDropped()
+                  ? ". If the cluster that it moved to no longer serves it, add --force"
+                  : ""),
           "--as");
     }
   }

@@ -3,28 +3,48 @@ package io.varve.cli.backup;
 import static io.varve.cli.backup.RestoreReport.names;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupCatalog;
 import io.varve.cli.text.Counts;
+import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.node.restore.LogGaps;
 import io.varve.node.restore.Restoration;
 import io.varve.proto.features.Capability;
+import io.varve.proto.v1.StoreSummary;
 import java.io.IOException;
+import java.time.Instant;
 
 /**
  * The part of a cluster restore's report that names what the new cluster lacks, with the remedies.
  *
- * @param latest the latest backup of the restored history, which may be the restored one
+ * @param latest the latest backup of the restored one's cluster, which may be that one
+ * @param hasForks whether a cluster that was restored from the same history has later backups
  */
-record RestoreGaps(Backup restored, Backup latest, LogGaps logs, int formatLevel) {
+record RestoreGaps(
+    Backup restored, Backup latest, boolean hasForks, LogGaps logs, int formatLevel) {
 
   static RestoreGaps of(Backup restored, BackupCatalog catalog, Restoration.Result result) {
-    Backup latest =
+    Backup latest = Iterables.getLast(catalog.of(restored.logIdentity()), restored);
+    boolean hasForks =
         catalog.all().stream()
-            .filter(other -> catalog.areRelated(other, restored))
-            .reduce(restored, (earlier, later) -> later);
-    return new RestoreGaps(restored, latest, result.gaps(), result.formatLevel());
+            .anyMatch(
+                other ->
+                    !other.logIdentity().equals(restored.logIdentity())
+                        && catalog.areRelated(other, restored)
+                        && other.sequence() > restored.sequence());
+    return new RestoreGaps(restored, latest, hasForks, result.gaps(), result.formatLevel());
+  }
+
+  /** Not the backup's own time: it may be the copy of a node that had long been stopped. */
+  private Instant completeUpTo() {
+    return latest
+        .summary()
+        .filter(StoreSummary::hasRecorded)
+        .map(summary -> Convert.instant(summary.getRecorded()))
+        .or(latest::recorded)
+        .orElse(Instant.EPOCH);
   }
 
   void write(JsonGenerator out) throws IOException {
@@ -36,6 +56,7 @@ record RestoreGaps(Backup restored, Backup latest, LogGaps logs, int formatLevel
     out.writeObjectFieldStart("latestBackup");
     BackupText.write(latest, out);
     out.writeEndObject();
+    out.writeStringField("repeatAfter", Json.time(completeUpTo()));
     out.writeNumberField("formatLevel", formatLevel);
   }
 
@@ -56,9 +77,12 @@ record RestoreGaps(Backup restored, Backup latest, LogGaps logs, int formatLevel
             "Logs that were dropped between the restore point and this backup, and stay dropped ('varve log restore --spare' recovers one from an earlier backup)",
             logs.droppedBeforeBackup())
         + laterLogs()
-        + "\nRepeat any erasures, revocations, share withdrawals and log drops made after the latest backup, of "
-        + Json.time(latest.taken())
-        + ". A log that moved away after it is served here as an outdated copy: drop that."
+        + "\nRepeat any erasures, revocations, share withdrawals and log drops made after "
+        + Json.time(completeUpTo())
+        + ", when the newest event of that cluster's backups was recorded. A log that moved away since is served here as an outdated copy: drop that."
+        + (hasForks
+            ? "\nThe target also has later backups of a cluster that shares this history: see 'varve backup list'. Repeat what was done there after its latest backup too, unless it was a trial."
+            : "")
         + (formatLevel < Capability.NEWEST_LEVEL
             ? "\nThe cluster starts at format level %d: run 'varve cluster activate' to get level %d."
                 .formatted(formatLevel, Capability.NEWEST_LEVEL)
@@ -69,7 +93,7 @@ record RestoreGaps(Backup restored, Backup latest, LogGaps logs, int formatLevel
   private String laterLogs() {
     return latest.name().equals(restored.name())
         ? ""
-        : "\nLogs that were created after this backup are missing. 'varve log restore' recovers one from the latest backup, "
+        : "\nAny log that was created after this backup is missing. 'varve log restore' recovers one from that cluster's latest backup, "
             + latest.name()
             + latest
                 .summary()

@@ -4,6 +4,7 @@ import static io.varve.cli.moves.MoveSide.step;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_ARRIVING;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_OPEN;
 import static io.varve.proto.v1.MoveState.MOVE_STATE_RELEASED;
+import static io.varve.proto.v1.MoveState.MOVE_STATE_UNSPECIFIED;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_CONFIRM_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_FINISH;
@@ -233,8 +234,11 @@ public final class LogMoveCommand extends ClientCommand {
             : List.of();
     warnOfRisks(risks, output);
     List<String> followUps = new ArrayList<>(lacksAtTarget(mover));
-    followUps.add(
-        "Back up both clusters now, so that a restore knows of the move. Then delete this cluster's copy with --finish: until then, erasures miss it");
+    // A finished move has left no copy here.
+    if (mover.source().state().getState() != MOVE_STATE_UNSPECIFIED) {
+      followUps.add(
+          "Back up both clusters now, so that a restore knows of the move. Then delete this cluster's copy with --finish: until then, erasures miss it");
+    }
     double head = Math.max(1, mover.source().info().getHead());
     ProgressBar bar = new ProgressBar(output).alsoInLogs();
     AtomicBoolean copying = new AtomicBoolean();

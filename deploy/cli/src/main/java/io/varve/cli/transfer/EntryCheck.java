@@ -35,13 +35,14 @@ final class EntryCheck {
   private final Optional<AppendValidator> validator;
   private final Skipped skipped = new Skipped();
   private Instant newest = Instant.MIN;
-  private boolean hasReadEvent;
+  private boolean looksForRecorded;
   private boolean dropsRecorded;
 
   /** Checks {@code limits} locally if present; otherwise the nodes check theirs. */
   EntryCheck(boolean voidInvalid, boolean keepRecorded, Optional<AppendLimits> limits) {
     this.voidInvalid = voidInvalid;
     this.keepRecorded = keepRecorded;
+    this.looksForRecorded = !keepRecorded;
     this.validator = limits.map(AppendValidator::new);
   }
 
@@ -61,10 +62,11 @@ final class EntryCheck {
       }
       throw e;
     }
-    // Only the first event is checked, because reading the time parses the entry again.
-    if (!hasReadEvent && checked.event().isPresent()) {
-      hasReadEvent = true;
-      dropsRecorded = !keepRecorded && hasOwnRecordedTime(entry, checked.event().get());
+    if (looksForRecorded && checked.event().isPresent()) {
+      Optional<Instant> recorded = recordedTime(entry);
+      dropsRecorded = recorded.isPresent() && !recorded.equals(checked.event().get().occurred());
+      // Reading the time parses the entry again, which a file without times must not pay for.
+      looksForRecorded = recorded.isPresent() && !dropsRecorded;
     }
     if (validator.isPresent() && checked.recorded().isPresent()) {
       if (checked.recorded().get().isBefore(newest)) {
@@ -78,12 +80,11 @@ final class EntryCheck {
     return checked;
   }
 
-  private static boolean hasOwnRecordedTime(Entry entry, NewEvent event) {
+  private static Optional<Instant> recordedTime(Entry entry) {
     try {
-      Optional<Instant> recorded = entry.content().recorded();
-      return recorded.isPresent() && !recorded.equals(event.occurred());
+      return entry.content().recorded();
     } catch (EntryException notATime) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -94,14 +95,14 @@ final class EntryCheck {
 
   /** Reports what the entries read so far lose. */
   ImportResult losses() {
-    return skipped
-        .report()
-        .plus(
-            new ImportResult(
-                out -> out.writeBooleanField("recordedIgnored", dropsRecorded),
-                dropsRecorded
-                    ? "\nThe file's recorded times are replaced by the time of the import. To keep them, import into a new log with --keep-recorded."
-                    : ""));
+    return dropsRecorded
+        ? skipped
+            .report()
+            .plus(
+                new ImportResult(
+                    out -> out.writeBooleanField("recordedIgnored", true),
+                    "\nThe file's recorded times are replaced by the time of the import. To keep them, import into a new log with --keep-recorded."))
+        : skipped.report();
   }
 
   private Checked valid(Entry entry) {

@@ -141,6 +141,14 @@ public final class ExportCommand extends EventsCommand {
                 .anyMatch(index -> index.state() != IndexStatus.State.DROPPING),
         "after an import, create those of 'varve index list' again with 'varve index create'",
         output);
+    warnOf(
+        "the log's settings and groups",
+        () ->
+            !client.rules().list().isEmpty()
+                || !client.schemas().list().isEmpty()
+                || !client.groups().list().isEmpty(),
+        "after an import, set its retention rules, schemas and quota, and create its consumer groups again",
+        output);
   }
 
   private static boolean hasAny(Paged<?> listing) {

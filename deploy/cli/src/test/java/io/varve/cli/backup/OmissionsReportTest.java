@@ -92,6 +92,24 @@ class OmissionsReportTest {
       json(restored, "log restore %s --exact --from=%s --as=%s".formatted(backups, log, log));
     }
     assertThat(run(restored, "read --log=acme").out()).contains("invoice-1");
+
+    json(restored, "backup " + backups);
+    restored.stop();
+    JsonNode besideFork = restore(" --json --backup=" + late).done();
+    assertThat(besideFork.at("/latestBackup/backup").asText()).isEqualTo(late);
+    assertThat(besideFork.get("arrivedLater").toString()).doesNotContain("created");
+    assertThat(restore(" --backup=" + late).out())
+        .contains("later backups of a cluster that shares");
+  }
+
+  @Test
+  void erasuresAreToBeRepeatedFromLastEventOfStoppedNode() {
+    String last = json(home, "append --source=s --type=T").get("recorded").asText();
+    home.stop();
+    json(home, "backup " + backups + " --data=" + home.config(home.ids().get(0)).dataDirectory());
+
+    assertThat(restore(" --json").done().get("repeatAfter").asText()).isEqualTo(last);
+    assertThat(restore("").out()).contains("made after " + last);
   }
 
   @Test
@@ -113,6 +131,7 @@ class OmissionsReportTest {
       assertThat(json(home, move + " --finish").get("followUps").toString())
           .contains("earlier backups keep")
           .doesNotContain("does not have this log");
+      assertThat(run(home, move + " --yes").out()).doesNotContain("--finish");
       assertThat(
               run(home, "log move acme --finish --to=" + restored.start().awaitReady().target())
                   .out())

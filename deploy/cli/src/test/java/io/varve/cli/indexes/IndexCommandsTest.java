@@ -217,6 +217,10 @@ class IndexCommandsTest {
     done("share add a/ --user ada");
     assertThat(run("export").err()).contains("leaves shares out").doesNotContain("indexes");
 
+    done("group create mailer");
+    assertThat(run("export").err()).contains("create its consumer groups again");
+
+    done("group delete mailer --yes");
     done("share remove a/ --user ada");
     assertThat(run("export").err()).isEmpty();
   }
