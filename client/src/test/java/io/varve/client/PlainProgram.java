@@ -106,16 +106,19 @@ final class PlainProgram {
     }
   }
 
+  sealed interface PersonEvent {}
+
   @EventType("Renamed")
-  record RenamedV1(String name) {}
+  record RenamedV1(String name) implements PersonEvent {}
 
   @EventType(value = "Renamed", generation = 2)
-  record Renamed(@EventTag String name) {}
+  record Renamed(@EventTag String name) implements PersonEvent {}
 
   @Command
   record WithOldGeneration(EventSourceId person) {
     RenamedV1 handle(Decision decision) {
       decision.events(person).forEach(event -> event.as(RenamedV1.class));
+      decision.events(person).forEach(event -> event.as(PersonEvent.class));
       decision.events(Filter.tags("name:ann"));
       return new RenamedV1("ann");
     }

@@ -107,6 +107,7 @@ class PlainProgramTest {
             line -> assertThat(line).contains("WithOldGeneration may miss", "RenamedV1 does not"),
             line -> assertThat(line).contains("WithOldGeneration reads by tag"),
             line -> assertThat(line).contains("RenamedV1) misses", "they are upcast"),
+            line -> assertThat(line).contains("PersonEvent) never returns", "RenamedV1"),
             line -> assertThat(line).contains("parked source 'declined'", "no table"),
             line -> assertThat(line).contains("source 'declined' stays parked", "no table"));
     assertThat(NODE.client().version("declined")).isEqualTo(2);

@@ -89,11 +89,12 @@ final class UpdateDecider<S> {
       } else {
         NewEvent encoded = encode(before.source(), item);
         events.add(encoded);
-        fold.checkEvent(state, encoded.type(), item);
         // Fold before appending: an event that cannot be folded would make its source unloadable.
         state =
-            fold.apply(
-                state, encoded.recordedAt(0, before.version() + events.size(), Instant.now()));
+            fold.applyNew(
+                state,
+                encoded.recordedAt(0, before.version() + events.size(), Instant.now()),
+                item);
       }
     }
     S after = state;

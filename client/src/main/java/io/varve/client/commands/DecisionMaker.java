@@ -224,7 +224,6 @@ final class DecisionMaker {
     } finally {
       unit.leave(before);
       decision.end();
-      unit.states().checkMutations();
     }
   }
 }

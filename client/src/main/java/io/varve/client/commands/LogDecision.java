@@ -14,6 +14,7 @@ import io.varve.client.ShareCheck;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.AggregateState;
 import io.varve.client.internal.aggregates.ActiveDecision;
+import io.varve.client.internal.aggregates.DecisionStates;
 import io.varve.client.internal.aggregates.FilterLoader;
 import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.internal.aggregates.StateLoader;
@@ -34,6 +35,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Reads committed and pending events, and records each read as a condition. */
@@ -67,6 +70,7 @@ final class LogDecision extends ActiveDecision implements Decision {
   private final AtomicBoolean over;
   private final Set<String> sourcesRead;
   private final Map<FilterItem, EventTypes> unmatched;
+  private final List<Consumer<@Nullable Object>> mutationChecks;
   private final boolean includesGone;
 
   /**
@@ -90,6 +94,7 @@ final class LogDecision extends ActiveDecision implements Decision {
     this.over = new AtomicBoolean();
     this.sourcesRead = new HashSet<>();
     this.unmatched = new LinkedHashMap<>();
+    this.mutationChecks = new ArrayList<>();
     this.includesGone = false;
   }
 
@@ -104,6 +109,7 @@ final class LogDecision extends ActiveDecision implements Decision {
     this.over = strict.over;
     this.sourcesRead = strict.sourcesRead;
     this.unmatched = strict.unmatched;
+    this.mutationChecks = strict.mutationChecks;
     this.includesGone = true;
   }
 
@@ -152,7 +158,7 @@ final class LogDecision extends ActiveDecision implements Decision {
     List<NewEvent> pending = decidedOf(source);
     return new AggregateState<>(
         source,
-        unit.states().handOut(states, committed.state(), committed.version(), pending, command),
+        handOut(states, committed.state(), committed.version(), pending),
         committed.version() + pending.size(),
         committed.position());
   }
@@ -170,7 +176,14 @@ final class LogDecision extends ActiveDecision implements Decision {
     }
     addScope(filter, committed.head());
     unit.states().loaded(states, filter);
-    return unit.states().handOut(states, committed.state(), -1, decidedOf(filter), command);
+    return handOut(states, committed.state(), -1, decidedOf(filter));
+  }
+
+  /** Adds the pending events, and watches whether the command changes a state that is cached. */
+  private <S> S handOut(StateLoader<S> states, S committed, long version, List<NewEvent> pending) {
+    S state = DecisionStates.foldNew(states, committed, version, pending);
+    mutationChecks.add(states.guard().watch(state, command));
+    return state;
   }
 
   /** A declared scope may cover the load. */
@@ -330,6 +343,7 @@ final class LogDecision extends ActiveDecision implements Decision {
   /** Called when {@code handle()} returns, since later reads could not be checked. */
   void end() {
     over.set(true);
+    mutationChecks.forEach(check -> check.accept(null));
   }
 
   /** The sources that reads have named, also in filters. */

@@ -23,11 +23,10 @@ public sealed interface DecodedEvent {
    *     ignored}
    */
   default <T> Optional<T> as(Class<T> type) {
-    if (this instanceof Known known && type.isInstance(known.value())) {
-      return Optional.of(type.cast(known.value()));
-    }
     UnwrapCheck.check(this, type);
-    return Optional.empty();
+    return this instanceof Known known && type.isInstance(known.value())
+        ? Optional.of(type.cast(known.value()))
+        : Optional.empty();
   }
 
   /**

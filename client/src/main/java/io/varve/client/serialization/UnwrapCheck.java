@@ -19,6 +19,11 @@ final class UnwrapCheck {
           LoggerFactory.getLogger(DecodedEvent.class),
           "as({}) misses the events of {}, because they are upcast to {}: a fold that does not ask for that class computes a wrong state");
 
+  private static final WarningPerClass INCLUDES_UPCAST =
+      new WarningPerClass(
+          LoggerFactory.getLogger(DecodedEvent.class),
+          "as({}) never returns a {}, because those events are upcast to {}: take the old class out of the sealed type, so that the compiler finds the code that still tests for it");
+
   /** For a type's newest class, the classes that are upcast to it. */
   private static final ClassValue<Set<Class<?>>> OLDER =
       new ClassValue<>() {
@@ -45,13 +50,17 @@ final class UnwrapCheck {
     IGNORED.add(new Identity(event, COLLECTED));
   }
 
-  /** Checks an event that is no instance of the requested class. */
   static void check(DecodedEvent decoded, Class<?> requested) {
     if (decoded instanceof DecodedEvent.Known known) {
       Class<?> newest = known.value().getClass();
       for (Class<?> older : OLDER.get(newest)) {
-        if (requested.isAssignableFrom(older)) {
+        if (!requested.isAssignableFrom(older)) {
+          continue;
+        }
+        if (!requested.isAssignableFrom(newest)) {
           UPCAST.warn(requested, older.getName(), newest.getName());
+        } else if (requested.isSealed()) {
+          INCLUDES_UPCAST.warn(requested, older.getName(), newest.getName());
         }
       }
     } else if (decoded instanceof DecodedEvent.Unknown unknown

@@ -397,7 +397,9 @@ class LoadTest extends CommandTest {
     commands.run(
         new Decide(
             decision -> {
-              decision.load(amounts, account).add(2L);
+              List<Long> loaded = decision.load(amounts, account);
+              commands.run(new Decide(nested -> Effect.none()));
+              loaded.add(2L);
               return Effect.append(account, new Moved(batch, 2));
             }));
 

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The states that one run of a command and its nested commands has loaded. It checks the new events
@@ -24,7 +23,6 @@ public final class DecisionStates {
 
   private final List<OfSource<?>> sources = new ArrayList<>();
   private final List<OfFilter> filters = new ArrayList<>();
-  private final List<Consumer<@Nullable Object>> mutationChecks = new ArrayList<>();
   private final List<Consumer<AppendResult.Appended>> cacheUpdates = new ArrayList<>();
   private boolean unverified;
 
@@ -49,19 +47,11 @@ public final class DecisionStates {
   }
 
   /**
-   * Returns the state that a command gets: the committed one, followed by the pending events.
+   * Returns a state after events that have not committed yet.
    *
    * @param version the source's committed version; negative for a filter, whose events get 0
    */
-  public <S> S handOut(
-      StateLoader<S> states, S committed, long version, List<NewEvent> pending, Class<?> command) {
-    S state = foldNew(states, committed, version, pending);
-    mutationChecks.add(states.guard().watch(state, command));
-    return state;
-  }
-
-  private static <S> S foldNew(
-      StateLoader<S> states, S start, long version, List<NewEvent> events) {
+  public static <S> S foldNew(StateLoader<S> states, S start, long version, List<NewEvent> events) {
     S state = start;
     long next = version;
     for (NewEvent event : events) {
@@ -70,12 +60,6 @@ public final class DecisionStates {
           states.fold().apply(state, event.recordedAt(0, version < 0 ? 0 : ++next, Instant.now()));
     }
     return state;
-  }
-
-  /** Looks for changes that the commands have made in their states. Call it however they end. */
-  public void checkMutations() {
-    mutationChecks.forEach(check -> check.accept(null));
-    mutationChecks.clear();
   }
 
   /**

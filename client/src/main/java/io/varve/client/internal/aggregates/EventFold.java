@@ -68,18 +68,13 @@ public final class EventFold<S> {
     Set<String> foreign = new HashSet<>(types.names());
     for (Class<?> type : types.classes()) {
       if (events.isAssignableFrom(type)) {
-        EventTypeId id = types.idOf(type);
-        types
-            .classOf(new EventTypeId(id.name(), id.generation() + 1))
-            .ifPresent(
-                newer -> {
-                  throw new IllegalArgumentException(
-                      ("an aggregate of %s would never get a %s, because those events are upcast to"
-                              + " %s: fold the newest class instead, and take the old one out of the"
-                              + " aggregate's type")
-                          .formatted(events.getName(), type.getName(), newer.getName()));
-                });
-        foreign.remove(id.name());
+        if (isUpcast(type, types)) {
+          throw new IllegalArgumentException(
+              ("an aggregate of %s would never get a %s, because those events are upcast: fold"
+                      + " their newest class, and take the old one out of the aggregate's type")
+                  .formatted(events.getName(), type.getName()));
+        }
+        foreign.remove(types.idOf(type).name());
       }
     }
     if (foreign.equals(types.names())) {
@@ -88,6 +83,11 @@ public final class EventFold<S> {
               .formatted(events.getName()));
     }
     return Set.copyOf(foreign);
+  }
+
+  private static boolean isUpcast(Class<?> type, EventTypes types) {
+    EventTypeId id = types.idOf(type);
+    return types.classOf(new EventTypeId(id.name(), id.generation() + 1)).isPresent();
   }
 
   /** The codec, with the aggregate's own types. */
@@ -130,24 +130,41 @@ public final class EventFold<S> {
     return guard.fold(state, event.getClass(), () -> aggregate.apply(state, event));
   }
 
-  /** Rejects a new event that would make a later load fail, or give another state. */
-  public void checkEvent(S state, String type, Object event) {
-    check(type, event, value -> changes(state, value));
+  /**
+   * Folds an event before it is appended. Rejects one that would make a later load fail, or give
+   * another state than its object does.
+   *
+   * @param written the object that was encoded
+   */
+  public S applyNew(S state, Event event, Object written) {
+    check(event.type(), written, value -> changes(state, value));
+    Object value = EventWith.of(written).event();
+    if (state == null || !isUpcast(value.getClass(), codec.types())) {
+      return apply(state, event);
+    }
+    StateContents before = new StateContents(state);
+    S after = apply(state, event);
+    if (state.equals(after) && before.change().isEmpty() && handles(state, value)) {
+      throw new IllegalArgumentException(
+          value.getClass().getName()
+              + " changes the aggregate's state, but a load upcasts it to a class that does not:"
+              + " fold the newest class of its event type");
+    }
+    return after;
   }
 
-  /** Like {@link #checkEvent}, for an event that a timer will append to the same source. */
+  /** Checks an event that a timer will append to the same source, as {@link #applyNew} does. */
   public void checkTimerEvent(S state, String type, Object event) {
-    check(
-        type,
-        event,
-        value -> {
-          try {
-            return !(value instanceof NewEvent) && changes(state, value);
-          } catch (RuntimeException notHandled) {
-            // The timer is meant for a consumer, and loads never pass its event to the fold.
-            return false;
-          }
-        });
+    check(type, event, value -> !(value instanceof NewEvent) && handles(state, value));
+  }
+
+  /** For an object that loads never pass to the fold, which may therefore throw for it. */
+  private boolean handles(S state, Object event) {
+    try {
+      return changes(state, event);
+    } catch (RuntimeException notHandled) {
+      return false;
+    }
   }
 
   private void check(String type, Object event, Predicate<Object> changesState) {

@@ -112,7 +112,7 @@ public final class MutationGuard<S> {
   /**
    * Starts to watch a state. Call the result with what the code has returned, when it has ended.
    */
-  Consumer<@Nullable Object> watch(S state, Class<?> code) {
+  public Consumer<@Nullable Object> watch(S state, Class<?> code) {
     boolean shared = state == sample().state;
     boolean skip =
         mutable ? !shared : returnsCopies && checks.getOrDefault(code, 0) >= CHECKS_PER_CLASS;
