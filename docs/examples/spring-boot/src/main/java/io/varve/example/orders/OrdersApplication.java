@@ -1,6 +1,5 @@
 package io.varve.example.orders;
 
-import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Commands;
 import io.varve.client.serialization.EventCodec;
@@ -8,6 +7,7 @@ import io.varve.client.serialization.EventTypes;
 import io.varve.example.orders.billing.BillingEvent;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** Starts the service. It needs a cluster: {@code ./varve demo} starts one. */
@@ -25,12 +25,9 @@ public class OrdersApplication {
     return EventCodec.json(EventTypes.of(StockEvent.class, BillingEvent.class));
   }
 
-  /**
-   * Executes commands over the starter's client. One that was overtaken decides again, a few times.
-   */
+  /** Executes commands over the starter's client. Their handle() methods can take beans. */
   @Bean
-  Commands commands(VarveClient varve, EventCodec codec) {
-    RetryPolicy tenTimes = RetryPolicy.defaults().withMaxAttempts(10);
-    return Commands.builder(varve).codec(codec).retry(tenTimes).build();
+  Commands commands(VarveClient varve, EventCodec codec, ApplicationContext context) {
+    return Commands.builder(varve).codec(codec).collaboratorsFrom(context::getBean).build();
   }
 }

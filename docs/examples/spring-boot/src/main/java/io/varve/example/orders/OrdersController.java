@@ -49,33 +49,29 @@ class OrdersController {
   @PostMapping("/products/{product}/stock")
   StockView receive(@PathVariable String product, @RequestBody StockRequest request) {
     requirePositive(request.quantity());
-    commands.execute(new ReceiveStock(new ProductId(product), request.quantity()));
+    commands.run(new ReceiveStock(ProductId.named(product), request.quantity()));
     return stock(product);
   }
 
   @GetMapping("/products/{product}/stock")
   StockView stock(@PathVariable String product) {
-    int quantity = 0;
-    try (EventStream events = varve.read(ReadOptions.matching(Stock.of(product)))) {
-      for (var event : events) {
-        quantity = Stock.after(quantity, codec.decodeOrThrow(event));
-      }
-    }
-    return new StockView(product, quantity);
+    Stock stock = commands.load(Stock.FOLD, Stock.PRODUCT.filter(ProductId.named(product)));
+    return new StockView(product, stock.quantity());
   }
 
   /** The caller chooses the id, so that a request that is sent again places no second order. */
   @PutMapping("/orders/{order}")
   ResponseEntity<?> place(@PathVariable String order, @RequestBody OrderRequest request) {
     requirePositive(request.quantity());
+    ProductId product = ProductId.named(request.product());
     CommandResult result =
-        commands.execute(new PlaceOrder(new OrderId(order), request.product(), request.quantity()));
+        commands.execute(new PlaceOrder(OrderId.named(order), product, request.quantity()));
     if (result instanceof CommandResult.Appended) {
       return ResponseEntity.status(HttpStatus.CREATED).body(find(order).orElseThrow());
     }
     if (result instanceof CommandResult.Rejected rejected) {
       if (rejected.rejection() instanceof OutOfStock none) {
-        return conflict("only " + none.left() + " of " + none.product() + " left");
+        return conflict("only " + none.left() + " of " + none.product().name() + " left");
       }
       return conflict("there is an order " + order);
     }
@@ -88,7 +84,7 @@ class OrdersController {
   }
 
   private Optional<OrderView> find(String order) {
-    try (EventStream events = varve.read(ReadOptions.ofSource(order))) {
+    try (EventStream events = varve.read(ReadOptions.ofSource(OrderId.named(order).value()))) {
       return events.stream()
           .flatMap(
               event ->
@@ -96,7 +92,10 @@ class OrdersController {
                       .map(
                           placed ->
                               new OrderView(
-                                  order, placed.product(), placed.quantity(), event.position())))
+                                  order,
+                                  placed.product().name(),
+                                  placed.quantity(),
+                                  event.position())))
           .findFirst();
     }
   }

@@ -1,24 +1,16 @@
 package io.varve.example.orders;
 
-import io.varve.client.Filter;
-import io.varve.client.FilterItem;
-import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.serialization.DeclaredTag;
 
-/** How much of a product there is: a fold over everything that changes it. */
-final class Stock {
+/** How much of a product there is. Its events are in the product's source, and in its orders'. */
+record Stock(int quantity) {
+  static final Aggregate<Stock> FOLD =
+      Aggregate.of(StockEvent.class, () -> new Stock(0), Stock::apply);
+  static final DeclaredTag<ProductId> PRODUCT =
+      DeclaredTag.of(StockEvent.class, "product", ProductId.class);
 
-  /** The stream type of everything that changes a stock; the stream id is the product. */
-  static final String STREAM = "Stock";
-
-  private Stock() {}
-
-  /** What changes the stock of a product, in whatever event source it is. */
-  static Filter of(String product) {
-    return Filter.anyOf(FilterItem.builder().streamType(STREAM).streamId(product).build());
-  }
-
-  /** The stock after one more event. */
-  static Integer after(Integer stock, DecodedEvent event) {
-    return stock + event.as(StockEvent.class).map(StockEvent::change).orElse(0);
+  Stock apply(StockEvent event) {
+    return new Stock(quantity + event.change());
   }
 }

@@ -94,9 +94,8 @@ class OrdersApplicationTest {
             .filter(status -> status == 201)
             .count();
 
-    // An order that conflicts too often must be retried, so fewer than three may succeed.
-    assertThat(placed).isBetween(1L, 3L);
-    assertThat(get("/products/tart/stock").body()).contains("\"quantity\":" + (3 - placed));
+    assertThat(placed).isEqualTo(3);
+    assertThat(get("/products/tart/stock").body()).contains("\"quantity\":0");
   }
 
   @Test

@@ -11,14 +11,16 @@ import org.junit.jupiter.api.Test;
 @VarveTest
 class PlaceOrderTest {
 
-  private static final ReceiveStock TEN_PIES = new ReceiveStock(new ProductId("pie"), 10);
+  private static final ProductId PIE = ProductId.named("pie");
+  private static final ProductId CAKE = ProductId.named("cake");
+  private static final ReceiveStock TEN_PIES = new ReceiveStock(PIE, 10);
 
   @Test
   void orderWithinStockIsPlaced(Specification specification) {
     specification
         .given(TEN_PIES)
         .when(order("o-1", 10))
-        .thenEvents(new OrderPlaced(new OrderId("o-1"), "pie", 10));
+        .thenEvents(new OrderPlaced(OrderId.named("o-1"), PIE, 10));
   }
 
   @Test
@@ -26,7 +28,7 @@ class PlaceOrderTest {
     specification
         .given(TEN_PIES, order("o-1", 6))
         .when(order("o-2", 5))
-        .thenRejected(new OutOfStock("pie", 4));
+        .thenRejected(new OutOfStock(PIE, 4));
   }
 
   @Test
@@ -34,7 +36,7 @@ class PlaceOrderTest {
     specification
         .given(TEN_PIES, order("o-1", 1))
         .when(order("o-1", 1))
-        .thenRejected(new OrderExists(new OrderId("o-1")));
+        .thenRejected(new OrderExists(OrderId.named("o-1")));
   }
 
   @Test
@@ -44,15 +46,15 @@ class PlaceOrderTest {
 
   @Test
   void concurrentOrderOfOtherProductSucceeds(Specification specification) {
-    ReceiveStock cakes = new ReceiveStock(new ProductId("cake"), 5);
+    ReceiveStock cakes = new ReceiveStock(CAKE, 5);
     specification
         .given(TEN_PIES, cakes)
-        .meanwhile(new PlaceOrder(new OrderId("o-1"), "cake", 5))
+        .meanwhile(new PlaceOrder(OrderId.named("o-1"), CAKE, 5))
         .when(order("o-2", 1))
-        .thenEvents(new OrderPlaced(new OrderId("o-2"), "pie", 1));
+        .thenEvents(new OrderPlaced(OrderId.named("o-2"), PIE, 1));
   }
 
   private static PlaceOrder order(String id, int quantity) {
-    return new PlaceOrder(new OrderId(id), "pie", quantity);
+    return new PlaceOrder(OrderId.named(id), PIE, quantity);
   }
 }

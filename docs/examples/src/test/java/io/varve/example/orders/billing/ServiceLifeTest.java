@@ -12,7 +12,8 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.Delivered;
 import io.varve.client.projections.ProjectionRunner;
@@ -67,7 +68,7 @@ class ServiceLifeTest {
   record PaymentDisputed() {}
 
   /** What the next release adds: a type, whose handler ends the subscription. */
-  record SecondRelease(Aggregates<Subscription> subscriptions) {
+  record SecondRelease(Commands commands) {
     static final EventCodec CODEC =
         EventCodec.json(EventTypes.of(StockEvent.class, BillingEvent.class, PaymentDisputed.class));
 
@@ -79,7 +80,7 @@ class ServiceLifeTest {
 
     @GroupHandler("billing")
     void cancel(PaymentDisputed disputed, Delivered delivered) {
-      delivered.update(subscriptions, Subscription::cancel);
+      delivered.execute(commands, new Cancel(EventSourceId.of(delivered.event().source())));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.varve.example.orders.billing;
 
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
@@ -22,14 +21,6 @@ class BillingConfiguration {
   @Bean
   Clock clock() {
     return Clock.systemUTC();
-  }
-
-  @Bean
-  Aggregates<Subscription> subscriptions(VarveClient varve, EventCodec codec) {
-
-    return Aggregates.builder(varve, codec.types(), new Subscription.Fold())
-        .deferUnknownTypes()
-        .build();
   }
 
   /** With a new generation, the instance rebuilds the table before it serves requests. */

@@ -1,12 +1,9 @@
 package io.varve.example.orders.billing;
 
-import io.varve.client.aggregates.Aggregates;
-import io.varve.client.aggregates.UpdateResult;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventSourceId;
 import io.varve.example.orders.billing.BillingEvent.Invoiced;
-import java.time.Clock;
 import java.util.List;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
@@ -21,8 +18,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Subscriptions over HTTP. */
 @RestController
-record BillingController(
-    Commands commands, Aggregates<Subscription> subscriptions, JdbcTemplate sql, Clock clock) {
+record BillingController(Commands commands, JdbcTemplate sql) {
   record SignUp(String email, long cents) {
     SignUp {
       if (email == null || !email.contains("@") || cents < 1) {
@@ -34,17 +30,16 @@ record BillingController(
   @PutMapping("/subscriptions/{id}")
   ResponseEntity<Void> subscribe(@PathVariable String id, @RequestBody SignUp request) {
     EventSourceId source = EventSourceId.of(Subscription.PREFIX + id);
-    var result =
-        commands.execute(new Subscribe(source, request.email(), request.cents(), clock.instant()));
+    var result = commands.execute(new Subscribe(source, request.email(), request.cents()));
     return new ResponseEntity<>(
         result instanceof CommandResult.Appended ? HttpStatus.CREATED : HttpStatus.CONFLICT);
   }
 
   @DeleteMapping("/subscriptions/{id}")
   ResponseEntity<Void> cancel(@PathVariable String id) {
-    var result = subscriptions.update(Subscription.PREFIX + id, Subscription::cancel);
+    var result = commands.execute(new Cancel(EventSourceId.of(Subscription.PREFIX + id)));
     return new ResponseEntity<>(
-        result instanceof UpdateResult.Conflict ? HttpStatus.CONFLICT : HttpStatus.NO_CONTENT);
+        result instanceof CommandResult.Appended ? HttpStatus.NO_CONTENT : HttpStatus.CONFLICT);
   }
 
   @GetMapping("/subscriptions/{id}/invoices")

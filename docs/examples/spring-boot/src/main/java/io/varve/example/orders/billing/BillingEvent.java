@@ -8,7 +8,8 @@ import java.time.Instant;
 public sealed interface BillingEvent {
   /** A customer signed up for a monthly price. */
   @EventType("Subscribed")
-  record Subscribed(@EventTag String email, long cents, Instant start) implements BillingEvent {}
+  record Subscribed(@EventTag("email") String email, long cents, Instant start)
+      implements BillingEvent {}
 
   /** The next month has begun. */
   @EventType("RenewalDue")

@@ -1,6 +1,7 @@
 package io.varve.example.orders.billing;
 
-import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.EventSourceId;
 import io.varve.client.groups.Delivered;
 import io.varve.example.orders.billing.BillingEvent.Cancelled;
 import io.varve.example.orders.billing.BillingEvent.Invoiced;
@@ -11,10 +12,10 @@ import org.springframework.stereotype.Component;
 
 /** Bills each month once, in whichever instance receives the timer's event. */
 @Component
-record Renewals(Aggregates<Subscription> subscriptions) {
+record Renewals(Commands commands) {
   @GroupHandler("billing")
   void renew(RenewalDue due, Delivered delivered) {
-    delivered.update(subscriptions, Subscription::renew);
+    delivered.execute(commands, new Renew(EventSourceId.of(delivered.event().source())));
   }
 
   // The group warns of a known type without a handler, in case one was forgotten.
