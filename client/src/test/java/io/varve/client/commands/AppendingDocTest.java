@@ -37,10 +37,10 @@ class AppendingDocTest extends DocTest {
 
   @Command
   record ReserveSeat(EventSourceId seat, String guest) {
-    Object handle(Decision decision) {
+    Effect handle(Decision decision) {
       return decision.exists(seat)
-          ? Rejection.because("the seat is taken")
-          : new SeatReserved(guest);
+          ? Effect.reject("the seat is taken")
+          : Effect.append(seat, new SeatReserved(guest));
     }
   }
 

@@ -1,26 +1,20 @@
 package io.varve.client.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Event;
-import io.varve.client.Filter;
-import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.JdbcSnapshotStore;
-import io.varve.client.aggregates.UpdateResult;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.ProjectionRunner;
-import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.serialization.DeclaredTag;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
-import io.varve.client.serialization.EventWith;
-import io.varve.client.serialization.JsonEventSerializer;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
@@ -33,261 +27,51 @@ class CommandsDocTest extends DocTest {
   }
 
   // snippet: first
-  public record AccountId(String value) implements EventSourceId {}
+  record AccountId(String value) implements EventSourceId {}
+
+  sealed interface AccountEvent {}
 
   @EventType("MoneyDeposited")
-  public record MoneyDeposited(AccountId account, long amount) {}
+  record MoneyDeposited(AccountId account, long amount) implements AccountEvent {}
+
+  @EventType("MoneyWithdrawn")
+  record MoneyWithdrawn(AccountId account, long amount) implements AccountEvent {}
 
   @Command
-  @EventStreamType("Transactions")
-  public record Deposit(AccountId account, long amount) {
-    public MoneyDeposited handle() {
-      return new MoneyDeposited(account, amount);
+  record Deposit(AccountId account, long amount) {
+    Effect handle() {
+      return Effect.append(account, new MoneyDeposited(account, amount));
     }
   }
 
   // end
 
-  private static AccountId account() {
-    return new AccountId(RealNode.unique("account/"));
+  private AccountId accountWith(long balance) {
+    AccountId account = new AccountId(RealNode.unique("account/"));
+    commands.run(new Deposit(account, balance));
+    return account;
   }
 
   @Test
-  void depositCommitsWithoutConditions() {
-    long amount = 9L;
+  void runReturnsTheEventsPosition() {
     // snippet: execute
     Commands commands = Commands.of(client);
 
-    CommandResult result = commands.execute(new Deposit(new AccountId("account/ada"), amount));
-
-    if (result instanceof CommandResult.Appended appended) {
-      print("committed at " + appended.firstPosition() + ", checked: " + appended.checks());
-    } else if (result instanceof CommandResult.ConcurrencyViolation violation) {
-      print("conflict: " + violation.failed());
-    } else if (result instanceof CommandResult.Rejected rejected) {
-      print("rejected: " + rejected.rejection());
-    }
+    long position = commands.run(new Deposit(new AccountId("account/ada"), 100)).position();
     // end
-    assertThat(printed.get(0)).startsWith("committed at").endsWith("checked: []");
+    assertThat(at(position).source()).isEqualTo("account/ada");
   }
 
-  // snippet: commands-sources
-  @Command
-  public record PayBonus(AccountId guest, AccountId host, long amount) {
-    public List<EventForEventSourceId> handle() {
-      return List.of(
-          EventForEventSourceId.of(guest, new MoneyDeposited(guest, amount)),
-          EventForEventSourceId.of(host, new MoneyDeposited(host, amount)));
-    }
-  }
+  // snippet: commands-aggregate
+  record Account(long balance) {
+    static final Aggregate<Account> FOLD =
+        Aggregate.of(AccountEvent.class, () -> new Account(0), Account::apply);
 
-  // end
-
-  @Test
-  void writesToSeveralSources() {
-    CommandResult.Appended appended = appended(new PayBonus(account(), account(), 5L));
-    assertThat(appended.versions()).hasSize(2);
-  }
-
-  // snippet: rejection
-  public sealed interface Outcome permits MoneyWithdrawn, NotEnoughMoney {}
-
-  @EventType
-  public record MoneyWithdrawn(AccountId account, long amount) implements Outcome {}
-
-  public record NotEnoughMoney(long missing) implements Outcome, Rejection {}
-
-  @Command
-  public record Withdraw(AccountId account, long amount) {
-    public Outcome handle(Decision d) {
-      long balance = d.fold(account, 0L, Withdraw::after);
-      return balance < amount
-          ? new NotEnoughMoney(amount - balance)
-          : new MoneyWithdrawn(account, amount);
-    }
-
-    private static long after(long balance, DecodedEvent event) {
-      return event
-          .as(MoneyDeposited.class)
-          .map(deposited -> balance + deposited.amount())
-          .or(() -> event.as(MoneyWithdrawn.class).map(out -> balance - out.amount()))
-          .orElse(balance);
-    }
-  }
-
-  // end
-
-  @Test
-  void withdrawalExceedingBalanceIsRejected() {
-    AccountId account = account();
-    appended(new PayBonus(account, account(), 10L));
-    List<CommandResult> results = new ArrayList<>();
-    for (int time = 1; time <= 2; time++) {
-      // snippet: types
-      EventTypes types = EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class);
-      Commands commands = Commands.builder(client).eventTypes(types).build();
-
-      CommandResult result = commands.execute(new Withdraw(account, 7));
-      // end
-      results.add(result);
-    }
-    assertThat(appended(results.get(0)).concurrencyChecked()).isTrue();
-    assertThat(results.get(1)).isEqualTo(new CommandResult.Rejected(new NotEnoughMoney(4L)));
-  }
-
-  // snippet: inner
-  @Command
-  public record PayAll(List<?> payments, Commands commands) {
-    public Optional<Rejection> handle() {
-      for (Object payment : payments) {
-        if (commands.execute(payment) instanceof CommandResult.Rejected no) {
-          return Optional.of(no.rejection()); // all of them, or none
-        }
-      }
-      return Optional.empty();
-    }
-  }
-
-  // end
-
-  @Test
-  void nestedCommandsCommitTogether() {
-    CommandResult.Appended appended =
-        appended(
-            new PayAll(List.of(new Deposit(account(), 1), new Deposit(account(), 10)), commands));
-    assertThat(appended.versions()).hasSize(2);
-    assertThat(appended.lastPosition()).isEqualTo(appended.firstPosition() + 1);
-  }
-
-  @Test
-  void paysNothingIfOnePaymentIsRejected() {
-    AccountId account = account();
-    Commands typed =
-        Commands.builder(client)
-            .eventTypes(EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class))
-            .build();
-    typed.execute(new PayBonus(account, account(), 10));
-    Withdraw seven = new Withdraw(account, 7);
-    assertThat(typed.execute(new PayAll(List.of(seven, seven), typed)))
-        .isInstanceOf(CommandResult.Rejected.class);
-    assertThat(events(account)).hasSize(1);
-  }
-
-  // snippet: with
-  @EventType
-  public record SeatTaken(@EventTag String guest) {}
-
-  @Command
-  public record TakeSeat(EventSourceId show, String seat, String guest, String requestId) {
-    public EventWith handle() {
-      return EventWith.of(new SeatTaken(guest)).key(seat).metadata("request", requestId);
-    }
-  }
-
-  // end
-
-  @Test
-  void setsKeyAndTags() {
-    Event event = at(appended(new TakeSeat(id("show"), "12A", "ann", "r1")).firstPosition());
-    assertThat(event.key()).isEqualTo("12A");
-    assertThat(event.tags()).containsExactly("guest:ann");
-  }
-
-  @EventType("Moved")
-  record MovedV1(String address) {}
-
-  @EventType(value = "Moved", generation = 2)
-  record Moved(String address, String country) {}
-
-  @Test
-  void upcastsOlderGeneration() {
-    EventSourceId person = id("person");
-    client.append(
-        EventCodec.json(EventTypes.none()).encode(person.value(), new MovedV1("Markt 1")).build());
-    Event event = events(person).get(0);
-    // snippet: upcast
-    EventTypes types =
-        EventTypes.builder()
-            .upcast(
-                MovedV1.class, // @EventType("Moved")
-                Moved.class, // @EventType(value = "Moved", generation = 2)
-                old -> new Moved(old.address(), "unknown"))
-            .build();
-
-    DecodedEvent decoded = EventCodec.json(types).decode(event);
-    if (decoded instanceof DecodedEvent.Known known) {
-      print(known.value());
-    } else if (decoded instanceof DecodedEvent.Unknown unknown) {
-      print(unknown.reason() + ": " + unknown.event().data().toUtf8()); // raw, not lost
-    }
-    // end
-    assertThat(printed).containsExactly("Moved[address=Markt 1, country=unknown]");
-  }
-
-  @Test
-  void readNewerDecodesNewerGeneration() {
-    EventSourceId person = id("person");
-    client.append(
-        EventCodec.json(EventTypes.none())
-            .encode(person.value(), new Moved("Markt 1", "Germany"))
-            .build());
-    // snippet: newer
-    EventTypes types =
-        EventTypes.builder()
-            .readNewer(
-                MovedV1.class, // the newest known generation
-                event ->
-                    Optional.of(
-                        JsonEventSerializer.standard().deserialize(event.data(), MovedV1.class)))
-            .build();
-    // end
-    assertThat(EventCodec.json(types).decodeOrThrow(events(person).get(0)).as(MovedV1.class))
-        .contains(new MovedV1("Markt 1"));
-  }
-
-  @Test
-  void aggregateUpdateSkipsWithdrawalExceedingBalance() {
-    AccountId account = account();
-    appended(new PayBonus(account, account(), 10L));
-    long amount = 7L;
-    List<UpdateResult<Long>> results = new ArrayList<>();
-    for (int time = 1; time <= 2; time++) {
-      // snippet: aggregate
-      Aggregates<Long> accounts =
-          Aggregates.of(
-              client,
-              EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class),
-              Aggregate.of(
-                  0L,
-                  (balance, event) ->
-                      event instanceof MoneyWithdrawn withdrawn
-                          ? balance - withdrawn.amount()
-                          : balance + ((MoneyDeposited) event).amount()));
-
-      UpdateResult<Long> result =
-          accounts.update(
-              account.value(),
-              balance ->
-                  balance < amount
-                      ? List.of() // nothing is appended: the result is Unchanged
-                      : List.of(new MoneyWithdrawn(account, amount)));
-      // end
-      results.add(result);
-      assertThat(accounts.load(account.value()).state()).isEqualTo(3L);
-    }
-    assertThat(results.get(0)).isInstanceOf(UpdateResult.Updated.class);
-    assertThat(results.get(1)).isInstanceOf(UpdateResult.Unchanged.class);
-  }
-
-  // snippet: mutable-state
-  static final class Account {
-    long balance;
-
-    Account apply(Object event) {
+    Account apply(AccountEvent event) {
       if (event instanceof MoneyDeposited deposited) {
-        balance += deposited.amount();
+        return new Account(balance + deposited.amount());
       } else if (event instanceof MoneyWithdrawn withdrawn) {
-        balance -= withdrawn.amount();
+        return new Account(balance - withdrawn.amount());
       }
       return this;
     }
@@ -295,86 +79,224 @@ class CommandsDocTest extends DocTest {
 
   // end
 
-  @Test
-  void mutableAggregateRejectsAnOverdraft() {
-    EventTypes types = EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class);
-    AccountId account = account();
-    long amount = 17L;
-    // snippet: mutable
-    var accounts = Aggregates.of(client, types, Aggregate.mutable(Account::new, Account::apply));
-    // end
-    accounts.update(account.value(), state -> List.of(new MoneyDeposited(account, 10)));
+  // snippet: commands-load
+  record NotEnoughMoney(long missing) implements Rejection {}
 
-    // snippet: aggregate-rejection
-    try {
-      accounts.update(
-          account.value(),
-          state ->
-              state.balance < amount
-                  ? List.of(new NotEnoughMoney(amount - state.balance))
-                  : List.of(new MoneyWithdrawn(account, amount)));
-    } catch (RejectedException rejected) {
-      print("rejected: " + rejected.rejection());
+  @Command
+  record Transfer(AccountId from, AccountId to, long amount) {
+    Effect handle(Decision decision) {
+      Account payer = decision.load(Account.FOLD, from);
+      return payer.balance() < amount
+          ? Effect.reject(new NotEnoughMoney(amount - payer.balance()))
+          : Effect.append(from, new MoneyWithdrawn(from, amount))
+              .and(Effect.append(to, new MoneyDeposited(to, amount)));
     }
-    // end
-    assertThat(printed).containsExactly("rejected: NotEnoughMoney[missing=7]");
+  }
+
+  // end
+
+  @Test
+  void transferExceedingTheBalanceIsRejected() {
+    AccountId ada = accountWith(10);
+    AccountId bob = accountWith(1);
+    for (int time = 1; time <= 2; time++) {
+      // snippet: commands-results
+      CommandResult result = commands.execute(new Transfer(ada, bob, 7));
+
+      if (result instanceof CommandResult.Rejected rejected) {
+        print("rejected: " + rejected.rejection());
+      } else if (result instanceof CommandResult.ConcurrencyViolation violation) {
+        print("conflict: " + violation.failed());
+      } else {
+        print(commands.load(Account.FOLD, bob));
+      }
+      // end
+    }
+    assertThat(printed)
+        .containsExactly("Account[balance=8]", "rejected: NotEnoughMoney[missing=4]");
+  }
+
+  // snippet: commands-tag
+  @EventType("SeatTaken")
+  record SeatTaken(@EventTag("guest") String guest) {}
+
+  @Command
+  record TakeSeat(EventSourceId show, String guest) {
+    static final DeclaredTag<String> GUEST = DeclaredTag.of(SeatTaken.class, "guest", String.class);
+    static final Aggregate<Integer> SEATS =
+        Aggregate.of(SeatTaken.class, () -> 0, (seats, event) -> seats + 1);
+
+    Effect handle(Decision decision) {
+      return decision.load(SEATS, GUEST.filter(guest)) < 2
+          ? Effect.append(show, new SeatTaken(guest))
+          : Effect.reject("a guest gets two seats in all shows together");
+    }
+  }
+
+  // end
+
+  @Test
+  void tagLimitsSeatsAcrossShows() {
+    String guest = RealNode.unique("ann");
+    long position = commands.run(new TakeSeat(id("show"), guest)).position();
+    commands.run(new TakeSeat(id("show"), guest));
+
+    assertThat(at(position).tags()).containsExactly("guest:" + guest);
+    assertThatThrownBy(() -> commands.run(new TakeSeat(id("show"), guest)))
+        .isInstanceOf(RejectedException.class);
+  }
+
+  // snippet: commands-uuid
+  record CustomerId(UUID id) implements EventSourceId {
+    static final String PREFIX = "customer/";
+
+    static CustomerId of(String source) {
+      return new CustomerId(UUID.fromString(source.substring(PREFIX.length())));
+    }
+
+    @Override
+    public String value() {
+      return PREFIX + id;
+    }
+  }
+
+  // end
+
+  @EventType
+  record Referred(CustomerId by) {}
+
+  @Test
+  void uuidIdIsStoredAsItsSourcesName() {
+    CustomerId customer = new CustomerId(UUID.randomUUID());
+    EventCodec codec = EventCodec.json(EventTypes.of(Referred.class));
+    client.append(codec.encode(customer.value(), new Referred(customer)).build()).orThrow();
+
+    Event event = events(customer).get(0);
+    assertThat(event.data().toUtf8()).isEqualTo("{\"by\":\"customer/" + customer.id() + "\"}");
+    assertThat(codec.decodeOrThrow(event).as(Referred.class)).contains(new Referred(customer));
+  }
+
+  // snippet: commands-collaborator
+  interface InterestRates {
+    long interestOn(long balance);
+  }
+
+  @Command
+  record PayInterest(AccountId account) {
+    Effect handle(Decision decision, InterestRates rates) {
+      long interest = rates.interestOn(decision.load(Account.FOLD, account).balance());
+      return Effect.append(account, new MoneyDeposited(account, interest));
+    }
+  }
+
+  // end
+
+  @Test
+  void handleGetsItsCollaborator() {
+    InterestRates rates = balance -> balance / 10;
+    Commands commands = Commands.builder(client).collaborators(rates).build();
+    AccountId account = accountWith(100);
+
+    commands.run(new PayInterest(account));
+
+    assertThat(commands.load(Account.FOLD, account).balance()).isEqualTo(110);
+  }
+
+  // snippet: inner
+  @Command
+  record PayAll(List<Transfer> transfers) {
+    Effect handle(Commands commands) {
+      transfers.forEach(commands::run); // all of them, or none
+      return Effect.none();
+    }
+  }
+
+  // end
+
+  @Test
+  void nestedCommandsCommitTogetherOrNotAtAll() {
+    AccountId ada = accountWith(20);
+    Transfer seven = new Transfer(ada, accountWith(1), 7);
+
+    assertThat(commands.execute(new PayAll(List.of(seven, seven, seven))))
+        .isEqualTo(new CommandResult.Rejected(new NotEnoughMoney(1)));
+    assertThat(events(ada)).hasSize(1);
+
+    commands.run(new PayAll(List.of(seven, seven)));
+    assertThat(commands.load(Account.FOLD, ada).balance()).isEqualTo(6);
   }
 
   @Test
   void keepsSnapshotsInADatabase() throws Exception {
     JdbcDataSource dataSource = new JdbcDataSource();
     dataSource.setURL("jdbc:h2:mem:snapshots;DB_CLOSE_DELAY=-1");
-    EventTypes types = EventTypes.of(MoneyDeposited.class);
-    Aggregate<Integer> count = Aggregate.of(0, (before, event) -> before + 1);
-    AccountId account = account();
+    AccountId account = accountWith(1);
+    for (int i = 1; i < 100; i++) {
+      commands.run(new Deposit(account, 1));
+    }
 
     // snippet: snapshots
-    var snapshots = JdbcSnapshotStore.of(dataSource, "account", Integer.class).createTable();
-    var accounts = Aggregates.builder(client, types, count).snapshots(snapshots, 100).build();
+    var snapshots = JdbcSnapshotStore.of(dataSource, "account", Account.class).createTable();
+    var accounts =
+        Aggregates.builder(client, EventTypes.none(), Account.FOLD)
+            .snapshots(snapshots, 100)
+            .cacheSize(10_000)
+            .build();
+    Commands commands = Commands.builder(client).aggregates(accounts).build();
 
     var checkpoints = JdbcCheckpointStore.of(dataSource).createTables();
     var erasures = ProjectionRunner.start(client, snapshots.erasures(checkpoints, "default"));
     // end
 
     erasures.close();
-    accounts.update(
-        account.value(), state -> Collections.nCopies(100, new MoneyDeposited(account, 1)));
-    assertThat(snapshots.load(account.value()).orElseThrow().state()).isEqualTo(100);
+    commands.run(new Transfer(account, accountWith(1), 1));
+    assertThat(snapshots.load(account.value()).orElseThrow().state()).isEqualTo(new Account(100));
   }
 
-  // snippet: renamed
-  @EventType(value = "InvoicePaid", formerly = "BillPaid")
-  record InvoicePaid(long cents) {}
+  // snippet: upcast-classes
+  sealed interface PersonEvent {}
+
+  @EventType("Registered")
+  record Registered(String name) implements PersonEvent {}
+
+  @EventType("Moved")
+  record MovedV1(String address) {} // no longer a PersonEvent
+
+  @EventType(value = "Moved", generation = 2)
+  record Moved(String address, String country) implements PersonEvent {}
 
   // end
 
-  @EventType(value = "BillPaid", formerly = "InvoicePaid")
-  record BillPaid(long cents) {}
-
   @Command
-  public record PayOnce(EventSourceId invoice, Runnable meanwhile) {
-    public Optional<InvoicePaid> handle(Decision d) {
-      boolean paid =
-          d.events(Filter.types("InvoicePaid")).stream()
-              .anyMatch(event -> event.as(InvoicePaid.class).isPresent());
-      meanwhile.run();
-      return paid ? Optional.empty() : Optional.of(new InvoicePaid(1));
+  record Move(EventSourceId person, String address) {
+    static final Aggregate<String> COUNTRY =
+        Aggregate.of(
+            PersonEvent.class,
+            () -> "",
+            (was, event) -> event instanceof Moved moved ? moved.country() : was);
+
+    Effect handle(Decision decision) {
+      return decision.load(COUNTRY, person).isEmpty()
+          ? Effect.append(person, new Registered("Ada"), new MovedV1(address))
+          : Effect.none();
     }
   }
 
   @Test
-  void formerNameCountsInScopesAndReads() {
-    EventSourceId invoice = id("invoice");
-    NewEvent ofOldInstance =
-        EventCodec.json(EventTypes.of(BillPaid.class))
-            .encode(invoice.value(), new BillPaid(1))
+  void commandAppendsTheOldGenerationAndLoadsTheNewOne() {
+    // snippet: upcast
+    EventTypes types =
+        EventTypes.builder()
+            .add(PersonEvent.class)
+            .upcast(MovedV1.class, Moved.class, old -> new Moved(old.address(), "unknown"))
             .build();
-    Commands renamed =
-        Commands.builder(client).eventTypes(EventTypes.of(InvoicePaid.class)).build();
+    Commands commands = Commands.builder(client).eventTypes(types).build();
+    // end
+    EventSourceId person = id("person");
 
-    violation(renamed.execute(new PayOnce(invoice, () -> client.append(ofOldInstance).orThrow())));
-    renamed.execute(new PayOnce(invoice, () -> {}));
+    commands.run(new Move(person, "Markt 1"));
 
-    assertThat(events(invoice)).extracting(Event::type).containsOnly("BillPaid");
+    assertThat(events(person).get(1).data().toUtf8()).isEqualTo("{\"address\":\"Markt 1\"}");
+    assertThat(commands.load(Move.COUNTRY, person)).isEqualTo("unknown");
   }
 }

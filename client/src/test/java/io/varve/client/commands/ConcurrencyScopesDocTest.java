@@ -7,11 +7,11 @@ import io.varve.client.ConcurrencyScope;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.Filter;
-import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
-import io.varve.client.serialization.EventTypes;
+import io.varve.client.aggregates.Aggregate;
+import io.varve.client.serialization.DeclaredTag;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,9 +39,11 @@ class ConcurrencyScopesDocTest extends DocTest {
 
   @Command
   @EventStreamId(value = "2026-11", concurrency = true)
-  record BookInNovember(EventSourceId room, String day, Bookings bookings) {
-    Object handle() {
-      return bookings.taken(room, day) ? Rejection.because("taken") : new Booked(room, day);
+  record BookInNovember(EventSourceId room, String day) {
+    Effect handle(Bookings bookings) {
+      return bookings.taken(room, day)
+          ? Effect.reject("taken")
+          : Effect.append(room, new Booked(room, day));
     }
   }
 
@@ -51,9 +53,11 @@ class ConcurrencyScopesDocTest extends DocTest {
   @Command
   @EventSourceType(value = "Room", concurrency = true)
   @EventStreamType(value = "Bookings", concurrency = true)
-  record BookRoom(EventSourceId room, String day, Bookings bookings) {
-    Object handle() {
-      return bookings.taken(room, day) ? Rejection.because("taken") : new Booked(room, day);
+  record BookRoom(EventSourceId room, String day) {
+    Effect handle(Bookings bookings) {
+      return bookings.taken(room, day)
+          ? Effect.reject("taken")
+          : Effect.append(room, new Booked(room, day));
     }
   }
 
@@ -62,15 +66,16 @@ class ConcurrencyScopesDocTest extends DocTest {
   // snippet: dynamic
   @Command
   @EventStreamId(concurrency = true)
-  record BookDay(EventSourceId room, String day, Bookings bookings)
-      implements CanProvideEventStreamId {
+  record BookDay(EventSourceId room, String day) implements CanProvideEventStreamId {
     @Override
     public String eventStreamId() {
       return room.value() + "/" + day;
     }
 
-    Object handle() {
-      return bookings.taken(room, day) ? Rejection.because("taken") : new Booked(room, day);
+    Effect handle(Bookings bookings) {
+      return bookings.taken(room, day)
+          ? Effect.reject("taken")
+          : Effect.append(room, new Booked(room, day));
     }
   }
 
@@ -78,49 +83,56 @@ class ConcurrencyScopesDocTest extends DocTest {
 
   // snippet: source
   @Command(sourceConcurrency = true)
-  record Book(EventSourceId room, String day, Bookings bookings) {
-    Object handle() {
-      return bookings.taken(room, day) ? Rejection.because("taken") : new Booked(room, day);
+  record Book(EventSourceId room, String day) {
+    Effect handle(Bookings bookings) {
+      return bookings.taken(room, day)
+          ? Effect.reject("taken")
+          : Effect.append(room, new Booked(room, day));
     }
   }
 
   // end
 
   // snippet: decision
-  @Command
-  record BookIfFree(EventSourceId room, String day) implements CanProvideEventStreamId {
-    @Override
-    public String eventStreamId() {
-      return day;
-    }
+  @EventType("Enrolled")
+  record Enrolled(@EventTag("course") String course) {}
 
-    Object handle(Decision d) {
-      Filter thatDay =
-          Filter.anyOf(FilterItem.builder().source(room.value()).streamId(day).build());
-      return d.events(thatDay).isEmpty() ? new Booked(room, day) : Rejection.because("taken");
+  @Command
+  record Enrol(EventSourceId student, String course) {
+    static final DeclaredTag<String> COURSE =
+        DeclaredTag.of(Enrolled.class, "course", String.class);
+    static final Aggregate<Integer> STUDENTS =
+        Aggregate.of(Enrolled.class, () -> 0, (students, event) -> students + 1);
+
+    Effect handle(Decision d) {
+      return d.load(STUDENTS, COURSE.filter(course)) < 30
+          ? Effect.append(student, new Enrolled(course))
+          : Effect.reject("full");
     }
   }
 
   // end
 
   // snippet: unique-email
-  @EventType
-  record EmailClaimed(@EventTag String email) {}
+  sealed interface EmailEvent {}
 
-  @EventType
-  record EmailReleased(@EventTag String email) {}
+  @EventType("EmailClaimed")
+  record EmailClaimed(@EventTag("email") String email) implements EmailEvent {}
+
+  @EventType("EmailReleased")
+  record EmailReleased(@EventTag("email") String email) implements EmailEvent {}
 
   @Command
   record ClaimEmail(EventSourceId user, String email) {
-    Object handle(Decision d) {
-      FilterItem history =
-          FilterItem.builder()
-              .types("EmailClaimed", "EmailReleased")
-              .tags("email:" + email)
-              .build();
-      boolean taken =
-          d.fold(Filter.anyOf(history), false, (was, e) -> e.as(EmailClaimed.class).isPresent());
-      return taken ? Rejection.because("taken") : new EmailClaimed(email);
+    static final DeclaredTag<String> EMAIL =
+        DeclaredTag.of(EmailEvent.class, "email", String.class);
+    static final Aggregate<Boolean> TAKEN =
+        Aggregate.of(EmailEvent.class, () -> false, (was, e) -> e instanceof EmailClaimed);
+
+    Effect handle(Decision d) {
+      return d.load(TAKEN, EMAIL.filter(email))
+          ? Effect.reject("taken")
+          : Effect.append(user, new EmailClaimed(email));
     }
   }
 
@@ -128,47 +140,42 @@ class ConcurrencyScopesDocTest extends DocTest {
 
   @Command
   record ReleaseEmail(EventSourceId user, String email) {
-    Object handle() {
-      return new EmailReleased(email);
+    Effect handle() {
+      return Effect.append(user, new EmailReleased(email));
     }
   }
 
   @Test
   void emailIsUniqueUntilReleased() {
-    EventTypes types = EventTypes.of(EmailClaimed.class, EmailReleased.class);
-    Commands users = Commands.builder(client).eventTypes(types).build();
     EventSourceId ada = id("user");
     EventSourceId bob = id("user");
     String email = RealNode.unique("ada") + "@example.com";
 
-    assertThat(appended(users.execute(new ClaimEmail(ada, email))).checks().toString())
+    assertThat(appended(commands.execute(new ClaimEmail(ada, email))).checks().toString())
         .contains("email:" + email);
-    assertThat(users.execute(new ClaimEmail(bob, email)))
+    assertThat(commands.execute(new ClaimEmail(bob, email)))
         .isInstanceOf(CommandResult.Rejected.class);
-    appended(users.execute(new ClaimEmail(bob, "other-" + email)));
+    appended(commands.execute(new ClaimEmail(bob, "other-" + email)));
 
-    appended(users.execute(new ReleaseEmail(ada, email)));
-    appended(users.execute(new ClaimEmail(bob, email)));
-    assertThat(users.execute(new ClaimEmail(ada, email)))
+    appended(commands.execute(new ReleaseEmail(ada, email)));
+    appended(commands.execute(new ClaimEmail(bob, email)));
+    assertThat(commands.execute(new ClaimEmail(ada, email)))
         .isInstanceOf(CommandResult.Rejected.class);
   }
 
   @Test
   void commandsCheckDocumentedScopes() {
     EventSourceId room = id("room");
-    Table table = new Table();
-    assertThat(appended(new BookInNovember(room, "21", table)).checks().toString())
+    Commands commands = Commands.builder(client).collaborators(new Table()).build();
+    assertThat(commands.run(new BookInNovember(room, "21")).checks().toString())
         .contains("streamId=2026-11")
         .doesNotContain(room.value());
-    assertThat(appended(new BookRoom(room, "22", table)).checks().toString())
+    assertThat(commands.run(new BookRoom(room, "22")).checks().toString())
         .contains("sourceType=Room, streamType=Bookings");
-    assertThat(appended(new BookDay(room, "23", table)).checks().toString())
+    assertThat(commands.run(new BookDay(room, "23")).checks().toString())
         .contains("streamId=" + room.value() + "/23");
-    assertThat(appended(new Book(room, "24", table)).checks().toString())
+    assertThat(commands.run(new Book(room, "24")).checks().toString())
         .contains("source=" + room.value());
-    assertThat(appended(new BookIfFree(room, "25")).checks().toString())
-        .contains("source=" + room.value())
-        .contains("streamId=25");
   }
 
   /**
@@ -177,13 +184,17 @@ class ConcurrencyScopesDocTest extends DocTest {
   @Test
   void everyScopePreventsDoubleBooking() {
     Table table = new Table();
-    Commands commands = this.commands.withBoundary(Boundary.of(table::position));
+    Commands commands =
+        Commands.builder(client)
+            .collaborators(table)
+            .boundary(Boundary.of(table::position))
+            .build();
     List<Function<EventSourceId, Object>> ways =
         List.of(
-            room -> new BookInNovember(room, "24", table),
-            room -> new BookRoom(room, "24", table),
-            room -> new BookDay(room, "24", table),
-            room -> new Book(room, "24", table));
+            room -> new BookInNovember(room, "24"),
+            room -> new BookRoom(room, "24"),
+            room -> new BookDay(room, "24"),
+            room -> new Book(room, "24"));
     for (Function<EventSourceId, Object> way : ways) {
       table.catchUp();
       Object command = way.apply(id("room"));
@@ -195,12 +206,13 @@ class ConcurrencyScopesDocTest extends DocTest {
   }
 
   @Test
-  void decisionReadRejectsOnlySameRoomAndDay() {
-    EventSourceId room = id("room");
-    appended(new BookIfFree(room, "24"));
-    appended(new BookIfFree(room, "25"));
-    appended(new BookIfFree(id("room"), "24"));
-    assertThat(commands.execute(new BookIfFree(room, "24")))
+  void onlyTheFullCourseRejects() {
+    String course = RealNode.unique("course");
+    for (int i = 0; i < 30; i++) {
+      appended(new Enrol(id("student"), course));
+    }
+    appended(new Enrol(id("student"), "other-" + course));
+    assertThat(commands.execute(new Enrol(id("student"), course)))
         .isInstanceOf(CommandResult.Rejected.class);
   }
 
@@ -209,13 +221,12 @@ class ConcurrencyScopesDocTest extends DocTest {
     Table bookings = new Table();
     bookings.catchUp();
     // snippet: boundary
-    Commands fresh = Commands.of(client); // fetches the head
+    Commands fresh = Commands.builder(client).collaborators(bookings).build(); // fetches the head
     Commands known = fresh.withBoundary(Boundary.known()); // the last head seen
     Commands behind = fresh.withBoundary(Boundary.of(bookings::position)); // reads a projection
     // end
     for (Commands commands : new Commands[] {fresh, known, behind}) {
-      assertThat(appended(commands.execute(new BookDay(id("room"), "25", bookings))).checks())
-          .hasSize(1);
+      assertThat(appended(commands.execute(new BookDay(id("room"), "25"))).checks()).hasSize(1);
     }
   }
 

@@ -14,6 +14,7 @@ import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Key;
@@ -80,12 +81,12 @@ class IntentsGatewayTest extends WholeGatewayTest {
   record AlreadyTaken(String seat) implements Rejection {}
 
   @Command
-  record TakeSeat(@Key String hall, String seat, String client) {
-    Object handle(Decision decision) {
-      boolean taken =
-          decision.events(EventSourceId.of(hall)).stream()
-              .anyMatch(one -> one.event().key().equals(seat));
-      return taken ? new AlreadyTaken(seat) : EventWith.of(new SeatTaken(client)).key(seat);
+  record TakeSeat(String hall, String seat, String client) {
+    Effect handle(Decision decision) {
+      EventSourceId source = EventSourceId.of(hall);
+      return decision.events(source).stream().anyMatch(one -> one.event().key().equals(seat))
+          ? Effect.reject(new AlreadyTaken(seat))
+          : Effect.append(source, EventWith.of(new SeatTaken(client)).key(seat));
     }
   }
 

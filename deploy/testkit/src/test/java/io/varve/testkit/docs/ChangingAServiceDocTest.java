@@ -10,6 +10,10 @@ import io.varve.client.GroupUpdate;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Effect;
+import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventCodec;
@@ -164,8 +168,16 @@ class ChangingAServiceDocTest {
     assertThat(accounts(varve, types).load(ACCOUNT).state()).isOne();
   }
 
+  @Command
+  record RefundFee(EventSourceId account, long cents) {
+    Effect handle() {
+      return Effect.append(account, new FeeRefunded(cents));
+    }
+  }
+
   @Test
   void correctionCanBeRepeated(VarveClient varve) {
+    Commands commands = Commands.of(varve);
     Aggregates<Long> accounts = accounts(varve, TYPES);
     long fixedAt = append(varve, ACCOUNT, new FeeCharged(500));
     append(varve, ACCOUNT, new FeeCharged(5));
@@ -179,7 +191,8 @@ class ChangingAServiceDocTest {
               FeeCharged.class,
               (fee, it) -> {
                 if (it.event().position() <= fixedAt) {
-                  it.update(accounts, state -> List.of(new FeeRefunded(fee.cents())));
+                  EventSourceId account = EventSourceId.of(it.event().source());
+                  it.execute(commands, new RefundFee(account, fee.cents()));
                 }
               })
           .untilIdle()

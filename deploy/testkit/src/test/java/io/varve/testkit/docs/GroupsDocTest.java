@@ -8,8 +8,9 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Commands;
+import io.varve.client.commands.Effect;
+import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
-import io.varve.client.commands.Key;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.SnippetPage;
@@ -38,9 +39,9 @@ class GroupsDocTest {
   record InvoiceSent(long total) {}
 
   @Command
-  record SendInvoice(@Key String invoice, long total) {
-    InvoiceSent handle() {
-      return new InvoiceSent(total);
+  record SendInvoice(EventSourceId invoice, long total) {
+    Effect handle() {
+      return Effect.append(invoice, new InvoiceSent(total));
     }
   }
 
@@ -56,7 +57,7 @@ class GroupsDocTest {
             .on(
                 OrderPlaced.class,
                 (order, delivered) -> {
-                  String invoice = "invoice-" + delivered.event().source();
+                  var invoice = EventSourceId.of("invoice-" + delivered.event().source());
                   delivered.execute(commands, new SendInvoice(invoice, order.total()));
                 })
             .on(InvoiceSent.class, (sent, delivered) -> {})

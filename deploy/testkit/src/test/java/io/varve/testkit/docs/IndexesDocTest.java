@@ -11,11 +11,12 @@ import io.varve.client.IndexStatus;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
-import io.varve.client.commands.Rejection;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.SnippetPage;
@@ -47,12 +48,16 @@ class IndexesDocTest {
 
   @Command
   record PlaceOrder(EventSourceId order, String code) {
-    Object handle(Decision decision) {
+    static final Aggregate<Boolean> USED =
+        Aggregate.of(OrderPlaced.class, () -> false, (used, event) -> true);
+
+    Effect handle(Decision decision) {
       if (code == null || !code.matches("\\w{1,40}")) {
-        return Rejection.because("that is no coupon code");
+        return Effect.reject("that is no coupon code");
       }
-      boolean used = !decision.events(Filter.field("coupon", code)).isEmpty();
-      return used ? Rejection.because("the coupon is used") : new OrderPlaced(order, code);
+      return decision.load(USED, Filter.field("coupon", code))
+          ? Effect.reject("the coupon is used")
+          : Effect.append(order, new OrderPlaced(order, code));
     }
   }
 

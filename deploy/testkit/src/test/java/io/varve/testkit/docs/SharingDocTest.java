@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.Share;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
+import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
-import io.varve.client.commands.Key;
 import io.varve.client.commands.Rejection;
 import io.varve.testing.SnippetPage;
 import io.varve.testkit.Specification;
@@ -38,16 +39,18 @@ class SharingDocTest {
 
   // snippet: members
   @Command
-  record AddMember(@Key String project, String user) {
-    Object handle() {
-      return List.of(new MemberAdded(user), Share.with(user).readAndAppend(project + "/"));
+  record AddMember(EventSourceId project, String user) {
+    Effect handle() {
+      return Effect.append(
+          project, new MemberAdded(user), Share.with(user).readAndAppend(project.value() + "/"));
     }
   }
 
   @Command
-  record RemoveMember(@Key String project, String user) {
-    Object handle() {
-      return List.of(new MemberRemoved(user), Share.with(user).withdraw(project + "/"));
+  record RemoveMember(EventSourceId project, String user) {
+    Effect handle() {
+      return Effect.append(
+          project, new MemberRemoved(user), Share.with(user).withdraw(project.value() + "/"));
     }
   }
 
@@ -55,25 +58,27 @@ class SharingDocTest {
 
   // snippet: invite
   @Command
-  record Invite(@Key String project, String user, List<Share.Holder> caller) {
-    Object handle(Decision decision) {
+  record Invite(EventSourceId project, String user, List<Share.Holder> caller) {
+    Effect handle(Decision decision) {
       if (user == null || !user.matches("[\\w.@|-]{1,100}")) {
-        return new InvalidUser(); // an invalid share would fail, and park the device
+        return Effect.reject(new InvalidUser()); // an invalid share would fail, and park the device
       }
-      return decision.sharedAccess(caller, project + "/").mayAppend()
+      return decision.sharedAccess(caller, project.value() + "/").mayAppend()
           ? new AddMember(project, user).handle()
-          : new NotAMember();
+          : Effect.reject(new NotAMember());
     }
   }
 
   // end
 
   // snippet: sharing-specification
+  private final EventSourceId project = EventSourceId.of("projects/7");
+
   @Test
   void memberInvitesAColleague(Specification specification) {
     specification
         .given(Share.with("alice").readAndAppend("projects/7/"))
-        .when(new Invite("projects/7", "bob", List.of(Share.with("alice"))))
+        .when(new Invite(project, "bob", List.of(Share.with("alice"))))
         .thenShares(Share.with("bob").readAndAppend("projects/7/"))
         .thenEvents(new MemberAdded("bob"));
   }
@@ -83,8 +88,8 @@ class SharingDocTest {
   @Test
   void invalidInviteeIsRejected(Specification specification) {
     specification
-        .given(new AddMember("projects/7", "alice"))
-        .when(new Invite("projects/7", "", List.of(Share.with("alice"))))
+        .given(new AddMember(project, "alice"))
+        .when(new Invite(project, "", List.of(Share.with("alice"))))
         .thenRejected();
   }
 
@@ -92,23 +97,22 @@ class SharingDocTest {
   void readerCannotInvite(Specification specification) {
     specification
         .given(Share.with("alice").read("projects/7/"))
-        .when(new Invite("projects/7", "bob", List.of(Share.with("alice"))))
+        .when(new Invite(project, "bob", List.of(Share.with("alice"))))
         .thenRejected();
   }
 
   @Test
   void invitationLosesTheRaceWithAWithdrawal(Specification specification) {
     specification
-        .given(new AddMember("projects/7", "alice"))
-        .meanwhile(new RemoveMember("projects/7", "alice"))
-        .when(new Invite("projects/7", "bob", List.of(Share.with("alice"))))
+        .given(new AddMember(project, "alice"))
+        .meanwhile(new RemoveMember(project, "alice"))
+        .when(new Invite(project, "bob", List.of(Share.with("alice"))))
         .thenViolation();
   }
 
   @Test
   void unexpectedShareFailsTheSpecification(Specification specification) {
-    assertThatThrownBy(
-            () -> specification.given().when(new AddMember("projects/7", "bob")).thenShares())
+    assertThatThrownBy(() -> specification.given().when(new AddMember(project, "bob")).thenShares())
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("projects/7/");
   }

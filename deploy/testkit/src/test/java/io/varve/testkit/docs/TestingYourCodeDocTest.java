@@ -8,8 +8,10 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Rejection;
@@ -34,31 +36,38 @@ class TestingYourCodeDocTest {
         example.resolve("src/test/java/io/varve/example/orders/OrdersApplicationTest.java"));
   }
 
-  // snippet: command
   record AccountId(String value) implements EventSourceId {}
 
+  sealed interface AccountEvent {
+    long amount();
+  }
+
   @EventType("MoneyDeposited")
-  record MoneyDeposited(AccountId account, long amount) {}
+  record MoneyDeposited(AccountId account, long amount) implements AccountEvent {}
 
   @EventType("MoneyWithdrawn")
-  record MoneyWithdrawn(AccountId account, long amount) {}
+  record MoneyWithdrawn(AccountId account, long amount) implements AccountEvent {}
 
+  record Account(long balance) {
+    static final Aggregate<Account> FOLD =
+        Aggregate.of(AccountEvent.class, () -> new Account(0), Account::apply);
+
+    Account apply(AccountEvent event) {
+      long change = event instanceof MoneyWithdrawn ? -event.amount() : event.amount();
+      return new Account(balance + change);
+    }
+  }
+
+  // snippet: command
   record NotEnoughMoney(long missing) implements Rejection {}
 
   @Command
   record Withdraw(AccountId account, long amount) {
-    Object handle(Decision decision) {
-      long balance =
-          decision.fold(
-              account,
-              0L,
-              (sum, event) ->
-                  sum
-                      + event.as(MoneyDeposited.class).map(MoneyDeposited::amount).orElse(0L)
-                      - event.as(MoneyWithdrawn.class).map(MoneyWithdrawn::amount).orElse(0L));
+    Effect handle(Decision decision) {
+      long balance = decision.load(Account.FOLD, account).balance();
       return balance < amount
-          ? new NotEnoughMoney(amount - balance)
-          : new MoneyWithdrawn(account, amount);
+          ? Effect.reject(new NotEnoughMoney(amount - balance))
+          : Effect.append(account, new MoneyWithdrawn(account, amount));
     }
   }
 

@@ -13,16 +13,17 @@ import io.varve.client.PendingTimer;
 import io.varve.client.ReadOptions;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Rejection;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
-import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.SnippetPage;
 import io.varve.testkit.AwaitGroup;
@@ -47,45 +48,55 @@ class TimersDocTest {
         Path.of("src/test/java/io/varve/testkit/docs/TimersDocTest.java"));
   }
 
-  @EventType
-  record OrderPlaced(long total) {}
+  sealed interface OrderEvent {}
 
   @EventType
-  record OrderPaid() {}
+  record OrderPlaced(long total) implements OrderEvent {}
 
   @EventType
-  record PaymentTimedOut() {}
+  record OrderPaid() implements OrderEvent {}
 
   @EventType
-  record StockReleased() {}
+  record PaymentTimedOut() implements OrderEvent {}
 
   @EventType
-  record RenewalDue(Instant start, int month) {}
+  record StockReleased() implements OrderEvent {}
 
   @EventType
-  record Renewed(int month) {}
+  record RenewalDue(Instant start, int month) implements OrderEvent {}
 
   @EventType
-  record Cancelled() {}
+  record Renewed(int month) implements OrderEvent {}
+
+  @EventType
+  record Cancelled() implements OrderEvent {}
 
   record NotOpen() implements Rejection {}
 
   // snippet: order
+  record Order(boolean open, boolean cancelled) {
+    static final Aggregate<Order> FOLD =
+        Aggregate.of(OrderEvent.class, () -> new Order(false, false), Order::apply);
+
+    Order apply(OrderEvent event) {
+      return new Order(event instanceof OrderPlaced, cancelled || event instanceof Cancelled);
+    }
+  }
+
   @Command
   record PlaceOrder(EventSourceId order, long total) {
-    Object handle() {
-      return List.of(
-          new OrderPlaced(total),
-          Timer.after(Duration.ofMinutes(15), "payment", new PaymentTimedOut()));
+    Effect handle() {
+      Timer timeout = Timer.after(Duration.ofMinutes(15), "payment", new PaymentTimedOut());
+      return Effect.append(order, new OrderPlaced(total), timeout);
     }
   }
 
   @Command
   record Pay(EventSourceId order) {
-    Object handle(Decision decision) {
-      boolean open =
-          decision.fold(order, false, (was, event) -> event.as(OrderPlaced.class).isPresent());
-      return open ? List.of(new OrderPaid(), Timer.cancel("payment")) : new NotOpen();
+    Effect handle(Decision decision) {
+      return decision.load(Order.FOLD, order).open()
+          ? Effect.append(order, new OrderPaid(), Timer.cancel("payment"))
+          : Effect.reject(new NotOpen());
     }
   }
 
@@ -93,41 +104,30 @@ class TimersDocTest {
 
   @Command
   record ReleaseStock(EventSourceId order) {
-    StockReleased handle() {
-      return new StockReleased();
+    Effect handle() {
+      return Effect.append(order, new StockReleased());
     }
   }
 
   // snippet: renewal
   @Command
   record Renew(EventSourceId order, Instant start, int month) {
-    Object handle(Decision decision) {
-      if (decision.fold(
-          order, false, (was, event) -> was || event.as(Cancelled.class).isPresent())) {
-        return List.of();
+    Effect handle(Decision decision) {
+      if (decision.load(Order.FOLD, order).cancelled()) {
+        return Effect.none();
       }
       Instant next = start.atZone(ZoneOffset.UTC).plusMonths(month + 1).toInstant();
-      return List.of(
-          new Renewed(month), Timer.at(next, "renewal", new RenewalDue(start, month + 1)));
+      return Effect.append(
+          order, new Renewed(month), Timer.at(next, "renewal", new RenewalDue(start, month + 1)));
     }
   }
 
   // end
 
-  private static final EventTypes TYPES =
-      EventTypes.of(
-          OrderPlaced.class,
-          OrderPaid.class,
-          PaymentTimedOut.class,
-          StockReleased.class,
-          RenewalDue.class,
-          Renewed.class,
-          Cancelled.class);
-
   private final EventSourceId order = EventSourceId.of("order-7");
 
   private static Commands commands(VarveClient varve) {
-    return Commands.builder(varve).codec(EventCodec.json(TYPES)).build();
+    return Commands.of(varve);
   }
 
   private static EventSourceId sourceOf(Delivered delivered) {
@@ -139,7 +139,7 @@ class TimersDocTest {
     // snippet: saga
     return GroupConsumer.builder(varve, "saga")
         .createIfMissing(GroupSettings.defaults())
-        .eventTypes(TYPES)
+        .eventTypes(EventTypes.of(OrderEvent.class))
         .deferUnknownTypes()
         .on(
             PaymentTimedOut.class,
@@ -181,7 +181,6 @@ class TimersDocTest {
   @Test
   void paymentLosesTheRace(EmbeddedVarve node) {
     Specification.on(node)
-        .codec(EventCodec.json(TYPES)) // for the events that Pay reads
         .given(new PlaceOrder(order, 40))
         .meanwhile(timePasses(Duration.ofHours(1)))
         .when(new Pay(order))
@@ -233,8 +232,8 @@ class TimersDocTest {
 
   @Command
   record Cancel(EventSourceId order) {
-    Object handle() {
-      return List.of(new Cancelled(), Timer.cancel("renewal"));
+    Effect handle() {
+      return Effect.append(order, new Cancelled(), Timer.cancel("renewal"));
     }
   }
 
