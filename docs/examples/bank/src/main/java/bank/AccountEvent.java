@@ -1,11 +1,10 @@
 package bank;
 
+import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
-import io.varve.client.serialization.EventTypes;
 
 public sealed interface AccountEvent {
-  // Registering a sealed type registers all its classes.
-  EventTypes TYPES = EventTypes.of(AccountEvent.class);
+  long amount();
 
   @EventType("MoneyDeposited")
   record MoneyDeposited(AccountId account, long amount) implements AccountEvent {}
@@ -13,6 +12,7 @@ public sealed interface AccountEvent {
   @EventType("MoneyWithdrawn")
   record MoneyWithdrawn(AccountId account, long amount) implements AccountEvent {}
 
-  @EventType("BonusPaid")
-  record BonusPaid(AccountId account, long amount) implements AccountEvent {}
+  @EventType("VoucherRedeemed")
+  record VoucherRedeemed(AccountId account, @EventTag("voucher") String code, long amount)
+      implements AccountEvent {}
 }

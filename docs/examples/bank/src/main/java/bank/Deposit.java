@@ -2,13 +2,13 @@ package bank;
 
 import bank.AccountEvent.MoneyDeposited;
 import io.varve.client.commands.Command;
-import io.varve.client.commands.Rejection;
+import io.varve.client.commands.Effect;
 
 @Command
 public record Deposit(AccountId account, long amount) {
-  public Object handle() {
+  public Effect handle() {
     return amount > 0
-        ? new MoneyDeposited(account, amount)
-        : Rejection.because("the amount must be positive");
+        ? Effect.append(account, new MoneyDeposited(account, amount))
+        : Effect.reject("the amount must be positive");
   }
 }

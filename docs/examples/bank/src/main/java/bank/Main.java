@@ -1,7 +1,7 @@
 package bank;
 
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Commands;
 import java.sql.SQLException;
 import org.h2.jdbcx.JdbcDataSource;
 
@@ -14,12 +14,12 @@ public final class Main {
 
     try (VarveClient varve = VarveClient.builder().target(target).log(log).build()) {
       varve.logs().create(log);
-      Step1.run(varve);
-      Step2.run(varve);
-      Aggregates<Account> accounts = Step3.accounts(varve);
-      Step3.run(accounts);
+      Commands commands = Commands.of(varve);
+      Step1.run(commands);
+      Step2.run(commands);
+      Step3.run(commands);
       Step4.run(varve, database);
-      Step5.run(varve, accounts);
+      Step5.run(varve, commands);
     }
   }
 }

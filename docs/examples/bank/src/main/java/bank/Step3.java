@@ -1,21 +1,13 @@
 package bank;
 
-import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
-import java.util.List;
+import io.varve.client.commands.Commands;
 
 final class Step3 {
-  static Aggregates<Account> accounts(VarveClient varve) {
-    return Aggregates.of(
-        varve,
-        AccountEvent.TYPES,
-        Aggregate.of(Account.EMPTY, (account, event) -> account.apply((AccountEvent) event)));
-  }
-
-  static void run(Aggregates<Account> accounts) {
+  static void run(Commands commands) {
     AccountId ada = AccountId.named("ada");
-    accounts.update(ada.value(), account -> List.of(account.withdraw(ada, 10))).orThrow();
-    System.out.println(accounts.load(ada.value()).state());
+    AccountId bob = AccountId.named("bob");
+    commands.run(new Transfer(ada, bob, 10));
+    commands.run(new RedeemVoucher(bob, "spring"));
+    System.out.println(commands.execute(new RedeemVoucher(ada, "spring")));
   }
 }

@@ -1,14 +1,15 @@
 package bank;
 
-import bank.AccountEvent.BonusPaid;
 import bank.AccountEvent.MoneyDeposited;
 import bank.AccountEvent.MoneyWithdrawn;
+import bank.AccountEvent.VoucherRedeemed;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.projections.TypedHandlers;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -20,11 +21,11 @@ import javax.sql.DataSource;
 final class Step4 {
   static void run(VarveClient varve, DataSource database) throws SQLException {
     TypedHandlers<Connection> handlers =
-        TypedHandlers.<Connection>builder(EventCodec.json(AccountEvent.TYPES))
+        TypedHandlers.<Connection>builder(EventCodec.json(EventTypes.of(AccountEvent.class)))
             .deferUnknownTypes()
             .on(MoneyDeposited.class, (e, recorded, sql) -> book(sql, e.account(), e.amount()))
             .on(MoneyWithdrawn.class, (e, recorded, sql) -> book(sql, e.account(), -e.amount()))
-            .on(BonusPaid.class, (e, recorded, sql) -> book(sql, e.account(), e.amount()))
+            .on(VoucherRedeemed.class, (e, recorded, sql) -> book(sql, e.account(), e.amount()))
             .build();
     Projection<Connection> bookings =
         Projection.builder("bookings", JdbcCheckpointStore.of(database).createTables())
@@ -39,7 +40,7 @@ final class Step4 {
         runner.await(varve.head().position(), Duration.ofMinutes(1));
       }
       ResultSet rows =
-          sql.executeQuery("SELECT account, SUM(amount) FROM booking GROUP BY account");
+          sql.executeQuery("SELECT account, SUM(amount) FROM booking GROUP BY account ORDER BY 1");
       while (rows.next()) {
         System.out.println(rows.getString(1) + " has " + rows.getLong(2));
       }

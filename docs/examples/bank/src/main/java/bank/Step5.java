@@ -1,33 +1,30 @@
 package bank;
 
-import bank.AccountEvent.BonusPaid;
 import bank.AccountEvent.MoneyDeposited;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Commands;
 import io.varve.client.groups.GroupConsumer;
-import java.util.List;
+import io.varve.client.serialization.EventTypes;
 
 final class Step5 {
-  static void run(VarveClient varve, Aggregates<Account> accounts) {
+  static void run(VarveClient varve, Commands commands) {
     Filter deposits = Filter.types("MoneyDeposited").under(AccountId.PREFIX);
     try (GroupConsumer consumer =
-        GroupConsumer.builder(varve, "bonuses")
+        GroupConsumer.builder(varve, "welcome")
             .createIfMissing(GroupSettings.defaults().withFilter(deposits))
-            .eventTypes(AccountEvent.TYPES)
+            .eventTypes(EventTypes.of(AccountEvent.class))
             .on(
                 MoneyDeposited.class,
-                (deposit, delivered) ->
-                    delivered.update(accounts, account -> bonus(account, deposit)))
+                (deposit, delivered) -> {
+                  String code = "welcome-" + deposit.account().value();
+                  delivered.execute(commands, new RedeemVoucher(deposit.account(), code));
+                })
             .untilIdle()
             .start()) {
       consumer.done().join();
     }
-    System.out.println(accounts.load(AccountId.named("ada").value()).state());
-  }
-
-  private static List<BonusPaid> bonus(Account account, MoneyDeposited deposit) {
-    return account.hasBonus() ? List.of() : List.of(new BonusPaid(deposit.account(), 5));
+    System.out.println(commands.load(Account.FOLD, AccountId.named("ada")));
   }
 }
