@@ -86,7 +86,7 @@ class Peers:
 
 
 @contextlib.contextmanager
-def varve_driver(cluster, main="VarveWrites", arguments=(), jars=()):
+def varve_driver(cluster, main="VarveWrites", arguments=(), jars=(), jvm_flags=()):
     """The peers' load client, compiled against the Java client of the cluster's build."""
     home = cluster.launcher.parent
     lib = home / "lib" if (home / "lib").is_dir() else home / "deploy/target/varve/lib"
@@ -96,7 +96,7 @@ def varve_driver(cluster, main="VarveWrites", arguments=(), jars=()):
     run([jdk("javac"), "-proc:none", "-cp", libraries, "-d", classes, *sources])
     # As in the launcher.
     flags = [f"-Djava.library.path={lib}/native", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4"]
-    with client(*flags, "-cp", f"{classes}:{libraries}", f"io.varve.peers.{main}", cluster.targets, *arguments) as process:
+    with client(*flags, *jvm_flags, "-cp", f"{classes}:{libraries}", f"io.varve.peers.{main}", cluster.targets, *arguments) as process:
         yield Driver(cluster.work.name, process, cluster.processes.values())
 
 
