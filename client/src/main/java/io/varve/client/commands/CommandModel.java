@@ -246,7 +246,7 @@ final class CommandModel {
           "its components "
               + names(ids)
               + " are all event source ids: annotate the event source with @Key, implement"
-              + " CanProvideEventSourceId, or let handle() return EventForEventSourceId or Handled");
+              + " CanProvideEventSourceId, or let handle() return Effect, EventForEventSourceId or Handled");
     }
     return Optional.empty();
   }

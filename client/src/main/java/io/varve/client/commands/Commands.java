@@ -338,8 +338,8 @@ public final class Commands {
     }
 
     /**
-     * How events are written, and read by {@link Decision}. Default: JSON, with no class
-     * registered, so that decisions see raw events.
+     * How events are written, and read by {@link Decision}. Default: JSON, with only the classes of
+     * the aggregates that are loaded.
      */
     public Builder codec(EventCodec codec) {
       this.codec = Objects.requireNonNull(codec, "codec");

@@ -54,7 +54,8 @@ final class ReturnedEvents {
   private void add(@Nullable Object value, Optional<EventSourceId> source) {
     if (value == null) {
       throw model.failed(
-          "handle() returned null: return Optional.empty() or List.of() for nothing", null);
+          "handle() returned null: return Effect.none(), Optional.empty() or List.of() for nothing",
+          null);
     }
     if (value instanceof Rejection no) {
       if (rejection == null) {
