@@ -8,6 +8,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.DecisionMaker.Decided;
+import io.varve.client.internal.aggregates.DecisionStates;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,26 +87,28 @@ final class AsyncCommandExecution {
   }
 
   private CompletableFuture<CommandResult> appendOrRepeat(Execution it, Decided decided) {
-    return CompletableFuture.completedFuture(decided)
-        .thenApply(unused -> CommandAppend.request(it.model, decided, it.appendId, reaction))
-        .thenCompose(
-            request ->
-                it.context.call(() -> append(decided, request, it.appendId, it.attempts.number())))
+    CompletableFuture<CommandResult> appended =
+        CompletableFuture.completedFuture(decided)
+            .thenApply(unused -> CommandAppend.request(it.model, decided, it.appendId, reaction))
+            .thenCompose(
+                request ->
+                    it.context.call(
+                        () -> append(decided, request, it.appendId, it.attempts.number())));
+    DecisionStates states = decided.unit().states();
+    return appended
         .handle(
-            (result, failure) -> {
-              if (failure != null) {
-                return it.attempts.repeatsAfter(unwrap(failure), decided.unit().states())
-                    ? run(it)
-                    : CompletableFuture.<CommandResult>failedFuture(failure);
-              }
-              return switch (it.attempts.after(result, decided.unit().states())) {
-                case RETURN -> CompletableFuture.completedFuture(result);
-                case RUN_NOW -> run(it);
-                case RUN_AFTER_DELAY ->
-                    later(it.attempts.retries().nextNanos()).thenCompose(unused -> run(it));
-              };
-            })
-        .thenCompose(next -> next);
+            (result, failure) ->
+                failure == null
+                    ? it.attempts.after(result, states)
+                    : it.attempts.afterFailure(unwrap(failure), states))
+        .thenCompose(
+            next ->
+                switch (next) {
+                  case RETURN -> appended;
+                  case RUN_NOW -> run(it);
+                  case RUN_AFTER_DELAY ->
+                      later(it.attempts.retries().nextNanos()).thenCompose(unused -> run(it));
+                });
   }
 
   private CompletableFuture<CommandResult> append(

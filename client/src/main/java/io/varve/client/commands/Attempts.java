@@ -64,8 +64,7 @@ final class Attempts {
     return states.isUnverified();
   }
 
-  /** Whether to repeat a run whose append has failed. */
-  boolean repeatsAfter(Throwable failure, DecisionStates states) {
+  Next afterFailure(Throwable failure, DecisionStates states) {
     // These say that nothing has committed, and the current state may lead to another result.
     boolean isRefusal =
         failure instanceof CommandFailedException
@@ -73,7 +72,7 @@ final class Attempts {
             || failure instanceof PermissionDeniedException
             || failure instanceof FailedPreconditionException
             || failure instanceof StorageFullException;
-    return isRefusal && repeatsUnproven(states);
+    return isRefusal && repeatsUnproven(states) ? Next.RUN_NOW : Next.RETURN;
   }
 
   Next after(CommandResult result, DecisionStates states) {

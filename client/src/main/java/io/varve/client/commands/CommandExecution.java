@@ -59,7 +59,7 @@ final class CommandExecution {
       } catch (AppendIdReusedException reused) {
         return appendId.flatMap(this::committed).orElseThrow(() -> reused);
       } catch (RuntimeException failure) {
-        if (attempts.repeatsAfter(failure, decided.unit().states())) {
+        if (attempts.afterFailure(failure, decided.unit().states()) == Attempts.Next.RUN_NOW) {
           continue;
         }
         throw failure;
