@@ -14,7 +14,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.aggregates.UpdateDecider.Decided;
 import io.varve.client.commands.RejectedException;
 import io.varve.client.internal.aggregates.ActiveDecision;
-import io.varve.client.internal.aggregates.LoaderOwner;
+import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.internal.aggregates.MutationGuard;
 import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.internal.aggregates.StateLoader;
@@ -39,7 +39,10 @@ import java.util.function.Function;
  *
  * @param <S> the state type
  */
-public final class Aggregates<S> extends LoaderOwner<S> {
+public final class Aggregates<S> {
+  static {
+    Loaders.setAccessor(aggregates -> aggregates.states);
+  }
 
   private final VarveClient client;
   private final RetryPolicy retry;
@@ -48,7 +51,6 @@ public final class Aggregates<S> extends LoaderOwner<S> {
   private final StateLoader<S> states;
 
   private Aggregates(StateLoader<S> states, RetryPolicy retry) {
-    super(states);
     this.client = states.client();
     this.retry = retry;
     this.guard = states.guard();

@@ -2,6 +2,7 @@ package io.varve.client.internal.aggregates;
 
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
+import io.varve.client.aggregates.Aggregates;
 import io.varve.client.serialization.EventCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,11 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The loader of each aggregate that a set of commands uses, in any log. Thread-safe. */
 public final class Loaders {
   /** A definition that captures a command's data is a new one at each execution. */
   private static final int MAX_AGGREGATES = 256;
+
+  private static volatile @Nullable Function<Aggregates<?>, StateLoader<?>> accessor;
 
   private final EventCodec codec;
   private final Map<Aggregate<?>, StateLoader<?>> configured = new HashMap<>();
@@ -22,17 +27,23 @@ public final class Loaders {
   /**
    * Creates a registry.
    *
-   * @param owners have the loaders of their aggregates; the others get default ones
+   * @param instances have the loaders of their aggregates; the others get default ones
    * @throws IllegalArgumentException if two of them have the same aggregate
    */
-  public Loaders(EventCodec codec, List<? extends LoaderOwner<?>> owners) {
+  public Loaders(EventCodec codec, List<Aggregates<?>> instances) {
     this.codec = codec;
-    for (LoaderOwner<?> owner : owners) {
-      if (configured.putIfAbsent(owner.loader.aggregate(), owner.loader) != null) {
+    for (Aggregates<?> instance : instances) {
+      StateLoader<?> loader = Objects.requireNonNull(accessor).apply(instance);
+      if (configured.putIfAbsent(loader.aggregate(), loader) != null) {
         throw new IllegalArgumentException(
-            "there are two Aggregates for " + owner.loader.aggregate() + ": keep one");
+            "there are two Aggregates for " + loader.aggregate() + ": keep one");
       }
     }
+  }
+
+  /** Called when {@link Aggregates} is initialized, whose API must not show its loader. */
+  public static void setAccessor(Function<Aggregates<?>, StateLoader<?>> loaderOf) {
+    accessor = loaderOf;
   }
 
   /** Returns an aggregate's loader for a client's log. */
