@@ -125,6 +125,13 @@ final class PlainProgram {
   }
 
   @Command
+  record InAnotherLog(EventSourceId account, Commands root) {
+    Moved handle() {
+      return new Moved(root.load(Aggregate.of(Moved.class, () -> 0, (n, event) -> n + 1), account));
+    }
+  }
+
+  @Command
   record PastItsDecision(EventSourceId account) {
     Moved handle(Aggregates<Integer> counts) {
       return new Moved(counts.load(account.value()).state());
@@ -207,6 +214,8 @@ final class PlainProgram {
                   client, EventTypes.of(Moved.class), Aggregate.of(0, (n, event) -> n + 1)))
           .build()
           .run(new PastItsDecision(EventSourceId.of("b")));
+      client.logs().create("tenant");
+      Commands.of(client).forLog("tenant").run(new InAnotherLog(EventSourceId.of("b"), decoding));
       EventTypes generations =
           EventTypes.builder()
               .upcast(RenamedV1.class, Renamed.class, old -> new Renamed(old.name()))

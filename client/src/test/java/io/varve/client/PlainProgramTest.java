@@ -104,6 +104,7 @@ class PlainProgramTest {
             line -> assertThat(line).contains("WithoutUnwrapping ignores its events", "event.as"),
             line -> assertThat(line).contains("Declined is a Rejection and also an event type"),
             line -> assertThat(line).contains("PastItsDecision calls Aggregates.load"),
+            line -> assertThat(line).contains("InAnotherLog goes to the log 'tenant'", "'default'"),
             line -> assertThat(line).contains("WithOldGeneration may miss", "RenamedV1 does not"),
             line -> assertThat(line).contains("WithOldGeneration reads by tag"),
             line -> assertThat(line).contains("RenamedV1) misses", "they are upcast"),

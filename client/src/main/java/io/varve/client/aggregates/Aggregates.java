@@ -103,7 +103,7 @@ public final class Aggregates<S> {
    */
   public AggregateState<S> load(String source) {
     Objects.requireNonNull(source, "source");
-    Optional<ActiveDecision> decision = ActiveDecision.in(client);
+    Optional<ActiveDecision> decision = ActiveDecision.toJoin(client);
     if (decision.isPresent() && states.aggregate() instanceof TypedAggregate) {
       return decision.get().join(states, source);
     }
@@ -150,6 +150,8 @@ public final class Aggregates<S> {
    *     is appended
    * @throws RejectedException if {@code decide} returns a {@link
    *     io.varve.client.commands.Rejection}, even among events
+   * @throws IllegalStateException inside a command on this log, if the aggregate is typed, or the
+   *     command loads aggregates or returns an effect
    * @throws io.varve.client.VarveException if a read or the append fails
    * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
    */
@@ -180,6 +182,13 @@ public final class Aggregates<S> {
       Optional<Reaction> reaction,
       Function<? super S, ? extends Iterable<?>> decide) {
     Objects.requireNonNull(decide, "decide");
+    if (ActiveDecision.in(client)
+        .filter(decision -> decision.isTyped() || states.aggregate() instanceof TypedAggregate)
+        .isPresent()) {
+      throw new IllegalStateException(
+          "an update inside a command would append by itself, at each of the command's attempts:"
+              + " return its events from handle(), or run a nested command");
+    }
     boolean wasMutable = guard.isMutable();
     Optional<StateCache.Entry<S>> cached = states.probablyCurrent(source);
     boolean asked = cached.isEmpty();

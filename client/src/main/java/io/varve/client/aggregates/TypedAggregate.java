@@ -91,7 +91,8 @@ public final class TypedAggregate<S> implements Aggregate<S> {
 
   @Override
   public S initial() {
-    return fold.initial.get();
+    return Objects.requireNonNull(
+        fold.initial.get(), "an initial state must not be null: use an Optional");
   }
 
   @Override

@@ -233,7 +233,7 @@ public final class Commands {
   public <S> S load(Aggregate<S> aggregate, EventSourceId source) {
     StateLoader<S> states = core.settings.loaders().of(aggregate, client);
     String name = Objects.requireNonNull(source.value(), "source.value()");
-    return ActiveDecision.in(client)
+    return ActiveDecision.toJoin(client)
         .map(decision -> decision.join(states, name))
         .orElseGet(() -> states.caughtUp(name).state())
         .state();
@@ -242,7 +242,7 @@ public final class Commands {
   /** Like {@link #load(Aggregate, EventSourceId)}, for all events that match a filter. */
   public <S> S load(Aggregate<S> aggregate, Filter filter) {
     StateLoader<S> states = core.settings.loaders().of(aggregate, client);
-    Optional<ActiveDecision> decision = ActiveDecision.in(client);
+    Optional<ActiveDecision> decision = ActiveDecision.toJoin(client);
     return decision.isPresent()
         ? decision.get().join(states, filter)
         : new FilterLoader<>(states, filter).caughtUp().state();
@@ -375,6 +375,8 @@ public final class Commands {
     /**
      * Loads the aggregates of these instances through them, with their caches, snapshots and
      * codecs. Any other aggregate gets a cache of 1,000 states for all logs, and no snapshots.
+     * {@link #build} throws {@link IllegalArgumentException} unless the instance of a typed
+     * aggregate has all of this builder's event types.
      */
     public Builder aggregates(Aggregates<?>... instances) {
       aggregates.addAll(List.of(instances));

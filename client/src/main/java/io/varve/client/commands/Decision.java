@@ -51,8 +51,8 @@ public interface Decision {
    * The state of all events that match, otherwise like {@link #load(Aggregate, EventSourceId)}. It
    * is never stale. Checked: no other event that matches exists.
    *
-   * @throws IllegalArgumentException if the filter selects an event type by a declared tag that one
-   *     of its generations lacks, or cannot be a condition
+   * @throws IllegalArgumentException if the filter selects by a declared tag that one of the
+   *     aggregate's classes or their generations lacks, or cannot be a condition
    */
   default <S> S load(Aggregate<S> aggregate, Filter filter) {
     throw new UnsupportedOperationException(getClass().getName() + " does not support aggregates");

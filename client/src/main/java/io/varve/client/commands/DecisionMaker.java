@@ -188,8 +188,7 @@ final class DecisionMaker {
         .ifPresent(own -> ReadChecks.checkKey(model, own, decision.sourcesRead()));
     decision
         .unmatched()
-        .forEach(
-            (item, types) -> ReadChecks.checkUnmatched(model, item, types, contribution.events()));
+        .forEach(read -> ReadChecks.checkUnmatched(model, read, contribution.events()));
     model.addScope(checks, streamId, contribution.sources(), position.orElse(0));
     unit.add(contribution.events(), contribution.firstSource());
     unit.timers().addAll(contribution.timers());

@@ -20,7 +20,6 @@ import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
-import io.varve.client.serialization.EventTypes;
 import io.varve.client.text.Printable;
 import io.varve.client.text.WarningPerClass;
 import io.varve.sources.SystemSource;
@@ -28,9 +27,7 @@ import io.varve.sources.SystemType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +53,11 @@ final class LogDecision extends ActiveDecision implements Decision {
           LoggerFactory.getLogger(Commands.class),
           "The command {} calls Aggregates.load, which adds no condition to its append, so that two commands can decide on the same state: use decision.load");
 
+  private static final WarningPerClass OTHER_LOG =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Commands.class),
+          "The command {} goes to the log '{}', but loads a state from '{}', which adds no condition. To load from the command's log, use its Decision, or the Commands that handle() can take as a parameter");
+
   private static final String NARROW =
       ". An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active"
           + ". To narrow the filter, add its event types, source type or source";
@@ -69,7 +71,7 @@ final class LogDecision extends ActiveDecision implements Decision {
   private final Thread thread = Thread.currentThread();
   private final AtomicBoolean over;
   private final Set<String> sourcesRead;
-  private final Map<FilterItem, EventTypes> unmatched;
+  private final List<ReadChecks.Unmatched> unmatched;
   private final List<Consumer<@Nullable Object>> mutationChecks;
   private final boolean includesGone;
 
@@ -93,7 +95,7 @@ final class LogDecision extends ActiveDecision implements Decision {
     this.checks = checks;
     this.over = new AtomicBoolean();
     this.sourcesRead = new HashSet<>();
-    this.unmatched = new LinkedHashMap<>();
+    this.unmatched = new ArrayList<>();
     this.mutationChecks = new ArrayList<>();
     this.includesGone = false;
   }
@@ -172,10 +174,11 @@ final class LogDecision extends ActiveDecision implements Decision {
     noteRead(filter);
     StateCache.FilterEntry<S> committed = loader.caughtUp();
     if (!committed.matched()) {
-      requested.anyOf().forEach(item -> unmatched.put(item, states.fold().codec().types()));
+      unmatched.add(
+          new ReadChecks.Unmatched(requested, states.fold().codec().types(), states.fold()::folds));
     }
     addScope(filter, committed.head());
-    unit.states().loaded(states, filter);
+    unit.states().loaded(states, filter, committed.state());
     return handOut(states, committed.state(), -1, decidedOf(filter));
   }
 
@@ -184,6 +187,16 @@ final class LogDecision extends ActiveDecision implements Decision {
     S state = DecisionStates.foldNew(states, committed, version, pending);
     mutationChecks.add(states.guard().watch(state, command));
     return state;
+  }
+
+  @Override
+  protected void loadedFrom(String log) {
+    OTHER_LOG.warn(command, Printable.line(client.logName()), Printable.line(log));
+  }
+
+  @Override
+  public boolean isTyped() {
+    return model.returnsEffect() || unit.states().hasLoaded();
   }
 
   /** A declared scope may cover the load. */
@@ -280,7 +293,10 @@ final class LogDecision extends ActiveDecision implements Decision {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);
     noteRead(filter);
-    codec.types().generationMissedBy(filter).ifPresent(why -> MISSED_GENERATION.warn(command, why));
+    codec
+        .types()
+        .missedBy(filter, Object.class)
+        .ifPresent(why -> MISSED_GENERATION.warn(command, why));
     S state = initial;
     long head;
     boolean matched = false;
@@ -293,7 +309,7 @@ final class LogDecision extends ActiveDecision implements Decision {
       head = events.head();
     }
     if (!matched) {
-      requested.anyOf().forEach(item -> unmatched.put(item, codec.types()));
+      unmatched.add(new ReadChecks.Unmatched(requested, codec.types(), type -> true));
     }
     addScope(filter, head);
     for (NewEvent next : decidedOf(filter)) {
@@ -351,8 +367,8 @@ final class LogDecision extends ActiveDecision implements Decision {
     return sourcesRead;
   }
 
-  /** The items of the filters that have matched no committed event, with their readers' types. */
-  Map<FilterItem, EventTypes> unmatched() {
+  /** The filters that have matched no committed event. */
+  List<ReadChecks.Unmatched> unmatched() {
     return unmatched;
   }
 

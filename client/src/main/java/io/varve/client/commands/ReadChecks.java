@@ -1,5 +1,6 @@
 package io.varve.client.commands;
 
+import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.serialization.EventTypes;
@@ -7,6 +8,7 @@ import io.varve.client.text.Printable;
 import io.varve.client.text.WarningPerClass;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /** Warns of a command whose reads will not find the events that it appends. Thread-safe. */
@@ -53,9 +55,20 @@ final class ReadChecks {
         && !Character.isLetterOrDigit(longer.charAt(longer.length() - name.length() - 1));
   }
 
-  /** Checks an item of a filter that has matched nothing. */
-  static void checkUnmatched(
-      CommandModel model, FilterItem item, EventTypes types, List<NewEvent> appended) {
+  /**
+   * A filter that has matched nothing.
+   *
+   * @param isFolded whether its reader looks at the events of a type
+   */
+  record Unmatched(Filter filter, EventTypes types, Predicate<String> isFolded) {}
+
+  static void checkUnmatched(CommandModel model, Unmatched read, List<NewEvent> appended) {
+    read.filter.anyOf().forEach(item -> checkItem(model, item, read, appended));
+  }
+
+  private static void checkItem(
+      CommandModel model, FilterItem item, Unmatched read, List<NewEvent> appended) {
+    EventTypes types = read.types;
     List<String> appendedTypes = appended.stream().map(NewEvent::type).toList();
     for (String type : item.types()) {
       if (!appendedTypes.contains(type) && !types.names().contains(type) && !types.ignores(type)) {
@@ -64,6 +77,7 @@ final class ReadChecks {
     }
     if (!item.tags().isEmpty() && appended.stream().allMatch(event -> event.tags().isEmpty())) {
       appendedTypes.stream()
+          .filter(read.isFolded)
           .filter(type -> item.types().isEmpty() || item.types().contains(type))
           .forEach(type -> MISSING_TAG.warn(model.type(), type));
     }

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -82,19 +83,19 @@ final class ComparedFields {
     JsonInclude.Value inclusion = bean.findPropertyInclusion(JsonInclude.Value.empty());
     List<Compared> compared = new ArrayList<>();
     for (BeanPropertyDefinition property : bean.findProperties()) {
-      if (property.hasField()
-          && !ignored.getIgnored().contains(property.getName())
+      if (!property.hasField()) {
+        continue;
+      }
+      JsonInclude.Value own = inclusion.withOverrides(property.findInclusion());
+      if (!ignored.getIgnored().contains(property.getName())
           && (included == null || included.contains(property.getName()))
           && !Boolean.TRUE.equals(annotations.isIgnorableType(classInfo(property)))
+          && !omitsEntries(own, property)
           && isLossless(property)) {
-        Field field = property.getField().getAnnotated();
+        // Jackson's copy of the field is not accessible.
         InstanceFields.of(type).stream()
-            .filter(field::equals)
-            .forEach(
-                own ->
-                    compared.add(
-                        new Compared(
-                            own, omitsValues(inclusion.withOverrides(property.findInclusion())))));
+            .filter(property.getField().getAnnotated()::equals)
+            .forEach(field -> compared.add(new Compared(field, omitsValues(own))));
       }
     }
     return List.copyOf(compared);
@@ -139,6 +140,15 @@ final class ComparedFields {
     return !type.isAnnotationPresent(JacksonAnnotation.class) || LOSSLESS.contains(type);
   }
 
+  private static boolean omitsEntries(
+      JsonInclude.Value inclusion, BeanPropertyDefinition property) {
+    JsonInclude.Include content = inclusion.getContentInclusion();
+    return (property.getPrimaryType().isContainerType()
+            || property.getPrimaryType().isReferenceType())
+        && content != JsonInclude.Include.ALWAYS
+        && content != JsonInclude.Include.USE_DEFAULTS;
+  }
+
   private static boolean omitsValues(JsonInclude.Value inclusion) {
     return switch (inclusion.getValueInclusion()) {
       case NON_EMPTY, NON_DEFAULT, CUSTOM -> true;
@@ -148,7 +158,7 @@ final class ComparedFields {
 
   /** Jackson 2 would ignore such an annotation, and store other JSON than the class declares. */
   private static void refuseJackson3(Class<?> type) {
-    Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+    ClassUtil.findRawSuperTypes(type, null, true).stream()
         .<AnnotatedElement[]>flatMap(
             at ->
                 Stream.of(

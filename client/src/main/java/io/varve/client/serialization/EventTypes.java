@@ -173,12 +173,15 @@ public final class EventTypes {
   }
 
   /**
-   * Describes the events that a filter misses, because it selects a type by a {@linkplain
-   * io.varve.client.commands.EventTag declared tag} that one of the type's generations lacks. Empty
-   * if there are none.
+   * Describes events of a fold that its filter misses, because it selects by a {@linkplain
+   * io.varve.client.commands.EventTag declared tag} that one of the fold's classes or their
+   * generations lacks. Empty if there are none.
+   *
+   * @param events the type that is folded; for {@code Object}, only generations are compared
    */
-  public Optional<String> generationMissedBy(Filter filter) {
-    return upcasters.isEmpty() ? Optional.empty() : GenerationTags.missedBy(filter, this);
+  public Optional<String> missedBy(Filter filter, Class<?> events) {
+    boolean hasTags = filter.anyOf().stream().anyMatch(item -> !item.tags().isEmpty());
+    return hasTags ? new MissedTags(filter, this).find(events) : Optional.empty();
   }
 
   /** Whether this type was declared with {@link #ignoring}. */

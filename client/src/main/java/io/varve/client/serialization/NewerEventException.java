@@ -24,7 +24,7 @@ public final class NewerEventException extends EventSerializationException {
 
   static NewerEventException ofType(Event event) {
     return new NewerEventException(
-        "event type '%s' %s is unknown to this program: deploy the program that knows it, or declare it with EventTypes.ignoring"
+        "event type '%s' %s is unknown to this program: register its class in the EventTypes, deploy the program that knows it, or declare it with EventTypes.ignoring"
             .formatted(event.type(), location(event)),
         event,
         1,

@@ -236,13 +236,14 @@ class CommandsDocTest extends DocTest {
     }
 
     // snippet: snapshots
+    EventTypes types = EventTypes.of(AccountEvent.class);
     var snapshots = JdbcSnapshotStore.of(dataSource, "account", Account.class).createTable();
     var accounts =
-        Aggregates.builder(client, EventTypes.none(), Account.FOLD)
+        Aggregates.builder(client, types, Account.FOLD)
             .snapshots(snapshots, 100)
             .cacheSize(10_000)
             .build();
-    Commands commands = Commands.builder(client).aggregates(accounts).build();
+    Commands commands = Commands.builder(client).eventTypes(types).aggregates(accounts).build();
 
     var checkpoints = JdbcCheckpointStore.of(dataSource).createTables();
     var erasures = ProjectionRunner.start(client, snapshots.erasures(checkpoints, "default"));

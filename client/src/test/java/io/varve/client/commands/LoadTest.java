@@ -381,6 +381,55 @@ class LoadTest extends CommandTest {
     assertThat(events(account)).isEmpty();
   }
 
+  @EventType(value = "LoadTest.Moved", generation = 2)
+  record MovedV2(@EventTag String batch) {}
+
+  @Test
+  void eventThatTheFoldCannotTakeIsNotAppended() {
+    Aggregate<Long> positive =
+        Aggregate.of(Moved.class, () -> 1L, (any, moved) -> 1 / moved.amount());
+    Decide breaksFold =
+        new Decide(
+            decision -> {
+              decision.load(positive, BATCH.filter(batch));
+              return Effect.append(account, new Moved(batch, 0));
+            });
+    Decide tooNew =
+        new Decide(
+            decision -> {
+              decision.load(balance.mutable(), account);
+              return Effect.append(account, new MovedV2(batch));
+            });
+
+    assertThatThrownBy(() -> commands.run(breaksFold)).isInstanceOf(ArithmeticException.class);
+    assertThatThrownBy(() -> commands.run(tooNew)).hasMessageContaining("would stop later loads");
+    assertThat(events(account)).isEmpty();
+  }
+
+  @Test
+  void updateInsideCommandIsRefused() {
+    Aggregates<Long> accounts = Aggregates.of(client, EventTypes.none(), balance);
+    Decide command =
+        new Decide(
+            decision -> {
+              accounts.update(account.value(), sum -> List.of(new Moved(batch, 1)));
+              return Effect.none();
+            });
+
+    assertThatThrownBy(() -> commands.run(command)).hasMessageContaining("run a nested command");
+    assertThat(events(account)).isEmpty();
+  }
+
+  @Test
+  void configuredAggregatesMustHaveTheCommandsTypes() {
+    var builder =
+        Commands.builder(client)
+            .eventTypes(EventTypes.of(Noted.class))
+            .aggregates(Aggregates.of(client, EventTypes.none(), balance));
+
+    assertThatThrownBy(builder::build).hasMessageContaining("give both the same EventTypes");
+  }
+
   @Test
   void commandThatChangesItsStateDoesNotCorruptTheCache() {
     Aggregate<List<Long>> amounts =

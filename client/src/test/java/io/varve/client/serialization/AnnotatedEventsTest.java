@@ -16,7 +16,9 @@ import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import java.time.LocalTime;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,19 +102,30 @@ class AnnotatedEventsTest {
       @JsonIgnore String note,
       String secret,
       List<String> lines,
+      @JsonInclude(content = JsonInclude.Include.NON_NULL) Map<String, String> extras,
       @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String password,
       @JsonFormat(pattern = "HH:mm") LocalTime at) {}
 
   @Test
   void dataThatAnnotationsOmitOrConvertIsAccepted() {
-    var event = new Lossy("note", "secret", List.of(), "password", LocalTime.of(9, 30, 15));
+    var event =
+        new Lossy(
+            "note",
+            "secret",
+            List.of(),
+            Collections.singletonMap("none", null),
+            "password",
+            LocalTime.of(9, 30, 15));
 
-    assertThat(CODEC.encode("s", event).build().data().toUtf8()).isEqualTo("{\"at\":\"09:30\"}");
+    assertThat(CODEC.encode("s", event).build().data().toUtf8())
+        .isEqualTo("{\"extras\":{},\"at\":\"09:30\"}");
   }
 
-  @EventType
   @tools.jackson.databind.annotation.JsonNaming
-  record OnlyJackson3(String firstName) {}
+  interface Named {}
+
+  @EventType
+  record OnlyJackson3(String firstName) implements Named {}
 
   @EventType
   @tools.jackson.databind.annotation.JsonNaming

@@ -70,20 +70,35 @@ class DeclaredTagTest {
           .upcast(ReservedV1.class, Reserved.class, old -> new Reserved(old.sku(), old.order()))
           .build();
 
+  private static Optional<String> missedBy(Filter filter) {
+    return TYPES.missedBy(filter, Object.class);
+  }
+
   private static FilterItem.Builder tagged(String tag) {
     return FilterItem.builder().tags(tag);
   }
 
   @Test
   void filterMissesGenerationWithoutItsTag() {
-    assertThat(TYPES.generationMissedBy(Filter.tags("product:7")).orElseThrow())
+    assertThat(missedBy(Filter.tags("product:7")).orElseThrow())
         .contains("'product'", "ReservedV1");
-    assertThat(TYPES.generationMissedBy(Filter.anyOf(tagged("sku:7").types("Held").build())))
+    assertThat(missedBy(Filter.anyOf(tagged("sku:7").types("Held").build()))).isPresent();
+    assertThat(missedBy(Filter.anyOf(tagged("product:7").build(), tagged("coupon:1").build())))
         .isPresent();
+  }
+
+  @Test
+  void filterMissesFoldedClassWithoutItsTagButNoOtherClass() {
+    EventTypes all = TYPES.with(Booking.class);
+    Filter guest = Filter.tags("guest:ann");
+
+    assertThat(all.missedBy(guest, Booking.class).orElseThrow()).contains("Cancelled", "'guest'");
+    assertThat(all.missedBy(guest, Booked.class)).isEmpty();
+    assertThat(all.missedBy(guest, Object.class)).isEmpty();
+    assertThat(all.missedBy(Filter.tags("product:7"), Booking.class)).isEmpty();
     assertThat(
-            TYPES.generationMissedBy(
-                Filter.anyOf(tagged("product:7").build(), tagged("coupon:1").build())))
-        .isPresent();
+            all.missedBy(Filter.anyOf(tagged("guest:ann").types("Booked").build()), Booking.class))
+        .isEmpty();
   }
 
   @Test
@@ -96,6 +111,6 @@ class DeclaredTagTest {
                 Filter.anyOf(tagged("product:7").types("Stocked").build()),
                 Filter.anyOf(
                     tagged("product:7").build(), FilterItem.builder().types("Reserved").build())))
-        .allSatisfy(filter -> assertThat(TYPES.generationMissedBy(filter)).isEmpty());
+        .allSatisfy(filter -> assertThat(missedBy(filter)).isEmpty());
   }
 }

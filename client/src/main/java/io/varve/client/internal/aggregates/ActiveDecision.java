@@ -26,6 +26,16 @@ public abstract class ActiveDecision {
     return Optional.ofNullable(CURRENT.get()).filter(decision -> isSameLog(decision.client, log));
   }
 
+  /** Like {@link #in}, for a load. Reports one that a command makes from another log. */
+  public static Optional<ActiveDecision> toJoin(VarveClient log) {
+    ActiveDecision decision = CURRENT.get();
+    if (decision == null || isSameLog(decision.client, log)) {
+      return Optional.ofNullable(decision);
+    }
+    decision.loadedFrom(log.logName());
+    return Optional.empty();
+  }
+
   private static boolean isSameLog(VarveClient one, VarveClient other) {
     return one == other
         || (one.logName().equals(other.logName()) && identity(one).equals(identity(other)));
@@ -56,6 +66,12 @@ public abstract class ActiveDecision {
   /** Loads a filter's state with the pending events, and adds the condition. */
   public abstract <S> S join(StateLoader<S> states, Filter filter);
 
-  /** Reports a load that adds no condition. */
+  /** Reports a load from its log that adds no condition. */
   public abstract void bypassed();
+
+  /** Reports a load from another log. */
+  protected abstract void loadedFrom(String log);
+
+  /** Whether the command returns an effect, or has loaded an aggregate. */
+  public abstract boolean isTyped();
 }

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The states that one run of a command and its nested commands has loaded. It checks the new events
@@ -19,12 +19,16 @@ import java.util.stream.Stream;
 public final class DecisionStates {
   private record OfSource<S>(StateLoader<S> states, StateCache.Entry<S> entry) {}
 
-  private record OfFilter(StateLoader<?> states, Filter filter) {}
+  private record OfFilter<S>(StateLoader<S> states, Filter filter, S state) {}
 
   private final List<OfSource<?>> sources = new ArrayList<>();
-  private final List<OfFilter> filters = new ArrayList<>();
+  private final List<OfFilter<?>> filters = new ArrayList<>();
   private final List<Consumer<AppendResult.Appended>> cacheUpdates = new ArrayList<>();
   private boolean unverified;
+
+  public boolean hasLoaded() {
+    return !sources.isEmpty() || !filters.isEmpty();
+  }
 
   /** Whether a state came from the cache alone, so that only a committed append proves it. */
   public boolean isUnverified() {
@@ -42,8 +46,8 @@ public final class DecisionStates {
   }
 
   /** Records a load by a filter. */
-  public void loaded(StateLoader<?> states, Filter filter) {
-    filters.add(new OfFilter(states, filter));
+  public <S> void loaded(StateLoader<S> states, Filter filter, S state) {
+    filters.add(new OfFilter<>(states, filter, state));
   }
 
   /**
@@ -55,7 +59,7 @@ public final class DecisionStates {
     S state = start;
     long next = version;
     for (NewEvent event : events) {
-      states.fold().requireLoadable(event.type());
+      states.fold().requireLoadable(event);
       state =
           states.fold().apply(state, event.recordedAt(0, version < 0 ? 0 : ++next, Instant.now()));
     }
@@ -63,43 +67,54 @@ public final class DecisionStates {
   }
 
   /**
-   * Folds the new events into the states of their sources, so that an event which would stop later
-   * loads is not appended.
+   * Folds the new events into the loaded states, so that an event which would stop later loads is
+   * not appended.
    *
    * @param later the events that the append's timers will add
-   * @throws IllegalArgumentException if an aggregate does not know an event's type
+   * @throws IllegalArgumentException if an aggregate cannot decode one of its events
    */
   public void prepare(List<NewEvent> events, List<NewEvent> later) {
-    for (OfFilter loaded : filters) {
-      if (!loaded.filter.hasFields()) {
-        Stream.concat(events.stream(), later.stream())
-            .filter(event -> loaded.filter.matches(event.recordedAt(0, 0, Instant.EPOCH)))
-            .forEach(event -> loaded.states.fold().requireLoadable(event.type()));
-      }
-    }
-    for (OfSource<?> loaded : sources) {
-      Stream.concat(events.stream(), later.stream())
-          .filter(event -> event.source().equals(loaded.entry.state().source()))
-          .forEach(event -> loaded.states.fold().requireLoadable(event.type()));
-      // A command may have changed a mutable state, and there is no other copy to fold into.
-      if (!loaded.states.guard().isMutable()) {
-        prepare(loaded, events);
-      }
-    }
+    // Only a node can match fields.
+    filters.stream()
+        .filter(loaded -> !loaded.filter.hasFields())
+        .forEach(loaded -> check(loaded, events, later));
+    sources.forEach(loaded -> prepare(loaded, events, later));
   }
 
-  private <S> void prepare(OfSource<S> loaded, List<NewEvent> events) {
+  private static <S> void check(OfFilter<S> loaded, List<NewEvent> events, List<NewEvent> later) {
+    Predicate<NewEvent> matches =
+        event -> loaded.filter.matches(event.recordedAt(0, 0, Instant.EPOCH));
+    var unused = advance(loaded.states, loaded.state, -1, matches, events, later);
+  }
+
+  /** Returns the state after the matching events; the same object if it is mutable. */
+  private static <S> S advance(
+      StateLoader<S> states,
+      S state,
+      long version,
+      Predicate<NewEvent> matches,
+      List<NewEvent> events,
+      List<NewEvent> later) {
+    later.stream().filter(matches).forEach(states.fold()::requireLoadable);
+    List<NewEvent> matching = events.stream().filter(matches).toList();
+    if (states.guard().isMutable()) {
+      // The command may have changed it, and there is no other copy to fold into.
+      matching.forEach(states.fold()::requireLoadable);
+      return state;
+    }
+    S after = foldNew(states, state, version, matching);
+    states.guard().requireSeparateStates();
+    return after;
+  }
+
+  private <S> void prepare(OfSource<S> loaded, List<NewEvent> events, List<NewEvent> later) {
     StateLoader<S> states = loaded.states;
     AggregateState<S> before = loaded.entry.state();
     String source = before.source();
+    Predicate<NewEvent> isOwn = event -> event.source().equals(source);
+    S after = advance(states, before.state(), before.version(), isOwn, events, later);
     List<Integer> own =
-        IntStream.range(0, events.size())
-            .filter(index -> events.get(index).source().equals(source))
-            .boxed()
-            .toList();
-    S after =
-        foldNew(states, before.state(), before.version(), own.stream().map(events::get).toList());
-    states.guard().requireSeparateStates();
+        IntStream.range(0, events.size()).filter(i -> isOwn.test(events.get(i))).boxed().toList();
     // A fold of raw events sees their positions and times, which only the next read knows.
     if (own.isEmpty() || states.fold().appliesUnknown() || !states.guard().mayCache()) {
       return;

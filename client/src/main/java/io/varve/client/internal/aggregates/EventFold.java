@@ -7,11 +7,13 @@ import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.StateContents;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventSerializationException;
 import io.varve.client.serialization.EventTypeId;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,6 +90,16 @@ public final class EventFold<S> {
   private static boolean isUpcast(Class<?> type, EventTypes types) {
     EventTypeId id = types.idOf(type);
     return types.classOf(new EventTypeId(id.name(), id.generation() + 1)).isPresent();
+  }
+
+  /** The type of the events that the aggregate gets. */
+  Class<?> eventClass() {
+    return aggregate instanceof TypedAggregate<S> typed ? typed.eventClass() : Object.class;
+  }
+
+  /** Whether the aggregate gets the events of a type. */
+  public boolean folds(String type) {
+    return codec.types().knows(type) && !foreignTypes.contains(codec.types().currentName(type));
   }
 
   /** The codec, with the aggregate's own types. */
@@ -178,8 +190,21 @@ public final class EventFold<S> {
     }
   }
 
-  /** Throws {@link IllegalArgumentException} if an event of this type would stop later loads. */
-  public void requireLoadable(String type) {
+  /** Throws {@link IllegalArgumentException} if a new event would stop later loads. */
+  void requireLoadable(NewEvent event) {
+    requireLoadable(event.type());
+    if (!appliesUnknown && folds(event.type())) {
+      try {
+        var unused = codec.value(event.recordedAt(0, 0, Instant.EPOCH));
+      } catch (EventSerializationException unreadable) {
+        // A consumer would leave a NewerEventException to another instance, which would fail too.
+        throw new IllegalArgumentException(
+            "a new event would stop later loads: " + unreadable.getMessage(), unreadable);
+      }
+    }
+  }
+
+  private void requireLoadable(String type) {
     if (defersUnknown && !codec.types().knows(type) && !codec.types().ignores(type)) {
       throw new IllegalArgumentException(
           "the event type '"

@@ -25,11 +25,11 @@ public final class FilterLoader<S> {
   /**
    * Prepares a load.
    *
-   * @throws IllegalArgumentException if the filter misses a generation of an event type
+   * @throws IllegalArgumentException if the filter misses a class that the aggregate folds
    */
   public FilterLoader(StateLoader<S> states, Filter requested) {
     EventTypes types = states.fold().codec().types();
-    Optional<String> missed = types.generationMissedBy(requested);
+    Optional<String> missed = types.missedBy(requested, states.fold().eventClass());
     if (missed.isPresent()) {
       throw new IllegalArgumentException(missed.get());
     }

@@ -3,7 +3,9 @@ package io.varve.client.internal.aggregates;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
+import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,17 +30,29 @@ public final class Loaders {
    * Creates a registry.
    *
    * @param instances have the loaders of their aggregates; the others get default ones
-   * @throws IllegalArgumentException if two of them have the same aggregate
+   * @throws IllegalArgumentException if two of them have the same aggregate, or a typed one lacks
+   *     the codec's types
    */
   public Loaders(EventCodec codec, List<Aggregates<?>> instances) {
     this.codec = codec;
     for (Aggregates<?> instance : instances) {
       StateLoader<?> loader = Objects.requireNonNull(accessor).apply(instance);
+      if (loader.aggregate() instanceof TypedAggregate
+          && !hasAll(loader.fold().codec().types(), codec.types())) {
+        throw new IllegalArgumentException(
+            "the Aggregates for %s lack some of the commands' event types: give both the same EventTypes"
+                .formatted(loader.aggregate()));
+      }
       if (configured.putIfAbsent(loader.aggregate(), loader) != null) {
         throw new IllegalArgumentException(
             "there are two Aggregates for " + loader.aggregate() + ": keep one");
       }
     }
+  }
+
+  private static boolean hasAll(EventTypes types, EventTypes others) {
+    return types.classes().containsAll(others.classes())
+        && types.ignored().containsAll(others.ignored());
   }
 
   /** Called when {@link Aggregates} is initialized, whose API must not show its loader. */
