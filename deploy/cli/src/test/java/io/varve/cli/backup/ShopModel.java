@@ -240,7 +240,7 @@ final class ShopModel {
     // If the purchase is expected to commit, the append that the rival precedes is a right one.
     if (expected.get().startsWith("appended") && random.nextInt(3) == 0) {
       Purchase first = purchases.get(0);
-      long amount = random.nextInt(80) - 40;
+      int amount = random.nextInt(80) - 40;
       beforeAppend =
           () -> {
             uncached.run(
