@@ -42,8 +42,8 @@ final class SlowLinks {
               }
             });
     // Wrap as a plain Publisher; otherwise aggregate() peeks only once the whole body has arrived.
-    @SuppressWarnings("UnnecessaryMethodReference")
-    Publisher<HttpObject> parts = watched::subscribe;
+    // On another thread, resuming the connection's reads could overtake their suspension, for good.
+    Publisher<HttpObject> parts = subscriber -> watched.subscribe(subscriber, context.eventLoop());
     return HttpRequest.of(request.headers(), parts);
   }
 
