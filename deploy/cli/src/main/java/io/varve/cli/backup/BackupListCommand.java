@@ -10,6 +10,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Sizes;
 import io.varve.cli.text.TextTable;
+import io.varve.client.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -91,7 +92,7 @@ public final class BackupListCommand implements Callable<Integer> {
               .summary()
               .map(all -> Long.toString(all.getEvents()))
               .orElse(backup.head() + " in default"),
-          BackupText.newestEvent(backup).orElse(""),
+          BackupText.newestEvent(backup).map(Json::time).orElse(""),
           Sizes.text(backup.bytes()),
           backup.logIdentity().toString());
     }

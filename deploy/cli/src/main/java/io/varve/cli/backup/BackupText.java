@@ -9,6 +9,7 @@ import io.varve.client.json.Json;
 import io.varve.proto.v1.StoreSummary;
 import io.varve.sources.LogNames;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,7 @@ final class BackupText {
       out.writeNumberField("events", backup.summary().get().getEvents());
     }
     if (newestEvent(backup).isPresent()) {
-      out.writeStringField("newestEvent", newestEvent(backup).get());
+      out.writeStringField("newestEvent", Json.time(newestEvent(backup).get()));
     }
     out.writeNumberField("bytes", backup.bytes());
     if (backup.unconfirmedFrom() > 0) {
@@ -70,11 +71,11 @@ final class BackupText {
   }
 
   /** The newest recorded time in any log, if the manifest has it. */
-  static Optional<String> newestEvent(Backup backup) {
+  static Optional<Instant> newestEvent(Backup backup) {
     return backup
         .summary()
         .filter(StoreSummary::hasRecorded)
-        .map(summary -> Json.time(Convert.instant(summary.getRecorded())));
+        .map(summary -> Convert.instant(summary.getRecorded()));
   }
 
   /** Names the backups that may have more history than the one that counts as the newest. */

@@ -35,24 +35,28 @@ final class ChosenBackup {
       Consumer<String> onSeveral,
       Output output)
       throws IOException {
-    if (name == null) {
-      BackupCatalog catalog = backups.list(onBroken);
-      List<Backup> newest = catalog.newestOfEachHistory();
-      if (newest.isEmpty()) {
-        throw CommandException.refused("there is no backup");
-      }
-      Backup last = newest.get(newest.size() - 1);
-      if (newest.size() > 1) {
-        boolean forks = newest.stream().allMatch(other -> catalog.areRelated(other, last));
-        onSeveral.accept(
-            "the target holds "
-                + (forks ? "forks of one history" : "unrelated logs")
-                + ". The newest of each: "
-                + BackupText.withLogs(newest));
-      }
-      BackupText.warnOfOrder(catalog, last, output);
-      return last;
+    return name == null ? newest(backups.list(onBroken), onSeveral, output) : named(backups, name);
+  }
+
+  private static Backup newest(BackupCatalog catalog, Consumer<String> onSeveral, Output output) {
+    List<Backup> newest = catalog.newestOfEachHistory();
+    if (newest.isEmpty()) {
+      throw CommandException.refused("there is no backup");
     }
+    Backup last = newest.get(newest.size() - 1);
+    if (newest.size() > 1) {
+      boolean forks = newest.stream().allMatch(other -> catalog.areRelated(other, last));
+      onSeveral.accept(
+          "the target holds "
+              + (forks ? "forks of one history" : "unrelated logs")
+              + ". The newest of each: "
+              + BackupText.withLogs(newest));
+    }
+    BackupText.warnOfOrder(catalog, last, output);
+    return last;
+  }
+
+  private static Backup named(Backups backups, String name) throws IOException {
     try {
       return backups.read(name);
     } catch (NoSuchFileException e) {
@@ -60,23 +64,27 @@ final class ChosenBackup {
     }
   }
 
+  /** The backup to restore, and all readable backups of its target. */
+  record ToRestore(Backup backup, BackupCatalog catalog) {}
+
   /**
    * Like {@link #find}, but refuses to choose between histories, or to pass over a later backup
-   * that is unreadable. Used by restores.
+   * that is unreadable. Reports unreadable backups even if one is named.
    */
-  Backup findSole(Backups backups, Output output) throws IOException {
+  ToRestore findSole(Backups backups, Output output) throws IOException {
+    BackupCatalog catalog = backups.list(broken -> output.remark("varve: " + broken.getMessage()));
+    if (name != null) {
+      return new ToRestore(named(backups, name), catalog);
+    }
     Backup found =
-        find(
-            backups,
-            broken -> output.remark("varve: " + broken.getMessage()),
+        newest(
+            catalog,
             histories -> {
               throw CommandException.invalid(histories + ". Name one with --backup", "--backup");
             },
             output);
-    if (name == null) {
-      requireLaterOnesReadable(backups, found);
-    }
-    return found;
+    requireLaterOnesReadable(backups, found);
+    return new ToRestore(found, catalog);
   }
 
   /** An unreadable backup can be dated only by its name, which starts with its time. */

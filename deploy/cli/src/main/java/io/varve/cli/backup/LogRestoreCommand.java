@@ -146,7 +146,7 @@ public final class LogRestoreCommand extends ClientCommand {
   protected ExitCode run(VarveClient client, Output output) {
     try (BackupTarget target = at.open(output.console())) {
       Backups backups = new Backups(target);
-      Backup backup = chosen.findSole(backups, output);
+      Backup backup = chosen.findSole(backups, output).backup();
       RestorePointOptions.requireTime(backup, until.point());
       Optional<ExactCopy> copy =
           exact ? Optional.of(new ExactCopy(client, as, force)) : Optional.empty();

@@ -1,7 +1,6 @@
 package io.varve.cli.backup;
 
 import io.varve.backup.Backup;
-import io.varve.backup.BackupCatalog;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
 import io.varve.backup.BrokenBackupException;
@@ -79,16 +78,16 @@ public final class RestoreCommand implements Callable<Integer> {
     ClusterConfig config = node.load(console.environment()).cluster();
     try (BackupTarget target = at.open(console)) {
       Backups backups = new Backups(target);
-      Backup backup = chosen.findSole(backups, output);
+      ChosenBackup.ToRestore found = chosen.findSole(backups, output);
+      Backup backup = found.backup();
       RestorePointOptions.requireTime(backup, until);
       ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
       var revocations = new Revocations(target).lackedBy(backup);
-      BackupCatalog catalog = backups.list(broken -> {});
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
       RestoreReport.print(
           backup,
           result,
-          RestoreGaps.of(backup, catalog, result),
+          RestoreGaps.of(backup, found.catalog(), result),
           config,
           progress.seconds(),
           output);

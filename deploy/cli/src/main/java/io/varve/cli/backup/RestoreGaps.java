@@ -7,12 +7,10 @@ import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupCatalog;
 import io.varve.cli.text.Counts;
-import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.node.restore.LogGaps;
 import io.varve.node.restore.Restoration;
 import io.varve.proto.features.Capability;
-import io.varve.proto.v1.StoreSummary;
 import java.io.IOException;
 import java.time.Instant;
 
@@ -39,12 +37,7 @@ record RestoreGaps(
 
   /** Not the backup's own time: it may be the copy of a node that had long been stopped. */
   private Instant completeUpTo() {
-    return latest
-        .summary()
-        .filter(StoreSummary::hasRecorded)
-        .map(summary -> Convert.instant(summary.getRecorded()))
-        .or(latest::recorded)
-        .orElse(Instant.EPOCH);
+    return BackupText.newestEvent(latest).or(latest::recorded).orElse(Instant.EPOCH);
   }
 
   void write(JsonGenerator out) throws IOException {

@@ -154,7 +154,7 @@ public final class LogMoveCommand extends ClientCommand {
               + ". After this move, the erasure status no longer reports it.");
     }
     if (yes) {
-      move(mover, output);
+      move(mover, last, output);
     } else if (abort) {
       reportAbort(mover.abort(), List.of(), output);
     } else if (finish) {
@@ -165,7 +165,7 @@ public final class LogMoveCommand extends ClientCommand {
                   "The cluster at --to does not have this log. If another cluster has it, repeat this command with that one; otherwise recover it from a backup with 'varve log restore'"),
           output);
     } else {
-      plan(mover, output);
+      plan(mover, last, output);
     }
   }
 
@@ -189,8 +189,8 @@ public final class LogMoveCommand extends ClientCommand {
     return lacks;
   }
 
-  private void plan(LogMover mover, Output output) {
-    String movedTo = mover.source().state().getMovedTo();
+  private void plan(LogMover mover, LogMove last, Output output) {
+    String movedTo = last.getMovedTo();
     if (!movedTo.isEmpty()) {
       throw CommandException.refused(
           name
@@ -227,15 +227,15 @@ public final class LogMoveCommand extends ClientCommand {
     risks.forEach(risk -> output.remark("Warning: " + risk + "."));
   }
 
-  private void move(LogMover mover, Output output) {
+  private void move(LogMover mover, LogMove last, Output output) {
     List<String> risks =
-        force && mover.source().state().getState() == MOVE_STATE_OPEN
+        force && last.getState() == MOVE_STATE_OPEN
             ? MovePlan.of(mover.source(), mover.target()).risks()
             : List.of();
     warnOfRisks(risks, output);
     List<String> followUps = new ArrayList<>(lacksAtTarget(mover));
     // A finished move has left no copy here.
-    if (mover.source().state().getState() != MOVE_STATE_UNSPECIFIED) {
+    if (last.getState() != MOVE_STATE_UNSPECIFIED) {
       followUps.add(
           "Back up both clusters now, so that a restore knows of the move. Then delete this cluster's copy with --finish: until then, erasures miss it");
     }

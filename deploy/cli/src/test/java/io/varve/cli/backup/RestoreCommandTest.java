@@ -199,7 +199,9 @@ class RestoreCommandTest {
     Cli.Result passedOver = restore();
     assertThat(passedOver.exit()).isOne();
     assertThat(passedOver.err()).contains("may be the latest", "--backup " + name);
-    assertThat(restore("--backup", name).exit()).isZero();
+    Cli.Result named = restore("--backup", name);
+    assertThat(named.exit()).isZero();
+    assertThat(named.err()).containsOnlyOnce("29990101T000000.000Z-9");
     FileTrees.children(nodes.data(0)).forEach(FileTrees::delete);
     Path earlier = Files.move(later, later.resolveSibling("19990101T000000.000Z-9.json"));
     Path foreign = Files.copy(earlier, later.resolveSibling("notes.json"));
