@@ -110,7 +110,7 @@ final class DecisionMaker {
    *     have
    */
   Optional<CommandResult> join(CommandModel model, Object command, boolean ownAppendId) {
-    Optional<UnitOfWork> outer = UnitOfWork.current();
+    Optional<UnitOfWork> outer = LogDecision.activeUnit();
     if (outer.isPresent() && outer.get().client() != client) {
       throw model.failed(
           "it was executed by a handle() whose command goes to another client, and so cannot join"
@@ -203,7 +203,7 @@ final class DecisionMaker {
 
   private ReturnedEvents handle(
       UnitOfWork unit, CommandModel model, Object command, LogDecision decision) {
-    UnitOfWork before = unit.enter(model);
+    unit.enter(model);
     try {
       Object[] arguments = settings.collaborators.arguments(model, decision, commands);
       return decision.activate(
@@ -221,7 +221,7 @@ final class DecisionMaker {
       }
       return ReturnedEvents.of(model, rejected.rejection());
     } finally {
-      unit.leave(before);
+      unit.leave();
       decision.end();
     }
   }

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -115,6 +116,11 @@ final class LogDecision extends ActiveDecision implements Decision {
     this.includesGone = true;
   }
 
+  /** Returns the pending append of the command that this thread is handling, if any. */
+  static Optional<UnitOfWork> activeUnit() {
+    return current().map(decision -> ((LogDecision) decision).unit);
+  }
+
   @Override
   public Decision includingGone() {
     requireActive();
@@ -142,13 +148,15 @@ final class LogDecision extends ActiveDecision implements Decision {
 
   @Override
   public <S> S load(Aggregate<S> aggregate, EventSourceId source) {
-    return join(unit.loader(aggregate), Objects.requireNonNull(source.value(), "source.value()"))
+    return join(
+            unit.loaders().of(aggregate, client),
+            Objects.requireNonNull(source.value(), "source.value()"))
         .state();
   }
 
   @Override
   public <S> S load(Aggregate<S> aggregate, Filter filter) {
-    return join(unit.loader(aggregate), filter);
+    return join(unit.loaders().of(aggregate, client), filter);
   }
 
   @Override
@@ -293,10 +301,7 @@ final class LogDecision extends ActiveDecision implements Decision {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);
     noteRead(filter);
-    codec
-        .types()
-        .missedBy(filter, Object.class)
-        .ifPresent(why -> MISSED_GENERATION.warn(command, why));
+    unit.loaders().missedTags().by(filter).ifPresent(why -> MISSED_GENERATION.warn(command, why));
     S state = initial;
     long head;
     boolean matched = false;

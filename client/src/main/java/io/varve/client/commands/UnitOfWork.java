@@ -5,26 +5,18 @@ import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregate;
 import io.varve.client.internal.aggregates.DecisionStates;
 import io.varve.client.internal.aggregates.Loaders;
-import io.varve.client.internal.aggregates.StateLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The pending append of a command and its nested commands. Bound to the thread while {@code
- * handle()} runs.
- */
+/** The pending append of a command and its nested commands. */
 final class UnitOfWork {
 
   /** The maximum nesting depth of commands. */
   static final int MAX_DEPTH = 32;
-
-  private static final ThreadLocal<UnitOfWork> CURRENT = new ThreadLocal<>();
 
   private final VarveClient client;
   private final List<NewEvent> events = new ArrayList<>(2);
@@ -52,33 +44,17 @@ final class UnitOfWork {
     this.loaders = loaders;
   }
 
-  /** Returns the unit bound to this thread, if any. */
-  static Optional<UnitOfWork> current() {
-    return Optional.ofNullable(CURRENT.get());
-  }
-
-  /**
-   * Binds this unit to the thread. Returns the previous one, which must be passed to {@link
-   * #leave}.
-   */
-  @Nullable UnitOfWork enter(CommandModel model) {
+  /** Counts one more level of nesting, until {@link #leave}. */
+  void enter(CommandModel model) {
     if (depth == MAX_DEPTH) {
       throw model.failed(
           "commands are nested more than " + MAX_DEPTH + " deep: is there a cycle?", null);
     }
     depth++;
-    UnitOfWork before = CURRENT.get();
-    CURRENT.set(this);
-    return before;
   }
 
-  void leave(@Nullable UnitOfWork before) {
+  void leave() {
     depth--;
-    if (before == null) {
-      CURRENT.remove();
-    } else {
-      CURRENT.set(before);
-    }
   }
 
   VarveClient client() {
@@ -89,8 +65,8 @@ final class UnitOfWork {
     return states;
   }
 
-  <S> StateLoader<S> loader(Aggregate<S> aggregate) {
-    return loaders.of(aggregate, client);
+  Loaders loaders() {
+    return loaders;
   }
 
   /** Records a load, and returns whether it may skip the read. */

@@ -1,15 +1,15 @@
-package io.varve.client.internal.aggregates;
+package io.varve.client.internal;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Creates maps that evict their least recently used entry. */
-final class LruMap {
+public final class LruMap {
   private LruMap() {}
 
   /** Returns a synchronized map. */
-  static <K, V> Map<K, V> create(int capacity) {
+  public static <K, V> Map<K, V> create(int capacity) {
     return Collections.synchronizedMap(
         new LinkedHashMap<>(16, 0.75f, true) {
           private static final long serialVersionUID = 1L;

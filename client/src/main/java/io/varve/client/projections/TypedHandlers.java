@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.internal.events.EventClasses;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypeId;
 import io.varve.client.serialization.NewerEventException;
@@ -221,8 +222,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
         throw new IllegalArgumentException(
             type.getName() + " is not registered in the codec's EventTypes: add it there");
       }
-      Optional<Class<?>> newer =
-          codec.types().classOf(new EventTypeId(id.name(), id.generation() + 1));
+      Optional<Class<?>> newer = EventClasses.upcastTo(type, codec.types());
       if (newer.isPresent()) {
         throw new IllegalArgumentException(
             type.getName()

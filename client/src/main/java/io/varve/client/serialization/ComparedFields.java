@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.varve.client.internal.events.InstanceFields;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -41,7 +42,7 @@ final class ComparedFields {
           JsonTypeInfo.class);
 
   private static final SerializationConfig CONFIG =
-      JsonEventSerializer.standardMapper().getSerializationConfig();
+      JsonEventSerializer.standard().serializationConfig();
 
   /**
    * A field to compare.

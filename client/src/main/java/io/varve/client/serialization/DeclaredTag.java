@@ -2,6 +2,8 @@ package io.varve.client.serialization;
 
 import io.varve.client.Filter;
 import io.varve.client.commands.EventTag;
+import io.varve.client.internal.events.DeclaredTags;
+import io.varve.client.internal.events.EventClasses;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -34,7 +36,7 @@ public final class DeclaredTag<V> {
    * @throws IllegalArgumentException if a class has no such tag, or declares it for other values
    */
   public static <V> DeclaredTag<V> of(Class<?> events, String name, Class<V> values) {
-    List<Class<?>> classes = EventTypes.concreteClasses(events).toList();
+    List<Class<?>> classes = EventClasses.concrete(events).toList();
     if (classes.isEmpty()) {
       throw new IllegalArgumentException(
           events.getName() + " is abstract: name an event class, or a sealed type");
@@ -48,7 +50,7 @@ public final class DeclaredTag<V> {
                 .formatted(event.getName(), name, new TreeSet<>(DeclaredTags.names(event)), name));
       }
       for (Class<?> one : declared) {
-        if (!one.isAssignableFrom(DeclaredTags.boxed(values))) {
+        if (!one.isAssignableFrom(EventClasses.boxed(values))) {
           throw new IllegalArgumentException(
               "%s declares the tag '%s' for a %s, not for a %s"
                   .formatted(event.getName(), name, one.getName(), values.getName()));

@@ -5,6 +5,7 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.Index;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.events.EventClasses;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -155,33 +156,13 @@ public final class EventTypes {
    */
   public EventTypes with(Class<?> type) {
     Builder builder = new Builder(this);
-    concreteClasses(type).filter(one -> !ids.containsKey(one)).forEach(builder::add);
+    EventClasses.concrete(type).filter(one -> !ids.containsKey(one)).forEach(builder::add);
     return builder.build().ignoring(ignored.toArray(String[]::new));
-  }
-
-  /** Returns a class itself or, for a sealed type, its permitted classes at any depth. */
-  static Stream<Class<?>> concreteClasses(Class<?> type) {
-    if (type.isSealed() && !type.isEnum()) {
-      return Stream.of(type.getPermittedSubclasses()).flatMap(EventTypes::concreteClasses);
-    }
-    return Modifier.isAbstract(type.getModifiers()) ? Stream.empty() : Stream.of(type);
   }
 
   /** Returns the registered classes, of all generations. */
   public Set<Class<?>> classes() {
     return ids.keySet();
-  }
-
-  /**
-   * Describes events of a fold that its filter misses, because it selects by a {@linkplain
-   * io.varve.client.commands.EventTag declared tag} that one of the fold's classes or their
-   * generations lacks. Empty if there are none.
-   *
-   * @param events the type that is folded; for {@code Object}, only generations are compared
-   */
-  public Optional<String> missedBy(Filter filter, Class<?> events) {
-    boolean hasTags = filter.anyOf().stream().anyMatch(item -> !item.tags().isEmpty());
-    return hasTags ? new MissedTags(filter, this).find(events) : Optional.empty();
   }
 
   /** Whether this type was declared with {@link #ignoring}. */

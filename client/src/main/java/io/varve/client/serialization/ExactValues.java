@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.ArrayType;
-import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.varve.client.internal.events.EventClasses;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
@@ -36,7 +36,7 @@ final class ExactValues extends BeanDeserializerModifier {
   public JsonDeserializer<?> modifyDeserializer(
       DeserializationConfig config, BeanDescription description, JsonDeserializer<?> standard) {
     Class<?> type = description.getBeanClass();
-    Class<?> boxed = type.isPrimitive() ? ClassUtil.wrapperType(type) : type;
+    Class<?> boxed = EventClasses.boxed(type);
     boolean scalar =
         (boxed.getName().startsWith("java.") && Number.class.isAssignableFrom(boxed))
             || boxed == Boolean.class

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
@@ -85,6 +86,10 @@ public final class JsonEventSerializer implements EventSerializer {
    */
   public static JsonEventSerializer using(ObjectMapper mapper) {
     return new JsonEventSerializer(Objects.requireNonNull(mapper, "mapper"));
+  }
+
+  SerializationConfig serializationConfig() {
+    return mapper.getSerializationConfig();
   }
 
   /** A new mapper, configured as described above. */

@@ -2,8 +2,8 @@ package io.varve.client.serialization;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.varve.client.commands.EventSourceId;
+import io.varve.client.internal.events.EventClasses;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -62,7 +62,7 @@ final class ScalarSchemas {
 
   /** Returns empty for a non-scalar type. */
   static Optional<ObjectNode> of(Class<?> declared) {
-    Class<?> type = declared.isPrimitive() ? ClassUtil.wrapperType(declared) : declared;
+    Class<?> type = EventClasses.boxed(declared);
     Long largest = LARGEST.get(type);
     if (largest != null) {
       return Optional.of(typed("integer").put("minimum", -largest - 1).put("maximum", largest));

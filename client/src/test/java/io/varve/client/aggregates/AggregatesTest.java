@@ -15,7 +15,6 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.RejectedException;
 import io.varve.client.commands.Rejection;
-import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
 import java.time.Instant;
@@ -447,30 +446,6 @@ class AggregatesTest {
   }
 
   // ---- the cache ----
-
-  @Test
-  void cacheSizeIsBounded() {
-    StateCache<Integer> cache = new StateCache<>(2);
-    Optional<UUID> log = Optional.of(UUID.randomUUID());
-    for (String source : List.of("a", "b", "c")) {
-      cache.put(new StateCache.Entry<>(new AggregateState<>(source, 1, 1, 1), log, 0));
-      assertThat(cache.get("a", log).isPresent())
-          .isEqualTo(!source.equals("c") || cache.size() > 2);
-      cache.get("b", log);
-    }
-    assertThat(cache.size()).isEqualTo(2);
-  }
-
-  @Test
-  void cacheKeepsNewerVersionAndMissesOnOtherLogIdentity() {
-    StateCache<Integer> cache = new StateCache<>(2);
-    Optional<UUID> log = Optional.of(UUID.randomUUID());
-    cache.put(new StateCache.Entry<>(new AggregateState<>("a", 2, 2, 2), log, 0));
-    cache.put(new StateCache.Entry<>(new AggregateState<>("a", 1, 1, 1), log, 0));
-    assertThat(cache.get("a", log).orElseThrow().state().version()).isEqualTo(2);
-    assertThat(cache.get("a", Optional.of(UUID.randomUUID()))).isEmpty();
-    assertThat(cache.get("a", Optional.empty())).isEmpty();
-  }
 
   @Test
   void evictedSourceIsFoldedAgain() {

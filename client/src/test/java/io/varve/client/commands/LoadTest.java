@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.AppendId;
 import io.varve.client.ConflictException;
 import io.varve.client.Erasures;
 import io.varve.client.EventsGoneException;
@@ -481,6 +482,23 @@ class LoadTest extends CommandTest {
     assertThat(Commands.builder(client).aggregates(builder.build()).build().load(balance, account))
         .isEqualTo(60);
     assertThat(folded).as("the events after the snapshot").hasValue(7);
+
+    TypedAggregate<Long> changed = balance.withFoldVersion(2);
+    var afterChange = Aggregates.builder(client, EventTypes.none(), changed).snapshots(store, 3);
+    assertThat(afterChange.build().load(account.value()).state()).isEqualTo(60);
+    assertThat(folded).as("all events, for another fold version").hasValue(12);
+  }
+
+  @Test
+  void runWithCommittedAppendIdDoesNotDecideAgain() {
+    rival(100);
+    AppendId id = client.newAppendId();
+    long position = commands.run(withdraw(80), id).position();
+
+    assertThat(commands.run(withdraw(80), id).position()).isEqualTo(position);
+    assertThat(seen).containsExactly(100L);
+    assertThatThrownBy(() -> commands.run(withdraw(80), client.newAppendId()))
+        .isInstanceOf(RejectedException.class);
   }
 
   record Fees(long flat) {}

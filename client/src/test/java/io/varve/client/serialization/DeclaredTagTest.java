@@ -7,6 +7,7 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.events.MissedTags;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,7 +72,7 @@ class DeclaredTagTest {
           .build();
 
   private static Optional<String> missedBy(Filter filter) {
-    return TYPES.missedBy(filter, Object.class);
+    return new MissedTags(TYPES, Object.class).by(filter);
   }
 
   private static FilterItem.Builder tagged(String tag) {
@@ -90,15 +91,14 @@ class DeclaredTagTest {
   @Test
   void filterMissesFoldedClassWithoutItsTagButNoOtherClass() {
     EventTypes all = TYPES.with(Booking.class);
+    MissedTags ofBookings = new MissedTags(all, Booking.class);
     Filter guest = Filter.tags("guest:ann");
 
-    assertThat(all.missedBy(guest, Booking.class).orElseThrow()).contains("Cancelled", "'guest'");
-    assertThat(all.missedBy(guest, Booked.class)).isEmpty();
-    assertThat(all.missedBy(guest, Object.class)).isEmpty();
-    assertThat(all.missedBy(Filter.tags("product:7"), Booking.class)).isEmpty();
-    assertThat(
-            all.missedBy(Filter.anyOf(tagged("guest:ann").types("Booked").build()), Booking.class))
-        .isEmpty();
+    assertThat(ofBookings.by(guest).orElseThrow()).contains("Cancelled", "'guest'");
+    assertThat(new MissedTags(all, Booked.class).by(guest)).isEmpty();
+    assertThat(new MissedTags(all, Object.class).by(guest)).isEmpty();
+    assertThat(ofBookings.by(Filter.tags("product:7"))).isEmpty();
+    assertThat(ofBookings.by(Filter.anyOf(tagged("guest:ann").types("Booked").build()))).isEmpty();
   }
 
   @Test

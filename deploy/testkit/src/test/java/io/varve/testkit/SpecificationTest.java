@@ -10,6 +10,7 @@ import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandDeclarationException;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventStreamType;
@@ -99,6 +100,24 @@ class SpecificationTest {
             .thenEvents(new Withdrawn(ACCOUNT, 70));
 
     assertThat(appended).extracting(Event::version).containsExactly(3L);
+  }
+
+  record Bonus(long amount) {}
+
+  @Command
+  record GrantBonus(EventSourceId account) {
+    Effect handle(Bonus bonus) {
+      return Effect.append(account, new Deposited(ACCOUNT, bonus.amount()));
+    }
+  }
+
+  @Test
+  void commandsGetCollaborators(Specification specification) {
+    specification
+        .collaborators(new Bonus(5))
+        .given()
+        .when(new GrantBonus(EventSourceId.of("bonus")))
+        .thenEvents(new Deposited(ACCOUNT, 5));
   }
 
   @Test

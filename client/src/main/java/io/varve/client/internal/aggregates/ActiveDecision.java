@@ -21,9 +21,14 @@ public abstract class ActiveDecision {
     this.client = client;
   }
 
+  /** Returns this thread's decision, if any. */
+  protected static Optional<ActiveDecision> current() {
+    return Optional.ofNullable(CURRENT.get());
+  }
+
   /** Returns this thread's decision, if its command goes to the client's log. */
   public static Optional<ActiveDecision> in(VarveClient log) {
-    return Optional.ofNullable(CURRENT.get()).filter(decision -> isSameLog(decision.client, log));
+    return current().filter(decision -> isSameLog(decision.client, log));
   }
 
   /** Like {@link #in}, for a load. Reports one that a command makes from another log. */

@@ -59,9 +59,7 @@ public final class DecisionStates {
     S state = start;
     long next = version;
     for (NewEvent event : events) {
-      states.fold().requireLoadable(event);
-      state =
-          states.fold().apply(state, event.recordedAt(0, version < 0 ? 0 : ++next, Instant.now()));
+      state = states.fold().applyPending(state, event, version < 0 ? 0 : ++next);
     }
     return state;
   }

@@ -6,9 +6,10 @@ import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.StateContents;
+import io.varve.client.internal.events.EventClasses;
+import io.varve.client.internal.events.MissedTags;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventSerializationException;
-import io.varve.client.serialization.EventTypeId;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.client.text.Printable;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ public final class EventFold<S> {
   /** The registered types that a typed aggregate skips without decoding them. */
   private final Set<String> foreignTypes;
 
+  private final MissedTags missedTags;
   private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
   EventFold(
@@ -49,10 +52,12 @@ public final class EventFold<S> {
       this.codec = codec.withTypes(codec.types().with(typed.eventClass()));
       this.defersUnknown = true;
       this.foreignTypes = foreignTypes(typed.eventClass(), this.codec.types());
+      this.missedTags = new MissedTags(this.codec.types(), typed.eventClass());
     } else {
       this.codec = codec;
       this.defersUnknown = defersUnknown;
       this.foreignTypes = Set.of();
+      this.missedTags = new MissedTags(codec.types(), Object.class);
     }
     try {
       this.appliesUnknown =
@@ -88,13 +93,11 @@ public final class EventFold<S> {
   }
 
   private static boolean isUpcast(Class<?> type, EventTypes types) {
-    EventTypeId id = types.idOf(type);
-    return types.classOf(new EventTypeId(id.name(), id.generation() + 1)).isPresent();
+    return EventClasses.upcastTo(type, types).isPresent();
   }
 
-  /** The type of the events that the aggregate gets. */
-  Class<?> eventClass() {
-    return aggregate instanceof TypedAggregate<S> typed ? typed.eventClass() : Object.class;
+  MissedTags missedTags() {
+    return missedTags;
   }
 
   /** Whether the aggregate gets the events of a type. */
@@ -190,17 +193,33 @@ public final class EventFold<S> {
     }
   }
 
+  /**
+   * Folds an event that has not committed yet.
+   *
+   * @throws IllegalArgumentException if it would stop later loads
+   */
+  S applyPending(S state, NewEvent event, long version) {
+    return ifLoadable(event, () -> apply(state, event.recordedAt(0, version, Instant.now())));
+  }
+
   /** Throws {@link IllegalArgumentException} if a new event would stop later loads. */
   void requireLoadable(NewEvent event) {
+    boolean isDecoded = !appliesUnknown && folds(event.type());
+    var unused =
+        ifLoadable(
+            event,
+            () ->
+                isDecoded ? codec.value(event.recordedAt(0, 0, Instant.EPOCH)) : Optional.empty());
+  }
+
+  private <R> R ifLoadable(NewEvent event, Supplier<R> decoding) {
     requireLoadable(event.type());
-    if (!appliesUnknown && folds(event.type())) {
-      try {
-        var unused = codec.value(event.recordedAt(0, 0, Instant.EPOCH));
-      } catch (EventSerializationException unreadable) {
-        // A consumer would leave a NewerEventException to another instance, which would fail too.
-        throw new IllegalArgumentException(
-            "a new event would stop later loads: " + unreadable.getMessage(), unreadable);
-      }
+    try {
+      return decoding.get();
+    } catch (EventSerializationException unreadable) {
+      // A consumer would leave a NewerEventException to another instance, which would fail too.
+      throw new IllegalArgumentException(
+          "a new event would stop later loads: " + unreadable.getMessage(), unreadable);
     }
   }
 

@@ -7,7 +7,6 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.aggregates.StateCache.FilterEntry;
 import io.varve.client.internal.read.ReportsRemovals;
-import io.varve.client.serialization.EventTypes;
 import io.varve.proto.v1.RemovalCounts;
 import io.varve.sources.SystemSource;
 import java.util.Iterator;
@@ -28,13 +27,12 @@ public final class FilterLoader<S> {
    * @throws IllegalArgumentException if the filter misses a class that the aggregate folds
    */
   public FilterLoader(StateLoader<S> states, Filter requested) {
-    EventTypes types = states.fold().codec().types();
-    Optional<String> missed = types.missedBy(requested, states.fold().eventClass());
+    Optional<String> missed = states.fold().missedTags().by(requested);
     if (missed.isPresent()) {
       throw new IllegalArgumentException(missed.get());
     }
     this.states = states;
-    this.filter = types.withFormerNames(requested);
+    this.filter = states.fold().codec().types().withFormerNames(requested);
   }
 
   /** The filter that is read, with the former names of its types. */
@@ -49,12 +47,11 @@ public final class FilterLoader<S> {
     Optional<UUID> identity = states.client().logIdentity();
     Optional<FilterEntry<S>> cached =
         guard.mayCache() ? states.cache().get(filter, identity) : Optional.empty();
-    FilterEntry<S> entry =
-        cached.flatMap(start -> read(start, identity)).orElseGet(() -> fromStart(identity));
+    FilterEntry<S> entry = cached.flatMap(this::read).orElseGet(() -> fromStart(identity));
     guard.requireSeparateStates();
     if (guard.isMutable() != wasMutable) {
-      return caughtUp(); // The fold has just turned out to change states, which may have been
-      // shared.
+      // The fold has just turned out to change states, and this one may have been shared.
+      return caughtUp();
     }
     if (guard.mayCache() && entry.removals().isPresent()) {
       states.cache().put(filter, entry);
@@ -65,12 +62,11 @@ public final class FilterLoader<S> {
   private FilterEntry<S> fromStart(Optional<UUID> identity) {
     states.cache().remove(filter); // It may hold erased data, and this load may fail.
     S initial = states.aggregate().initial();
-    return read(new FilterEntry<>(initial, 0, false, identity, Optional.empty()), identity)
-        .orElseThrow();
+    return read(new FilterEntry<>(initial, 0, false, identity, Optional.empty())).orElseThrow();
   }
 
   /** Continues a state. Empty if events that it may have folded have been removed since. */
-  private Optional<FilterEntry<S>> read(FilterEntry<S> start, Optional<UUID> identity) {
+  private Optional<FilterEntry<S>> read(FilterEntry<S> start) {
     VarveClient client = states.client();
     ReadOptions options =
         ReadOptions.builder().filter(filter).fromPosition(start.head() + 1).tellMissing().build();
@@ -94,7 +90,7 @@ public final class FilterLoader<S> {
       }
       return Optional.of(
           new FilterEntry<>(
-              state, stream.head(), matched, states.identityOfRead(identity), removals));
+              state, stream.head(), matched, states.identityOfRead(start.identity()), removals));
     }
   }
 }

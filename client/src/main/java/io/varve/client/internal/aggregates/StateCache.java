@@ -2,6 +2,7 @@ package io.varve.client.internal.aggregates;
 
 import io.varve.client.Filter;
 import io.varve.client.aggregates.AggregateState;
+import io.varve.client.internal.LruMap;
 import io.varve.proto.v1.RemovalCounts;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class StateCache<S> {
     this.entries = entries;
   }
 
-  public StateCache(int capacity) {
+  StateCache(int capacity) {
     this("", LruMap.create(capacity));
   }
 
@@ -64,7 +65,7 @@ public final class StateCache<S> {
   }
 
   /** Returns the cached entry if it has this log identity. */
-  public Optional<Entry<S>> get(String source, Optional<UUID> identity) {
+  Optional<Entry<S>> get(String source, Optional<UUID> identity) {
     return entries.get(new Key(log, source)) instanceof Entry<S> entry
             && entry.identity().equals(identity)
         ? Optional.of(entry)
@@ -79,7 +80,7 @@ public final class StateCache<S> {
   }
 
   /** Caches a state unless a newer one from the same log is cached. */
-  public void put(Entry<S> entry) {
+  void put(Entry<S> entry) {
     entries.merge(
         new Key(log, entry.state().source()),
         entry,
@@ -111,9 +112,5 @@ public final class StateCache<S> {
 
   void remove(Filter filter) {
     entries.remove(new Key(log, filter));
-  }
-
-  public int size() {
-    return entries.size();
   }
 }

@@ -1,8 +1,7 @@
-package io.varve.client.serialization;
+package io.varve.client.internal.events;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
 import java.lang.reflect.Field;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the tags that an event object declares with {@link EventTag}. Thread-safe. */
-final class DeclaredTags {
+public final class DeclaredTags {
 
   /** Classes whose {@code toString} is stable, and equal for equal values. */
   private static final Set<Class<?>> SCALARS =
@@ -82,7 +81,7 @@ final class DeclaredTags {
   private DeclaredTags() {}
 
   /** Returns the tags, in the order of their declarations. */
-  static Set<String> of(Object event) throws ReflectiveOperationException {
+  public static Set<String> of(Object event) throws ReflectiveOperationException {
     Set<String> tags = new LinkedHashSet<>();
     for (Tagged tagged : TAGGED.get(event.getClass())) {
       tags(tagged.name(), tagged.member, tagged.getter.get(event)).forEach(tags::add);
@@ -90,17 +89,17 @@ final class DeclaredTags {
     return tags;
   }
 
-  static Stream<String> tags(String name, String member, @Nullable Object value) {
+  public static Stream<String> tags(String name, String member, @Nullable Object value) {
     return texts(member, value).map(text -> name + ":" + text);
   }
 
   /** Returns the names of the tags that a class declares. */
-  static Set<String> names(Class<?> event) {
+  public static Set<String> names(Class<?> event) {
     return TAGGED.get(event).stream().map(Tagged::name).collect(Collectors.toSet());
   }
 
   /** Returns the boxed classes of the values that give a class's events a tag of this name. */
-  static List<Class<?>> valueClasses(Class<?> event, String name) {
+  public static List<Class<?>> valueClasses(Class<?> event, String name) {
     return TAGGED.get(event).stream()
         .filter(tagged -> tagged.name().equals(name))
         .<Class<?>>map(tagged -> valueClass(TYPES.constructType(tagged.type)))
@@ -113,11 +112,7 @@ final class DeclaredTags {
     }
     return type.hasRawClass(Optional.class)
         ? valueClass(type.containedTypeOrUnknown(0))
-        : boxed(type.getRawClass());
-  }
-
-  static Class<?> boxed(Class<?> type) {
-    return type.isPrimitive() ? ClassUtil.wrapperType(type) : type;
+        : EventClasses.boxed(type.getRawClass());
   }
 
   private static Stream<String> texts(String member, @Nullable Object value) {

@@ -1,4 +1,4 @@
-package io.varve.client.serialization;
+package io.varve.client.internal.events;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The fields in which an event object keeps its state. Thread-safe. */
-final class InstanceFields {
+public final class InstanceFields {
 
   private static final ClassValue<List<Field>> OF_CLASS =
       new ClassValue<>() {
@@ -33,11 +33,11 @@ final class InstanceFields {
 
   private InstanceFields() {}
 
-  static List<Field> of(Class<?> type) {
+  public static List<Field> of(Class<?> type) {
     return OF_CLASS.get(type);
   }
 
-  static @Nullable Object value(Field field, Object holder) {
+  public static @Nullable Object value(Field field, Object holder) {
     try {
       return field.get(holder);
     } catch (IllegalAccessException cannotHappen) {
@@ -46,7 +46,7 @@ final class InstanceFields {
   }
 
   /** Whether a value is one that JSON leaves out: null, or an empty Optional of any kind. */
-  static boolean isAbsent(@Nullable Object value) {
+  public static boolean isAbsent(@Nullable Object value) {
     return value == null
         || (value instanceof Optional<?> any && any.isEmpty())
         || (value instanceof OptionalInt small && small.isEmpty())

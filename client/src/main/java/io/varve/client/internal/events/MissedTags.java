@@ -1,51 +1,90 @@
-package io.varve.client.serialization;
+package io.varve.client.internal.events;
 
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.internal.LruMap;
+import io.varve.client.serialization.EventTypes;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Compares a filter's tags with those that the classes of a fold declare. */
-final class MissedTags {
-  private final Filter filter;
-  private final EventTypes types;
+/** Compares a filter's tags with those that the classes of a fold declare. Thread-safe. */
+public final class MissedTags {
+  private static final int MAX_CACHED_FILTERS = 64;
 
-  MissedTags(Filter filter, EventTypes types) {
-    this.filter = filter;
-    this.types = types;
+  /** A filter's item without its tags' values, so that one result serves all of them. */
+  private record Item(List<String> types, List<String> tagNames) {
+    List<String> among(Set<String> names) {
+      return tagNames.stream().filter(names::contains).toList();
+    }
   }
 
-  /** See {@link EventTypes#missedBy}. */
-  Optional<String> find(Class<?> events) {
+  private final EventTypes types;
+  private final Class<?> events;
+  private final Set<String> allTags;
+  private final Map<List<Item>, Optional<String>> results = LruMap.create(MAX_CACHED_FILTERS);
+
+  /**
+   * Prepares the checks of a fold.
+   *
+   * @param events the type that is folded; for {@code Object}, only generations are compared
+   */
+  public MissedTags(EventTypes types, Class<?> events) {
+    this.types = types;
+    this.events = events;
+    this.allTags = new TreeSet<>(declaredBy(types.classes()));
+  }
+
+  /**
+   * Describes events of the fold that a filter misses, because it selects by a declared tag that
+   * one of the fold's classes or their generations lacks. Empty if there are none.
+   */
+  public Optional<String> by(Filter filter) {
+    return results.computeIfAbsent(filter.anyOf().stream().map(this::item).toList(), this::find);
+  }
+
+  private Item item(FilterItem item) {
+    return new Item(
+        item.types(),
+        allTags.stream()
+            .filter(name -> item.tags().stream().anyMatch(tag -> tag.startsWith(name + ":")))
+            .toList());
+  }
+
+  private Optional<String> find(List<Item> filter) {
     List<Class<?>> folded =
         types.classes().stream()
             .filter(events::isAssignableFrom)
             .sorted(Comparator.comparing(Class::getName))
             .toList();
-    return folded.stream()
-        .flatMap(
-            type ->
-                inGenerations(type)
-                    .or(() -> events == Object.class ? Optional.empty() : amongOthers(type, folded))
-                    .stream())
-        .findFirst();
+    for (Class<?> type : folded) {
+      List<Item> items = admitting(filter, type);
+      Optional<String> missed =
+          inGenerations(type, items)
+              .or(
+                  () ->
+                      events == Object.class ? Optional.empty() : amongOthers(type, items, folded));
+      if (missed.isPresent()) {
+        return missed;
+      }
+    }
+    return Optional.empty();
   }
 
-  private Optional<String> inGenerations(Class<?> type) {
+  private Optional<String> inGenerations(Class<?> type, List<Item> admitting) {
     String name = types.idOf(type).name();
-    if (types.newest(name) == 1) {
-      return Optional.empty();
-    }
     List<Class<?>> generations =
         types.classes().stream().filter(one -> types.idOf(one).name().equals(name)).toList();
     Set<String> declared = declaredBy(generations);
     // An item with none of these tags is meant for other events, unless it names this type.
-    List<FilterItem> items =
-        admitting(type).stream()
-            .filter(item -> !item.types().isEmpty() || !tagNames(item, declared).isEmpty())
+    List<Item> items =
+        admitting.stream()
+            .filter(item -> !item.types().isEmpty() || !item.among(declared).isEmpty())
             .toList();
     for (Class<?> generation : generations) {
       Optional<String> tag = lackedBy(generation, items, declared);
@@ -61,8 +100,9 @@ final class MissedTags {
     return Optional.empty();
   }
 
-  private Optional<String> amongOthers(Class<?> type, List<Class<?>> folded) {
-    return lackedBy(type, admitting(type), declaredBy(folded))
+  private static Optional<String> amongOthers(
+      Class<?> type, List<Item> items, List<Class<?>> folded) {
+    return lackedBy(type, items, declaredBy(folded))
         .map(
             tag ->
                 ("the aggregate folds %s, but the filter selects events by the tag '%s', which that"
@@ -71,9 +111,9 @@ final class MissedTags {
                     .formatted(type.getName(), tag));
   }
 
-  private List<FilterItem> admitting(Class<?> type) {
+  private List<Item> admitting(List<Item> filter, Class<?> type) {
     String name = types.idOf(type).name();
-    return filter.anyOf().stream()
+    return filter.stream()
         .filter(
             item ->
                 item.types().isEmpty()
@@ -82,25 +122,17 @@ final class MissedTags {
   }
 
   /** Returns a tag that a class lacks, if each of the items needs a declared tag that it lacks. */
-  private static Optional<String> lackedBy(
-      Class<?> type, List<FilterItem> items, Set<String> declared) {
+  private static Optional<String> lackedBy(Class<?> type, List<Item> items, Set<String> declared) {
     Set<String> own = DeclaredTags.names(type);
-    List<List<String>> needed = items.stream().map(item -> tagNames(item, declared)).toList();
+    List<List<String>> needed = items.stream().map(item -> item.among(declared)).toList();
     return needed.stream().anyMatch(own::containsAll)
         ? Optional.empty()
         : needed.stream().flatMap(List::stream).filter(tag -> !own.contains(tag)).findFirst();
   }
 
-  private static Set<String> declaredBy(List<Class<?>> classes) {
+  private static Set<String> declaredBy(Collection<Class<?>> classes) {
     return classes.stream()
         .flatMap(type -> DeclaredTags.names(type).stream())
         .collect(Collectors.toSet());
-  }
-
-  private static List<String> tagNames(FilterItem item, Set<String> declared) {
-    return declared.stream()
-        .filter(name -> item.tags().stream().anyMatch(tag -> tag.startsWith(name + ":")))
-        .sorted()
-        .toList();
   }
 }

@@ -2,7 +2,7 @@ package io.varve.client.internal.read;
 
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Filter;
-import java.util.LinkedHashMap;
+import io.varve.client.internal.LruMap;
 import java.util.Map;
 
 /**
@@ -17,16 +17,7 @@ public final class ScopeScanCache {
   /** No event matches in the position range (after, upTo]. */
   private record Stretch(long after, long upTo) {}
 
-  /** In access order. */
-  private final Map<Filter, Stretch> stretches =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Filter, Stretch> eldest) {
-          return size() > MAX_ENTRIES;
-        }
-      };
+  private final Map<Filter, Stretch> stretches = LruMap.create(MAX_ENTRIES);
 
   /** Lets the many clients that never scan skip the lock. */
   private volatile boolean any;
