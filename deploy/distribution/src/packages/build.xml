@@ -79,6 +79,7 @@
       <tarfileset dir="${one}" excludes="varve" prefix="${top}"/>
       <tarfileset dir="${one}" includes="varve" prefix="${top}" filemode="755"/>
       <tarfileset dir="${whole}" includes="THIRD-PARTY.txt" prefix="${top}"/>
+      <tarfileset dir="${basedir}/../.." includes="CHANGELOG.md" prefix="${top}"/>
       <tarfileset dir="${basedir}/src/packages/etc" prefix="${top}/examples"/>
       <tarfileset dir="${parts}/docs" prefix="${top}/docs"/>
       <tarfileset dir="${parts}/deploy" prefix="${top}/deploy"/>
@@ -99,6 +100,9 @@
         <mapper type="perm" prefix="/usr/lib/varve" filemode="755"/>
       </data>
       <data type="file" src="${whole}/THIRD-PARTY.txt">
+        <mapper type="perm" prefix="/usr/share/doc/varve"/>
+      </data>
+      <data type="file" src="${basedir}/../../CHANGELOG.md">
         <mapper type="perm" prefix="/usr/share/doc/varve"/>
       </data>
       <data type="directory" src="${parts}/docs">
