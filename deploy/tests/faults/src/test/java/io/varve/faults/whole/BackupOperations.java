@@ -362,7 +362,7 @@ final class BackupOperations {
   private List<String> markers(String log) {
     return World.read(world.client.log(log), ReadOptions.builder()).stream()
         .filter(World::isOfApplication)
-        .map(Event::id)
+        .map(event -> Written.marker(event.id(), event.data()))
         .toList();
   }
 }

@@ -51,7 +51,7 @@ enum ExpectedIndex {
 
   Optional<String> valueIn(NewEvent event) {
     String marker = event.id();
-    if (this != ID && !event.type().equals("Noted")) {
+    if (marker.isEmpty() || (this != ID && !event.type().equals("Noted"))) {
       return Optional.empty();
     }
     return Optional.of(

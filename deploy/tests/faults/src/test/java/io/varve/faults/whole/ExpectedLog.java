@@ -2,6 +2,7 @@ package io.varve.faults.whole;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
 import java.time.Instant;
@@ -17,13 +18,18 @@ import java.util.function.Predicate;
 /** The model of one log: its acknowledged events, and which are erased or expired. */
 final class ExpectedLog {
   /**
-   * An acknowledged event. Its id is a unique marker, which its payload repeats.
+   * An acknowledged event. Its id is a unique marker, which its payload repeats. A command cannot
+   * set an id, so its events have only the payload.
    *
    * @param request the append that it came with
    */
   record Written(long position, Instant recorded, NewEvent event, AppendRequest request) {
     String marker() {
-      return event.id();
+      return marker(event.id(), event.data());
+    }
+
+    static String marker(String id, Bytes data) {
+      return id.isEmpty() ? data.toUtf8().replace("\"", "") : id;
     }
 
     boolean hasSameKeyAs(Written other) {

@@ -27,7 +27,8 @@ final class RandomHistory {
   private final RemovalOperations removals;
   private final List<Operation> weighted = new ArrayList<>();
 
-  private RandomHistory(World world, Path directory, boolean encrypted) {
+  private RandomHistory(
+      World world, CommandOperations commands, Path directory, boolean encrypted) {
     this.world = world;
     writes = new WriteOperations(world);
     removals = new RemovalOperations(world);
@@ -36,6 +37,7 @@ final class RandomHistory {
     add(30, "append", true, writes::append);
     add(14, "push", true, writes::push);
     add(8, "retry", true, writes::retry);
+    add(16, "decide", true, commands::decide);
     TimerOperations timers = new TimerOperations(world);
     add(6, "set a timer", true, timers::set);
     add(2, "cancel a timer", true, timers::cancel);
@@ -75,9 +77,10 @@ final class RandomHistory {
 
   /** Starts the nodes and runs one history. A failure has the seed and the steps so far. */
   static void run(Deployment nodes, Path directory, long seed, int steps) {
-    try (World world = new World(nodes, seed)) {
+    try (World world = new World(nodes, seed);
+        CommandOperations commands = new CommandOperations(world)) {
       try {
-        new RandomHistory(world, directory, /* encrypted= */ seed % 2 == 0).run(steps);
+        new RandomHistory(world, commands, directory, /* encrypted= */ seed % 2 == 0).run(steps);
       } catch (AssertionError | IOException | RuntimeException e) {
         throw world.failure(seed, e);
       }

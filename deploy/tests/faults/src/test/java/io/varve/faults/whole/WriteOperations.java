@@ -75,6 +75,12 @@ final class WriteOperations {
     }
   }
 
+  void append(ExpectedLog log, NewEvent event) {
+    commit(
+        log,
+        AppendRequest.builder().appendId(world.client(log).newAppendId()).event(event).build());
+  }
+
   void push(ExpectedLog log) {
     long next = 1L + log.where(event -> event.sequenceIn(world.buffer) > 0).size();
     commit(log, events().origin(Origin.of(DEVICE, world.buffer, next)).build());
