@@ -1,7 +1,6 @@
 package io.varve.client.commands;
 
 import io.varve.client.AppendId;
-import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
 import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The non-blocking form of {@link CommandExecution}; runs {@code handle()} on the executor.
@@ -54,13 +54,19 @@ final class AsyncCommandExecution {
     if (appendId.isEmpty()) {
       return unwrapped(run(execution));
     }
-    return unwrapped(
-        committed(appendId.get())
-            .thenCompose(
-                before ->
-                    before
-                        .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> run(execution))));
+    AppendId id = appendId.get();
+    return unwrapped(committedOr(id, () -> runOnce(execution, id)));
+  }
+
+  private CompletableFuture<CommandResult> runOnce(Execution it, AppendId appendId) {
+    CompletableFuture<CommandResult> outcome = run(it);
+    return outcome
+        .handle(
+            (result, failure) ->
+                failure == null
+                    ? CommandAppend.mayHideCommit(result)
+                    : CommandAppend.mayHideCommit(unwrap(failure)))
+        .thenCompose(doubtful -> doubtful ? committedOr(appendId, () -> outcome) : outcome);
   }
 
   private record Execution(
@@ -91,9 +97,7 @@ final class AsyncCommandExecution {
         CompletableFuture.completedFuture(decided)
             .thenApply(unused -> CommandAppend.request(it.model, decided, it.appendId, reaction))
             .thenCompose(
-                request ->
-                    it.context.call(
-                        () -> append(decided, request, it.appendId, it.attempts.number())));
+                request -> it.context.call(() -> append(decided, request, it.attempts.number())));
     DecisionStates states = decided.unit().states();
     return appended
         .handle(
@@ -112,28 +116,21 @@ final class AsyncCommandExecution {
   }
 
   private CompletableFuture<CommandResult> append(
-      Decided decided, AppendRequest request, Optional<AppendId> appendId, int attempt) {
-    CompletableFuture<CommandResult> result =
-        client
-            .appendAsync(request)
-            .thenApply(answer -> CommandAppend.result(decided, request, answer, attempt));
-    if (appendId.isEmpty()) {
-      return result;
-    }
-    return result.exceptionallyCompose(
-        failure ->
-            unwrap(failure) instanceof AppendIdReusedException
-                ? committed(appendId.get())
-                    .thenCompose(
-                        before ->
-                            before
-                                .map(CompletableFuture::completedFuture)
-                                .orElseGet(() -> CompletableFuture.failedFuture(failure)))
-                : CompletableFuture.failedFuture(failure));
+      Decided decided, AppendRequest request, int attempt) {
+    return client
+        .appendAsync(request)
+        .thenApply(answer -> CommandAppend.result(decided, request, answer, attempt));
   }
 
-  private CompletableFuture<Optional<CommandResult>> committed(AppendId appendId) {
-    return client.getAppendAsync(appendId).thenApply(CommandAppend::committed);
+  private CompletableFuture<CommandResult> committedOr(
+      AppendId appendId, Supplier<CompletableFuture<CommandResult>> otherwise) {
+    return client
+        .getAppendAsync(appendId)
+        .thenCompose(
+            found ->
+                CommandAppend.committed(found)
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(otherwise));
   }
 
   private static CompletableFuture<Void> later(long nanos) {

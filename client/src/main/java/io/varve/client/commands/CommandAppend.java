@@ -5,7 +5,11 @@ import io.varve.client.AppendLookup;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Condition;
+import io.varve.client.DeadlineExceededException;
+import io.varve.client.OutcomeUnknownException;
+import io.varve.client.OverloadedException;
 import io.varve.client.Reaction;
+import io.varve.client.UnavailableException;
 import io.varve.client.commands.DecisionMaker.Decided;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +77,23 @@ final class CommandAppend {
     AppendResult.Appended appended = (AppendResult.Appended) answer;
     decided.unit().committed(appended);
     return appended(appended, request.conditions(), decided.unit().firstSource());
+  }
+
+  /**
+   * Whether an execution with an append id must look that id up again. An earlier attempt may have
+   * committed since the first lookup, so that {@code handle()} has decided on its own events.
+   */
+  static boolean mayHideCommit(CommandResult result) {
+    return result instanceof CommandResult.Rejected
+        || (result instanceof CommandResult.Appended appended && appended.recorded().isEmpty());
+  }
+
+  /** The same for a failure. If the cluster does not respond, callers retry anyway. */
+  static boolean mayHideCommit(Throwable failure) {
+    return !(failure instanceof OutcomeUnknownException
+        || failure instanceof UnavailableException
+        || failure instanceof DeadlineExceededException
+        || failure instanceof OverloadedException);
   }
 
   /** The result of an append that committed before, if it did. */

@@ -1,7 +1,6 @@
 package io.varve.client.commands;
 
 import io.varve.client.AppendId;
-import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
 import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
@@ -40,10 +39,26 @@ final class CommandExecution {
     if (joined.isPresent()) {
       return joined.get();
     }
-    Optional<CommandResult> before = appendId.flatMap(this::committed);
-    if (before.isPresent()) {
-      return before.get();
+    if (appendId.isEmpty()) {
+      return run(model, command, appendId);
     }
+    return committed(appendId.get()).orElseGet(() -> runOnce(model, command, appendId.get()));
+  }
+
+  private CommandResult runOnce(CommandModel model, Object command, AppendId appendId) {
+    CommandResult result;
+    try {
+      result = run(model, command, Optional.of(appendId));
+    } catch (RuntimeException failure) {
+      if (!CommandAppend.mayHideCommit(failure)) {
+        throw failure;
+      }
+      return committed(appendId).orElseThrow(() -> failure);
+    }
+    return CommandAppend.mayHideCommit(result) ? committed(appendId).orElse(result) : result;
+  }
+
+  private CommandResult run(CommandModel model, Object command, Optional<AppendId> appendId) {
     Attempts attempts = new Attempts(retry);
     while (true) {
       OptionalLong position = boundary.get(model, attempts.isRepeated());
@@ -56,8 +71,6 @@ final class CommandExecution {
       try {
         AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
         result = CommandAppend.result(decided, request, client.append(request), attempts.number());
-      } catch (AppendIdReusedException reused) {
-        return appendId.flatMap(this::committed).orElseThrow(() -> reused);
       } catch (RuntimeException failure) {
         if (attempts.afterFailure(failure, decided.unit().states()) == Attempts.Next.RUN_NOW) {
           continue;

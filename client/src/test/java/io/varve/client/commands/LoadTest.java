@@ -29,10 +29,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -499,6 +502,38 @@ class LoadTest extends CommandTest {
     assertThat(seen).containsExactly(100L);
     assertThatThrownBy(() -> commands.run(withdraw(80), client.newAppendId()))
         .isInstanceOf(RejectedException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void attemptThatSeesEventsOfItsOwnAppendIdReturnsTheirResult(boolean async) {
+    List<Supplier<Effect>> outcomes =
+        List.of(
+            () -> Effect.reject("already there"),
+            Effect::none,
+            () -> Effect.append(account, new Moved(batch, 2)),
+            () -> {
+              throw new IllegalStateException("already there");
+            });
+    for (Supplier<Effect> outcome : outcomes) {
+      AppendId id = client.newAppendId();
+      AtomicLong position = new AtomicLong();
+      Decide overtaken =
+          new Decide(
+              decision -> {
+                // The earlier attempt, on a thread of its own so that it does not join this one.
+                position.set(
+                    CompletableFuture.supplyAsync(() -> commands.run(deposit(1), id))
+                        .join()
+                        .position());
+                return outcome.get();
+              });
+
+      CommandResult result =
+          async ? commands.executeAsync(overtaken, id).join() : commands.execute(overtaken, id);
+
+      assertThat(result.position()).isPositive().isEqualTo(position.get());
+    }
   }
 
   record Fees(long flat) {}
