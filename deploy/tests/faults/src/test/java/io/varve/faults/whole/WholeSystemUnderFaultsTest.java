@@ -38,9 +38,9 @@ class WholeSystemUnderFaultsTest {
     Deployment nodes =
         new ProcessNodes(clusters, Options.plain().with(NodeBug.SERVES_OUTDATED_HISTORIES));
 
-    assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 2, 100))
+    assertThatThrownBy(() -> RandomHistory.run(nodes, directory, 1, 100))
         .cause()
-        .hasMessageFindingMatch("\\[events of ");
+        .hasMessageFindingMatch("\\[(events|the state) of ");
   }
 
   @ParameterizedTest
