@@ -356,7 +356,8 @@ public final class BackupCommand extends ClientCommand {
     } catch (StatusException e) {
       output.remark(
           "varve: the backup is complete, but the cluster could not record it: "
-              + NodeCalls.exception(e).getMessage());
+              + NodeCalls.exception(e).getMessage()
+              + ". Its metrics and 'varve erase status' miss this backup until you take another");
     }
   }
 

@@ -12,6 +12,7 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.ProgressBar;
 import io.varve.cli.moves.MoveSide;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.moves.ImageReader;
@@ -89,7 +90,19 @@ final class ExactCopy {
       // An interrupted copy has another identity, and may lack newer erasures.
       cluster.advance(step(MOVE_STEP_DISCARD, before.getNumber()));
     }
-    long number = before.getNumber() + 1;
+    try {
+      return transfer(store, log, before.getNumber() + 1, output);
+    } catch (VarveException e) {
+      output.remark(
+          as
+              + " may be left as a partial copy, which serves nothing: repeat this command, or run 'varve log move "
+              + as
+              + " --abort'.");
+      throw e;
+    }
+  }
+
+  private ImageSummary transfer(StoreCore store, CatalogEntry log, long number, Output output) {
     ImageReader image = new ImageReader(store.logs(), log, as);
     double events = store.logs().readImage(log, LogImage::events);
     ProgressBar bar = new ProgressBar(output).alsoInLogs();

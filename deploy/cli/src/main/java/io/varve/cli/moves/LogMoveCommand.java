@@ -92,6 +92,7 @@ public final class LogMoveCommand extends ClientCommand {
   private boolean force;
 
   private final GlobalOptions globals;
+  private boolean warnedOfSeal;
 
   public LogMoveCommand(GlobalOptions globals, Console console) {
     super(globals, console);
@@ -133,6 +134,10 @@ public final class LogMoveCommand extends ClientCommand {
         try {
           run(new LogMover(source, target, force), output);
         } catch (VarveException e) {
+          // A call without a response may have sealed the log.
+          if (yes && ExitCode.of(e) != ExitCode.REFUSED) {
+            warnOfSeal(output);
+          }
           if (target.hasFailedWith(e)) {
             output.remark("This error is from the cluster at --to:");
           }
@@ -252,8 +257,7 @@ public final class LogMoveCommand extends ClientCommand {
               });
     } catch (VarveException | CommandException e) {
       if (copying.get()) {
-        output.remark(
-            name + " may refuse appends until this command is repeated, or run with --abort.");
+        warnOfSeal(output);
       }
       throw e;
     } finally {
@@ -276,6 +280,14 @@ public final class LogMoveCommand extends ClientCommand {
             moved.getImage().getHead(),
             bar.seconds(),
             lines(followUps)));
+  }
+
+  private void warnOfSeal(Output output) {
+    if (!warnedOfSeal) {
+      warnedOfSeal = true;
+      output.remark(
+          name + " may refuse appends until this command is repeated, or run with --abort.");
+    }
   }
 
   /** For when the other cluster is lost, or the log was arriving from a backup. */

@@ -56,6 +56,7 @@ final class OriginImport {
   private final String buffer;
   private final boolean voidInvalid;
   private final EntryCheck check;
+  private final long earlier;
 
   private final Deque<Run> underWay = new ArrayDeque<>();
   private final List<Numbered> collected = new ArrayList<>();
@@ -110,10 +111,17 @@ final class OriginImport {
    * @param buffer the import's name
    * @param voidInvalid whether to void permanently invalid entries instead of stopping
    * @param check validates the entries, and counts those that are skipped
-   * @param committed number of entries known to have committed
+   * @param committed number of entries known to have committed, which are not resent
+   * @param earlier number of entries that earlier imports have committed
    */
   OriginImport(
-      VarveClient client, String buffer, boolean voidInvalid, EntryCheck check, long committed) {
+      VarveClient client,
+      String buffer,
+      boolean voidInvalid,
+      EntryCheck check,
+      long committed,
+      long earlier) {
+    this.earlier = earlier;
     this.client = client;
     this.buffer = buffer;
     this.voidInvalid = voidInvalid;
@@ -258,18 +266,16 @@ final class OriginImport {
   }
 
   private void committed(Run run, Appended appended) {
-    long fresh =
-        appended.firstPosition() == 0
-            ? 0
-            : appended.originPositions().stream()
-                .filter(position -> position >= appended.firstPosition())
-                .count();
-    long all = run.lines.stream().filter(line -> line.event().isPresent()).count();
-    events += fresh;
-    voids += run.lines.size() - all;
-    if (fresh > 0) {
-      firstPosition = Math.min(firstPosition, appended.firstPosition());
-      lastPosition = Math.max(lastPosition, appended.lastPosition());
+    // By number: an attempt whose response was lost makes this one look like an earlier import's.
+    for (Numbered line : run.lines) {
+      if (line.event().isEmpty()) {
+        voids++;
+      } else if (line.number() > earlier) {
+        long position = appended.originPositions().get((int) (line.number() - run.first()));
+        events++;
+        firstPosition = Math.min(firstPosition, position);
+        lastPosition = Math.max(lastPosition, position);
+      }
     }
     committed = run.last().number();
   }

@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
+import io.varve.cli.entries.Entry;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import io.varve.testing.nodes.TestCluster;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -41,6 +48,38 @@ class ImportReportTest {
                 """
                 {"invalid":1,"erased":1,"gaps":1,"timers":1,"shares":1,"intents":1,"settings":1,"other":1}
                 """));
+  }
+
+  @Test
+  void eventsWhoseFirstResponseWasLostAreCounted(TestCluster cluster) {
+    try (VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
+      // The second import gets the responses of resent appends.
+      List<OriginImport> imports =
+          Stream.generate(
+                  () ->
+                      new OriginImport(
+                          client,
+                          name,
+                          false,
+                          new EntryCheck(false, false, Optional.empty()),
+                          0,
+                          0))
+              .limit(2)
+              .toList();
+      for (OriginImport importing : imports) {
+        importing.add(
+            new Entry(1, "line 1", 1, () -> Optional.of(NewEvent.builder(name, "T").build())));
+        importing.add(Entry.nothing(2, "line 2"));
+        importing.add(
+            new Entry(3, "line 3", 1, () -> Optional.of(NewEvent.builder(name, "T").build())));
+        importing.finish();
+      }
+
+      assertThat(client.version(name)).isEqualTo(2);
+      assertThat(imports.get(1).events()).isEqualTo(2);
+      assertThat(imports.get(1).firstPosition()).isEqualTo(imports.get(0).firstPosition());
+      assertThat(imports.get(1).lastPosition()).isEqualTo(imports.get(0).firstPosition() + 1);
+    }
   }
 
   @Test

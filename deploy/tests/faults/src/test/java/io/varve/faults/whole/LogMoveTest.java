@@ -173,6 +173,20 @@ class LogMoveTest {
   }
 
   @Test
+  void moveThatGetsNoResponseNamesTheSealAndItsRemedy() {
+    stopBefore(MoveStep.MOVE_STEP_RELEASE);
+    String to = "--to=" + target.nodes.target();
+    target.nodes.stop();
+    try {
+      Cli cli = new Cli().with("VARVE_TARGET", source.nodes.target());
+      assertThat(cli.run("log", "move", log.name, to, "--yes", "--deadline=2").err())
+          .containsOnlyOnce("may refuse appends");
+    } finally {
+      target.nodes.start();
+    }
+  }
+
+  @Test
   void abortFencesACommandThatIsAboutToSealOrRelease() {
     for (MoveStep step : List.of(MoveStep.MOVE_STEP_SEAL, MoveStep.MOVE_STEP_RELEASE)) {
       LogMover late =
