@@ -394,8 +394,8 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
-     * Registers the handler of an event class. Events of that type that cannot be decoded are
-     * refused.
+     * Registers the handler of an event class, or of a sealed type's classes that have no more
+     * specific one. Events of these types that cannot be decoded are refused.
      */
     public <E> Builder on(Class<E> type, Handler<? super E> handler) {
       Objects.requireNonNull(handler, "handler");

@@ -5,9 +5,9 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.internal.events.EventClasses;
 import io.varve.client.serialization.EventCodec;
-import io.varve.client.serialization.EventTypeId;
 import io.varve.client.serialization.NewerEventException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A handler that decodes each event, upcasts it to its newest generation and dispatches it by
@@ -77,8 +78,11 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
 
   private TypedHandlers(Builder<T> builder) {
     this.codec = builder.codec;
-    this.handlers = Map.copyOf(builder.handlers);
-    this.types = new TreeSet<>(builder.types);
+    this.handlers = builder.byClass();
+    this.types = new TreeSet<>();
+    handlers
+        .keySet()
+        .forEach(type -> types.addAll(codec.types().storedNames(codec.types().idOf(type).name())));
     this.unhandled = new UnhandledEvents<>(codec, builder.defers, builder.otherwise);
   }
 
@@ -190,7 +194,6 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
   public static final class Builder<T> {
     private final EventCodec codec;
     private final Map<Class<?>, InTransaction<Object, T>> handlers = new LinkedHashMap<>();
-    private final Set<String> types = new TreeSet<>();
     private Optional<TransactionalHandler<? super T>> otherwise = Optional.empty();
     private boolean defers;
 
@@ -201,7 +204,8 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     /**
      * Registers the handler for an event class.
      *
-     * @param type the class of the newest generation of an event type registered with the codec
+     * @param type the class of the newest generation of an event type registered with the codec, or
+     *     a sealed type of such classes. An event goes to the handler of its most specific type
      * @throws IllegalArgumentException if the class is unregistered, superseded or already handled
      */
     public <E> Builder<T> on(Class<E> type, Handler<? super E> handler) {
@@ -212,13 +216,29 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     /**
      * Registers a handler for an event class that writes in the checkpoint's transaction.
      *
-     * @param type the class of the newest generation of an event type registered with the codec
+     * @param type the class of the newest generation of an event type registered with the codec, or
+     *     a sealed type of such classes. An event goes to the handler of its most specific type
      * @throws IllegalArgumentException if the class is unregistered, superseded or already handled
      */
     public <E> Builder<T> on(Class<E> type, InTransaction<? super E, ? super T> handler) {
       Objects.requireNonNull(handler, "handler");
-      EventTypeId id = codec.types().idOf(type);
-      if (codec.types().classOf(id).isEmpty()) {
+      classesOf(type).forEach(this::requireDecoded);
+      InTransaction<Object, T> cast =
+          (event, recorded, transaction) -> handler.handle(type.cast(event), recorded, transaction);
+      if (handlers.putIfAbsent(type, cast) != null) {
+        throw new IllegalArgumentException(type.getName() + " has two handlers: remove one");
+      }
+      return this;
+    }
+
+    private Stream<Class<?>> classesOf(Class<?> type) {
+      return type.isSealed() && !codec.types().classes().contains(type)
+          ? EventClasses.concrete(type)
+          : Stream.of(type);
+    }
+
+    private void requireDecoded(Class<?> type) {
+      if (codec.types().classOf(codec.types().idOf(type)).isEmpty()) {
         throw new IllegalArgumentException(
             type.getName() + " is not registered in the codec's EventTypes: add it there");
       }
@@ -228,15 +248,35 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
             type.getName()
                 + " is no longer read: its events become "
                 + newer.get().getName()
-                + ", or newer; handle that");
+                + ", or newer; handle that"
+                + (Stream.of(type.getInterfaces()).anyMatch(Class::isSealed)
+                    ? ", and take the old class out of its sealed type"
+                    : ""));
       }
-      InTransaction<Object, T> cast =
-          (event, recorded, transaction) -> handler.handle(type.cast(event), recorded, transaction);
-      if (handlers.putIfAbsent(type, cast) != null) {
-        throw new IllegalArgumentException(type.getName() + " has two handlers: remove one");
+    }
+
+    private Map<Class<?>, InTransaction<Object, T>> byClass() {
+      Map<Class<?>, List<Class<?>>> candidates = new HashMap<>();
+      for (Class<?> declared : handlers.keySet()) {
+        classesOf(declared)
+            .forEach(
+                type -> candidates.computeIfAbsent(type, any -> new ArrayList<>()).add(declared));
       }
-      types.addAll(codec.types().storedNames(id.name()));
-      return this;
+      Map<Class<?>, InTransaction<Object, T>> chosen = new HashMap<>();
+      candidates.forEach((type, all) -> chosen.put(type, handlers.get(mostSpecific(type, all))));
+      return Map.copyOf(chosen);
+    }
+
+    private static Class<?> mostSpecific(Class<?> type, List<Class<?>> declared) {
+      return declared.stream()
+          .filter(one -> declared.stream().allMatch(other -> other.isAssignableFrom(one)))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "%s belongs to the handlers of %s: give it a handler of its own"
+                          .formatted(
+                              type.getName(), declared.stream().map(Class::getName).toList())));
     }
 
     /**
@@ -263,7 +303,11 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
       return this;
     }
 
-    /** Builds the handler. */
+    /**
+     * Builds the handler.
+     *
+     * @throws IllegalArgumentException if two unrelated sealed types have handlers for one class
+     */
     public TypedHandlers<T> build() {
       return new TypedHandlers<>(this);
     }

@@ -8,6 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,36 @@ class TypedHandlersTest extends ProjectionTestBase {
     assertThat(seen)
         .containsExactly(
             "Paid[cents=300] v1", "Paid[cents=7] v2", "Refunded[cents=5]", "raw Alien");
+  }
+
+  sealed interface Entry {}
+
+  sealed interface Audited {}
+
+  @EventType
+  record Credited() implements Entry, Audited {}
+
+  @EventType
+  record Debited() implements Entry {}
+
+  @Test
+  void eventGoesToHandlerOfItsMostSpecificType() throws Exception {
+    EventCodec codec = EventCodec.json(EventTypes.of(Entry.class));
+    TypedHandlers.Builder<String> builder =
+        TypedHandlers.<String>builder(codec)
+            .on(Entry.class, (entry, recorded) -> seen.add("entry " + entry))
+            .on(Audited.class, (audited, recorded) -> seen.add("audited " + audited));
+    assertThatThrownBy(builder::build).hasMessageContaining("Credited belongs to the handlers of");
+
+    TypedHandlers<String> handlers =
+        builder.on(Credited.class, (credited, recorded) -> seen.add("own")).build();
+    for (Entry entry : List.of(new Credited(), new Debited())) {
+      handlers.handle(codec.encode(name, entry).build().recordedAt(1, 1, Instant.EPOCH), "");
+    }
+    assertThat(seen).containsExactly("own", "entry Debited[]");
+    assertThat(handlers.skippedTypes()).isEmpty();
+    assertThatThrownBy(() -> TypedHandlers.builder(CODEC).on(Entry.class, (entry, recorded) -> {}))
+        .hasMessageContaining("is not registered");
   }
 
   @Test
