@@ -77,9 +77,9 @@ final class BatchApplier<T> {
       int failed = failure.index();
       while (failed > from) {
         long before = events.get(failed - 1).position();
-        // A non-transactional store rolled nothing back, so do not call the handler again.
+        // If nothing was rolled back, calling the handler again would repeat its effects.
         HandlerFailure earlier =
-            tryCommit(events, from, failed, before, projection.store().transactional());
+            tryCommit(events, from, failed, before, handler.mayHaveUndoneWork());
         if (earlier == null) {
           from = failed;
         } else {

@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -49,6 +50,18 @@ public interface CheckpointStore<T> {
    */
   default boolean updateSelection(String projection, int generation, UnaryOperator<String> update) {
     return false;
+  }
+
+  /**
+   * Returns an id that all instances of this store agree on for an opened projection, and that no
+   * other store has. Runners divide partitions only with those of the same store, so that each
+   * store gets all events.
+   *
+   * @return empty if the store has none, which is the default; its runners then divide the
+   *     partitions with every runner of the same name
+   */
+  default Optional<UUID> identity(String projection) {
+    return Optional.empty();
   }
 
   /**

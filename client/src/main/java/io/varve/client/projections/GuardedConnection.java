@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,12 +25,16 @@ final class GuardedConnection implements InvocationHandler {
       Set.of("commit", "close", "abort", "setAutoCommit", "setTransactionIsolation", "setReadOnly");
 
   private final Connection connection;
+  private final Optional<ManagedTransactions> managed;
   private final Queue<Statement> statements = new ConcurrentLinkedQueue<>();
   private volatile boolean over;
   private volatile boolean used;
 
-  private GuardedConnection(Connection connection) {
+  private GuardedConnection(Connection connection, Optional<ManagedTransactions> managed) {
     this.connection = connection;
+    this.managed = managed;
+    // A framework writes past this proxy.
+    this.used = managed.isPresent();
   }
 
   @FunctionalInterface
@@ -38,8 +43,9 @@ final class GuardedConnection implements InvocationHandler {
   }
 
   /** Runs {@code use} with a proxy valid only for that call; returns whether the proxy was used. */
-  static boolean lend(Connection connection, Use use) throws Exception {
-    GuardedConnection guard = new GuardedConnection(connection);
+  static boolean lend(Connection connection, Optional<ManagedTransactions> managed, Use use)
+      throws Exception {
+    GuardedConnection guard = new GuardedConnection(connection, managed);
     try {
       use.with(
           (Connection)
@@ -53,6 +59,26 @@ final class GuardedConnection implements InvocationHandler {
     }
   }
 
+  private static Optional<GuardedConnection> of(@Nullable Object transaction) {
+    return transaction instanceof Proxy
+            && Proxy.getInvocationHandler(transaction) instanceof GuardedConnection guard
+        ? Optional.of(guard)
+        : Optional.empty();
+  }
+
+  /** Whether a transaction is a lent connection that nothing has used. */
+  static boolean isUnused(@Nullable Object transaction) {
+    return of(transaction).filter(guard -> !guard.used).isPresent();
+  }
+
+  /** Calls {@link ManagedTransactions#afterEvent} if a transaction is managed. */
+  static void afterEvent(Object transaction) throws Exception {
+    Optional<ManagedTransactions> managed = of(transaction).flatMap(guard -> guard.managed);
+    if (managed.isPresent()) {
+      managed.get().afterEvent();
+    }
+  }
+
   /**
    * Cancels the statements of a lent connection, which an interrupt does not reach. Does nothing
    * with other transactions.
@@ -60,11 +86,13 @@ final class GuardedConnection implements InvocationHandler {
    * @param abort whether to end the transaction too, which frees the checkpoint for other runners
    */
   static void cancel(@Nullable Object transaction, boolean abort) {
-    if (transaction instanceof Proxy
-        && Proxy.getInvocationHandler(transaction) instanceof GuardedConnection guard) {
-      // Drivers may block here.
-      Clock.SYSTEM.newThread("varve-projection-cancel", () -> guard.cancel(abort)).start();
-    }
+    // Drivers may block here.
+    of(transaction)
+        .ifPresent(
+            guard ->
+                Clock.SYSTEM
+                    .newThread("varve-projection-cancel", () -> guard.cancel(abort))
+                    .start());
   }
 
   private void cancel(boolean abort) {

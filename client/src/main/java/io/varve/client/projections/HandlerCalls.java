@@ -22,6 +22,7 @@ final class HandlerCalls<T> {
   private final StopSignal stop;
   private final Clock clock;
   private final Tracing tracing;
+  private final UnusedConnection unusedConnection;
 
   /** Whether the handler has returned for every event of the current commit. */
   private boolean handled;
@@ -39,6 +40,7 @@ final class HandlerCalls<T> {
     this.partition = partition;
     this.stop = stop;
     this.tracing = context.client().tracing();
+    this.unusedConnection = context.supervisor().unusedConnection;
   }
 
   /**
@@ -74,7 +76,14 @@ final class HandlerCalls<T> {
     begin(event, transaction);
     Throwable failure = null;
     try {
-      tracing.project(projection.name(), event).run(() -> projection.apply(event, transaction));
+      tracing
+          .project(projection.name(), event)
+          .run(
+              () -> {
+                projection.apply(event, transaction);
+                GuardedConnection.afterEvent(transaction);
+              });
+      unusedConnection.record(projection, event, transaction);
     } catch (Throwable thrown) {
       // Includes StackOverflowError and OutOfMemoryError: a single event can cause either.
       failure = thrown;
@@ -83,6 +92,13 @@ final class HandlerCalls<T> {
     if (failure != null) {
       throw new HandlerFailure(index, interrupted ? overdue("was interrupted", failure) : failure);
     }
+  }
+
+  /**
+   * Whether the rollback after the last {@link HandlerFailure} may have undone a handler's work.
+   */
+  synchronized boolean mayHaveUndoneWork() {
+    return projection.store().transactional() && !GuardedConnection.isUnused(lent);
   }
 
   private synchronized void begin(Event event, T transaction) {

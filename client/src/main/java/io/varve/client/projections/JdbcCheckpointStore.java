@@ -35,8 +35,8 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   private final JdbcTransactions transactions;
   private final JdbcTables tables;
 
-  private JdbcCheckpointStore(DataSource dataSource) {
-    this.transactions = new JdbcTransactions(dataSource);
+  private JdbcCheckpointStore(DataSource dataSource, Optional<ManagedTransactions> managed) {
+    this.transactions = new JdbcTransactions(dataSource, managed);
     this.tables = new JdbcTables(transactions);
   }
 
@@ -45,7 +45,16 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
    * and {@link #createTables()}.
    */
   public static JdbcCheckpointStore of(DataSource dataSource) {
-    return new JdbcCheckpointStore(dataSource);
+    return new JdbcCheckpointStore(dataSource, Optional.empty());
+  }
+
+  /**
+   * Like {@link #of(DataSource)}, but handlers and other work run in a framework's transactions.
+   *
+   * @param managed must take its connections from the same database
+   */
+  public static JdbcCheckpointStore of(DataSource dataSource, ManagedTransactions managed) {
+    return new JdbcCheckpointStore(dataSource, Optional.of(managed));
   }
 
   /** Returns the idempotent statements that create the tables, for migration tools. */
@@ -61,6 +70,10 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
 
   DataSource dataSource() {
     return transactions.dataSource();
+  }
+
+  ConnectionWaits connectionWaits() {
+    return transactions.waits;
   }
 
   /** The operations for a prefix of logs; empty if the table of their leases is missing. */
@@ -97,6 +110,16 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
               JdbcGenerations.updateSelection(connection, projection, generation, update);
               return true;
             });
+  }
+
+  @Override
+  public Optional<UUID> identity(String projection) {
+    return Optional.of(
+        transactions.runCreating(
+            connection -> {
+              JdbcRegistration.beginWriting(connection);
+              return JdbcGenerations.identity(connection, projection);
+            }));
   }
 
   @Override
@@ -137,13 +160,13 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
    * Runs the work and verifies that the checkpoint update has not been rolled back. If the work
    * swallows an SQL error, PostgreSQL silently turns the commit into a rollback.
    */
-  private static void lendAndVerify(
+  private void lendAndVerify(
       Connection connection, CheckpointCommit commit, TransactionalWork<? super Connection> work)
       throws Exception {
     // An unchanged position cannot reveal a rollback, so use a savepoint.
     Savepoint before =
         commit.toPosition() == commit.fromPosition() ? connection.setSavepoint() : null;
-    if (JdbcTransactions.lend(connection, work)) {
+    if (transactions.lend(connection, work)) {
       JdbcTransactions.requireNotRolledBack(JdbcCheckpoints.isMoved(connection, commit));
       if (before != null) {
         connection.releaseSavepoint(before);
@@ -207,6 +230,35 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
               return List.of(projection);
             },
             work);
+  }
+
+  /**
+   * Makes a generation live with empty checkpoints, to rebuild a projection in the same tables.
+   * Call it before starting that generation's runner; it does nothing if that generation or a newer
+   * one is live. The runners of older generations end. Readers see incomplete tables until the
+   * runner has caught up, which {@link #switchOver} avoids.
+   *
+   * @param empty empties the projection's tables, in the same transaction
+   * @throws Exception any exception from that work, unchanged; the checkpoints are then kept
+   */
+  public void rebuildInPlace(
+      String projection, int generation, TransactionalWork<? super Connection> empty)
+      throws Exception {
+    new JdbcReset(transactions, projection, empty)
+        .raiseTo(ProjectionPartition.requireGeneration(generation));
+  }
+
+  /**
+   * Deletes a projection's checkpoints and parked sources, of all generations, as in development.
+   * Its next runner starts at the first event, and may declare anything. Runners that are still
+   * running start over within five seconds.
+   *
+   * @param empty empties the projection's tables, in the same transaction
+   * @throws Exception any exception from that work, unchanged; the checkpoints are then kept
+   */
+  public void reset(String projection, TransactionalWork<? super Connection> empty)
+      throws Exception {
+    new JdbcReset(transactions, projection, empty).forget();
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** Accesses the generations of a projection: which is live, and what each selects. */
@@ -41,6 +42,35 @@ final class JdbcGenerations {
         "INSERT INTO varve_projection (projection, live_generation) VALUES (?, ?)",
         projection,
         live);
+  }
+
+  /** Returns the database's identity for a projection, which the row of generation 0 holds. */
+  static UUID identity(Connection connection, String projection) throws SQLException {
+    List<UUID> stored =
+        query(
+            connection,
+            row -> UUID.fromString(row.getString(1)),
+            "SELECT log_identity FROM varve_generation" + OF_GENERATION,
+            projection,
+            0);
+    if (!stored.isEmpty()) {
+      return stored.get(0);
+    }
+    UUID created = UUID.randomUUID();
+    insert(connection, projection, 0, new Layout(0, false, created));
+    return created;
+  }
+
+  static void insert(Connection connection, String projection, int generation, Layout layout)
+      throws SQLException {
+    update(
+        connection,
+        "INSERT INTO varve_generation (projection, generation, partitions, shared, log_identity) VALUES (?, ?, ?, ?, ?)",
+        projection,
+        generation,
+        layout.partitions(),
+        layout.shared(),
+        layout.logIdentity().toString());
   }
 
   static void updateSelection(

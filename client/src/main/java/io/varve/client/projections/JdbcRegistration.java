@@ -40,14 +40,7 @@ record JdbcRegistration(String projection, int generation, Layout layout) {
             projection,
             generation);
     if (known.isEmpty()) {
-      update(
-          connection,
-          "INSERT INTO varve_generation (projection, generation, partitions, shared, log_identity) VALUES (?, ?, ?, ?, ?)",
-          projection,
-          generation,
-          layout.partitions(),
-          layout.shared(),
-          layout.logIdentity().toString());
+      JdbcGenerations.insert(connection, projection, generation, layout);
     }
     known.forEach(stored -> stored.require(layout, projection, generation));
     for (int number = 0; number < layout.partitions(); number++) {

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -105,29 +104,10 @@ final class JdbcSwitchOver {
           to,
           to);
     }
-    if (connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
-      // On this connection, the work's first DDL statement would commit the switch-over.
-      JdbcTransactions.lend(connection, unused -> runOnSecondConnection(work));
-    } else if (JdbcTransactions.lend(connection, work)) {
+    if (transactions.lendForDdl(connection, work)) {
       JdbcTransactions.requireNotRolledBack(pending(connection, projections, to).isEmpty());
     }
     return true;
-  }
-
-  /** A marker row shows whether the work rolled back, which a savepoint cannot once DDL has run. */
-  private void runOnSecondConnection(TransactionalWork<? super Connection> work) throws Exception {
-    String marker = "switch-over " + UUID.randomUUID();
-    String delete = "DELETE FROM varve_projection WHERE projection = ?";
-    AutoCloseable cleanup = () -> transactions.run(other -> update(other, delete, marker));
-    try (cleanup) {
-      transactions.runWithWork(
-          other -> {
-            JdbcGenerations.insert(other, marker, 0);
-            JdbcTransactions.lend(other, work);
-            JdbcTransactions.requireNotRolledBack(update(other, delete, marker) == 1);
-            return true;
-          });
-    }
   }
 
   private boolean hasCaughtUp(Connection connection, List<String> projections)

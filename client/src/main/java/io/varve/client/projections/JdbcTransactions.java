@@ -1,9 +1,14 @@
 package io.varve.client.projections;
 
+import static io.varve.client.internal.JdbcStatements.update;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 /**
@@ -30,9 +35,13 @@ final class JdbcTransactions {
   private static final int CREATE_ATTEMPTS = 4;
 
   private final DataSource dataSource;
+  private final Optional<ManagedTransactions> managed;
+  final ConnectionWaits waits = new ConnectionWaits();
 
-  JdbcTransactions(DataSource dataSource) {
+  /** The managed transactions, if any, are used for those with application code. */
+  JdbcTransactions(DataSource dataSource, Optional<ManagedTransactions> managed) {
     this.dataSource = dataSource;
+    this.managed = managed;
   }
 
   DataSource dataSource() {
@@ -51,12 +60,11 @@ final class JdbcTransactions {
   }
 
   /** Like {@link #run}, but repeats a transaction that may have lost a race to create something. */
-  void runCreating(Transaction<?> transaction) {
+  <R> R runCreating(Transaction<R> transaction) {
     CheckpointStoreException first = null;
     for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
       try {
-        Object unused = run(transaction);
-        return;
+        return run(transaction);
       } catch (CheckpointStoreException e) {
         if (first == null) {
           first = e;
@@ -75,7 +83,9 @@ final class JdbcTransactions {
   /** Runs a transaction that calls {@link #lend}, rethrowing the work's exception unchanged. */
   boolean runWithWork(Transaction<Boolean> transaction) throws Exception {
     try {
-      return inTransaction(transaction);
+      return managed.isPresent()
+          ? inManaged(managed.get(), transaction)
+          : inTransaction(transaction);
     } catch (WorkFailed e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
     }
@@ -86,12 +96,42 @@ final class JdbcTransactions {
    *
    * @return whether the work used the connection
    */
-  static boolean lend(Connection connection, TransactionalWork<? super Connection> work)
-      throws Exception {
+  boolean lend(Connection connection, TransactionalWork<? super Connection> work) throws Exception {
     try {
-      return GuardedConnection.lend(connection, work::run);
+      return GuardedConnection.lend(connection, managed, work::run);
     } catch (Exception e) {
       throw new WorkFailed(e);
+    }
+  }
+
+  /**
+   * Runs work that may include DDL. Where that commits implicitly, the work gets a second
+   * connection, and commits first.
+   *
+   * @return whether the work used this connection
+   */
+  boolean lendForDdl(Connection connection, TransactionalWork<? super Connection> work)
+      throws Exception {
+    if (!connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
+      return lend(connection, work);
+    }
+    lend(connection, unused -> runOnSecondConnection(work));
+    return false;
+  }
+
+  /** A marker row shows whether the work rolled back, which a savepoint cannot once DDL has run. */
+  private void runOnSecondConnection(TransactionalWork<? super Connection> work) throws Exception {
+    String marker = "switch-over " + UUID.randomUUID();
+    String delete = "DELETE FROM varve_projection WHERE projection = ?";
+    AutoCloseable cleanup = () -> run(other -> update(other, delete, marker));
+    try (cleanup) {
+      runWithWork(
+          other -> {
+            JdbcGenerations.insert(other, marker, 0);
+            lend(other, work);
+            requireNotRolledBack(update(other, delete, marker) == 1);
+            return true;
+          });
     }
   }
 
@@ -105,12 +145,42 @@ final class JdbcTransactions {
     }
   }
 
+  private boolean inManaged(ManagedTransactions framework, Transaction<Boolean> transaction)
+      throws Exception {
+    AtomicReference<Boolean> result = new AtomicReference<>();
+    AtomicReference<Exception> ofBody = new AtomicReference<>();
+    waits.requested();
+    try {
+      framework.run(
+          connection -> {
+            waits.obtained();
+            try {
+              result.set(transaction.in(connection));
+            } catch (Exception e) {
+              ofBody.set(e);
+              throw e;
+            }
+          });
+      return result.get();
+    } catch (Exception e) {
+      // A framework may wrap the body's exception, or replace it with that of a failed rollback.
+      if (ofBody.get() != null) {
+        throw ofBody.get() instanceof SQLException sql ? failed(sql) : ofBody.get();
+      }
+      // The application's callbacks can refuse a commit too, as a deferred constraint does.
+      boolean refused = result.get() != null && Causes.find(e, SQLException.class).isEmpty();
+      throw failed(refused ? new SQLException("the commit failed: " + e, "25000", e) : e);
+    }
+  }
+
   private <R> R inTransaction(Transaction<R> transaction) throws Exception {
     Connection connection;
     boolean autoCommit;
     int isolation;
     try {
+      waits.requested();
       connection = dataSource.getConnection();
+      waits.obtained();
     } catch (SQLException e) {
       throw failed(e);
     }

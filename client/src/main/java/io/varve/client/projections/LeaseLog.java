@@ -5,7 +5,6 @@ import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.LatestOptions;
-import io.varve.client.LatestPage;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
@@ -14,10 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Stores a projection's leases as events in the log. Each partition has a source whose version is
  * the fencing token. One more source holds heartbeats, keyed by runner. Thread-safe.
+ *
+ * <p>Runners of several checkpoint stores may use the same sources. Each store has a lease of its
+ * own there, under its key, and disregards the events of the others.
  */
 final class LeaseLog {
 
@@ -26,12 +29,15 @@ final class LeaseLog {
   static final String RELEASED = "LeaseReleased";
   static final String RUNNING = "RunnerRunning";
 
+  /** Appends that lose a race with another store's runner are repeated this often. */
+  private static final int MAX_ATTEMPTS = 10;
+
   /**
-   * The newest event of a lease.
+   * The newest event of this store's lease.
    *
    * @param version the event's version; 0 if the lease was never held
    * @param runner the runner that wrote the event
-   * @param released whether the lease was released
+   * @param released whether the lease was released, or its process has ended
    * @param lease how long the lease lasts without renewal
    */
   record State(long version, String runner, boolean released, Duration lease) {
@@ -40,13 +46,36 @@ final class LeaseLog {
     }
   }
 
+  /**
+   * A runner's latest heartbeat.
+   *
+   * @param shares whether that runner takes a share of this store's partitions while it lives
+   */
+  record Heartbeat(String runner, long version, boolean shares) {}
+
+  private record Newest(State state, long sourceVersion) {}
+
   private final VarveClient client;
   private final String prefix;
   private final String runner;
   private final Duration lease;
   private final Duration deadline;
+  private final Supplier<RunnerOrigin> origin;
+  private final long startPosition;
 
-  LeaseLog(VarveClient client, Projection<?> projection, String runner) {
+  /**
+   * Creates one runner's view.
+   *
+   * @param startPosition the log's head when the runner started
+   */
+  LeaseLog(
+      VarveClient client,
+      Projection<?> projection,
+      String runner,
+      Supplier<RunnerOrigin> origin,
+      long startPosition) {
+    this.origin = origin;
+    this.startPosition = startPosition;
     this.client = client;
     this.prefix =
         Projection.RESERVED_PREFIX + projection.name() + "/" + projection.generation() + "/";
@@ -67,6 +96,10 @@ final class LeaseLog {
 
   /** Reads the newest state of a lease. The result may be stale. */
   CompletableFuture<State> read(int partition, ReadConsistency consistency) {
+    return newest(partition, consistency).thenApply(Newest::state);
+  }
+
+  private CompletableFuture<Newest> newest(int partition, ReadConsistency consistency) {
     return client
         .readAsync(
             ReadOptions.builder()
@@ -79,15 +112,43 @@ final class LeaseLog {
                 .build())
         .thenCompose(
             events -> {
-              if (events.isEmpty() || !events.get(0).isMissing()) {
-                return CompletableFuture.completedFuture(
-                    events.isEmpty() ? State.never() : state(events.get(0)));
+              if (events.isEmpty()) {
+                return CompletableFuture.completedFuture(new Newest(State.never(), 0));
               }
-              // The event has expired, but the holder may be alive: allow it time to renew.
-              return client
-                  .sourceAsync(source(partition), consistency)
-                  .thenApply(now -> new State(now.version(), "", false, lease));
+              Event last = events.get(0);
+              if (last.isMissing()) {
+                // The event has expired, but the holder may be alive: allow it time to renew.
+                return client
+                    .sourceAsync(source(partition), consistency)
+                    .thenApply(
+                        now ->
+                            new Newest(new State(now.version(), "", false, lease), now.version()));
+              }
+              return origin.get().mayShareStoreWith(RunnerOrigin.of(last))
+                  ? CompletableFuture.completedFuture(new Newest(state(last), last.version()))
+                  : readByKey(partition, consistency)
+                      .thenApply(own -> new Newest(own, last.version()));
             });
+  }
+
+  private CompletableFuture<State> readByKey(int partition, ReadConsistency consistency) {
+    return client
+        .readLatestPageAsync(
+            LatestOptions.builder(source(partition))
+                .keyPrefix(origin.get().store())
+                .consistency(consistency)
+                .deadline(deadline)
+                .build())
+        .thenApply(
+            page -> page.events().stream().findFirst().map(this::state).orElse(State.never()));
+  }
+
+  /**
+   * Whether an event's process had ended before this runner started. Later events do not count, so
+   * that a mistaken runner takes a live one's lease only once.
+   */
+  private boolean isAbandoned(Event event) {
+    return event.position() <= startPosition && RunnerOrigin.of(event).hasEnded();
   }
 
   private State state(Event event) {
@@ -97,33 +158,46 @@ final class LeaseLog {
     } catch (NumberFormatException | ArithmeticException e) {
       duration = lease;
     }
-    return new State(event.version(), event.id(), event.type().equals(RELEASED), duration);
+    return new State(
+        event.version(), event.id(), event.type().equals(RELEASED) || isAbandoned(event), duration);
   }
 
   /**
    * Takes, renews or releases a lease if it still has the given version.
    *
-   * @return the new version; empty if another write came first
+   * @return the new version; empty if another write to this store's lease came first
    */
   CompletableFuture<Optional<Long>> append(int partition, String type, long version) {
+    return append(partition, type, version, version, 1);
+  }
+
+  private CompletableFuture<Optional<Long>> append(
+      int partition, String type, long version, long sourceVersion, int attempt) {
     String source = source(partition);
     return client
         .appendAsync(
             AppendRequest.builder()
-                .event(event(source, type).build())
-                .condition(ExpectedVersion.exactly(source, version))
+                .event(event(source, type).key(origin.get().store()).build())
+                .condition(ExpectedVersion.exactly(source, sourceVersion))
                 .deadline(deadline)
                 .build())
-        .thenApply(
+        .thenCompose(
             result ->
                 result instanceof AppendResult.Appended appended
-                    ? Optional.of(appended.version(source))
-                    : Optional.empty());
+                    ? CompletableFuture.completedFuture(Optional.of(appended.version(source)))
+                    : newest(partition, ReadConsistency.linearizable())
+                        .thenCompose(
+                            now ->
+                                now.state.version > version || attempt == MAX_ATTEMPTS
+                                    ? CompletableFuture.completedFuture(Optional.empty())
+                                    : append(
+                                        partition, type, version, now.sourceVersion, attempt + 1)));
   }
 
   private NewEvent.Builder event(String source, String type) {
     return NewEvent.builder(source, type)
         .id(runner)
+        .metadata(origin.get().json())
         .data(Long.toString(lease.toMillis()))
         .contentType("text/plain");
   }
@@ -147,13 +221,20 @@ final class LeaseLog {
   }
 
   /** Reads each runner's latest heartbeat, at most {@link LatestOptions#MAX_PAGE_SIZE}. */
-  CompletableFuture<List<Event>> readHeartbeats() {
+  CompletableFuture<List<Heartbeat>> readHeartbeats() {
     return client
         .readLatestPageAsync(
             LatestOptions.builder(runners())
                 .consistency(ReadConsistency.local())
                 .deadline(deadline)
                 .build())
-        .thenApply(LatestPage::events);
+        .thenApply(page -> page.events().stream().map(this::heartbeat).toList());
+  }
+
+  private Heartbeat heartbeat(Event event) {
+    return new Heartbeat(
+        event.key(),
+        event.version(),
+        origin.get().mayShareStoreWith(RunnerOrigin.of(event)) && !isAbandoned(event));
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.client.projections;
 
-import io.varve.client.Event;
 import io.varve.client.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class Leases {
 
   private record Seen(LeaseLog.State state, long sinceNanos) {}
 
-  private record Heartbeat(long version, long sinceNanos) {}
+  private record Heartbeat(LeaseLog.Heartbeat latest, long sinceNanos) {}
 
   private final LeaseLog log;
   private final Holder holder;
@@ -190,15 +189,15 @@ final class Leases {
 
   /** Returns this runner's fair number of partitions, given the live runners it knows of. */
   private int share() throws InterruptedException {
-    Optional<List<Event>> latest = value("reading heartbeats", log.readHeartbeats());
+    Optional<List<LeaseLog.Heartbeat>> latest = value("reading heartbeats", log.readHeartbeats());
     long now = clock.nanoTime();
     if (latest.isPresent()) {
       Set<String> named = new HashSet<>();
-      for (Event event : latest.get()) {
-        named.add(event.key());
-        Heartbeat heartbeat = heartbeats.get(event.key());
-        if (heartbeat == null || heartbeat.version() < event.version()) {
-          heartbeats.put(event.key(), new Heartbeat(event.version(), now));
+      for (LeaseLog.Heartbeat read : latest.get()) {
+        named.add(read.runner());
+        Heartbeat known = heartbeats.get(read.runner());
+        if (known == null || known.latest().version() < read.version()) {
+          heartbeats.put(read.runner(), new Heartbeat(read, now));
         }
       }
       heartbeats.keySet().retainAll(named);
@@ -210,7 +209,7 @@ final class Leases {
       }
       long silent = now - heartbeat.getValue().sinceNanos();
       if (silent <= leaseNanos) {
-        others++;
+        others += heartbeat.getValue().latest().shares() ? 1 : 0;
       } else if (silent > 10 * leaseNanos) {
         // Delete the dead runner's key. If the runner resumes, its next heartbeat restores it.
         heartbeats.remove(heartbeat.getKey());

@@ -22,6 +22,9 @@ import java.util.function.UnaryOperator;
  */
 abstract class LocalStore implements CheckpointStore<NoTransaction> {
 
+  /** No other process uses this store, so leases from before a restart do not count. */
+  private final UUID identity = UUID.randomUUID();
+
   // All guarded by this.
   private final Map<String, LocalProjection> projections = new HashMap<>();
   private final Set<String> switching = new HashSet<>();
@@ -40,6 +43,11 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   @Override
   public final boolean transactional() {
     return false;
+  }
+
+  @Override
+  public final Optional<UUID> identity(String projection) {
+    return Optional.of(identity);
   }
 
   @Override

@@ -119,7 +119,12 @@ public final class LogsRunner<T> implements AutoCloseable {
   public void await(String log, long position, Duration deadline) throws InterruptedException {
     Applied unused =
         Waiters.get(
-            clock, await(log, position), "the projection of the log " + log, position, deadline);
+            clock,
+            await(log, position),
+            "the projection of the log " + log,
+            () -> projections.apply(log).store(),
+            position,
+            deadline);
   }
 
   /**

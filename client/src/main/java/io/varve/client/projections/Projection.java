@@ -9,6 +9,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
 import io.varve.client.serialization.NewerEventException;
+import io.varve.client.text.WarningPerClass;
 import io.varve.client.text.Warnings;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,11 @@ public final class Projection<T> {
   private static final Filter ALL_BUT_TIMERS =
       Filter.anyEvent().except(TimerRecords.TYPES.toArray(String[]::new));
 
+  private static final WarningPerClass INHERITED_ERASURE =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Projection.class),
+          "The onErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onErased again");
+
   /** A private copy, which never changes. */
   private final Builder<T> settings;
 
@@ -64,15 +71,20 @@ public final class Projection<T> {
    * Returns a builder for a projection, by default of the whole log.
    *
    * @param name 1 to 100 letters, digits, {@code .}, {@code _} and {@code -}; unique in the store
-   *     and, for shared projections, in the log
    */
   public static <T> Builder<T> builder(String name, CheckpointStore<T> store) {
     return new Builder<>(ProjectionPartition.requireName(name), store);
   }
 
-  /** Returns a builder with this projection's settings, for example to change the generation. */
+  /**
+   * Returns a builder with this projection's settings, for example to change the generation.
+   * Another generation has other tables, so building it warns unless {@link Builder#onErased} is
+   * set again.
+   */
   public Builder<T> toBuilder() {
-    return settings.copy();
+    Builder<T> builder = settings.copy();
+    builder.inheritedFrom = OptionalInt.of(generation());
+    return builder;
   }
 
   /** Returns the projection's name. */
@@ -150,7 +162,15 @@ public final class Projection<T> {
   void apply(Event event, T transaction) throws Exception {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
     if (notice.isPresent()) {
-      settings.onErased.onErased(notice.get(), transaction);
+      if (settings.onErased.isPresent()) {
+        settings.onErased.get().onErased(notice.get(), transaction);
+      } else {
+        Warnings.warn(
+            LoggerFactory.getLogger(Projection.class),
+            "projection {} has no onErased, and may retain erased data (notice at position {})",
+            name(),
+            event.position());
+      }
     } else if (!event.isErased()) {
       handler.handle(event, transaction);
     }
@@ -188,6 +208,10 @@ public final class Projection<T> {
 
   Duration lease() {
     return settings.lease;
+  }
+
+  boolean isIdempotent() {
+    return settings.idempotent;
   }
 
   int batchEvents() {
@@ -251,8 +275,12 @@ public final class Projection<T> {
     private int storeAttempts = 30;
     private Duration handlerTimeout = Duration.ofMinutes(10);
     private Optional<MetricRegistry> metrics = Optional.empty();
-    private ErasureHandler<? super T> onErased = (notice, transaction) -> warn(notice);
+    private boolean idempotent;
+    private Optional<ErasureHandler<? super T>> onErased = Optional.empty();
     private Optional<Consumer<Event>> onMissing = Optional.empty();
+
+    /** The generation that {@code onErased} was copied from, until it is set again. */
+    private OptionalInt inheritedFrom = OptionalInt.empty();
 
     private Builder(String name, CheckpointStore<T> store) {
       this.name = name;
@@ -276,6 +304,7 @@ public final class Projection<T> {
       builder.storeAttempts = storeAttempts;
       builder.handlerTimeout = handlerTimeout;
       builder.metrics = metrics;
+      builder.idempotent = idempotent;
       builder.onErased = onErased;
       builder.onMissing = onMissing;
       return builder;
@@ -319,6 +348,16 @@ public final class Projection<T> {
     }
 
     /**
+     * Declares that the handler tolerates repeated events. Otherwise a runner on a {@link
+     * JdbcCheckpointStore} warns if the handler uses its connection for none of its first 20
+     * events.
+     */
+    public Builder<T> idempotent() {
+      this.idempotent = true;
+      return this;
+    }
+
+    /**
      * Sets the callback that deletes the projection's copies of erased events, in the checkpoint's
      * transaction. It receives, in log order, the notices of all sources that the filter can match,
      * even for events that were never applied. A parked source's notice is delivered at once, and
@@ -327,7 +366,8 @@ public final class Projection<T> {
      * erased event. Default: log a warning.
      */
     public Builder<T> onErased(ErasureHandler<? super T> onErased) {
-      this.onErased = Objects.requireNonNull(onErased, "onErased");
+      this.onErased = Optional.of(Objects.requireNonNull(onErased, "onErased"));
+      this.inheritedFrom = OptionalInt.empty();
       return this;
     }
 
@@ -340,14 +380,6 @@ public final class Projection<T> {
     public Builder<T> onMissing(Consumer<Event> onMissing) {
       this.onMissing = Optional.of(onMissing);
       return this;
-    }
-
-    private void warn(ErasureNotice notice) {
-      Warnings.warn(
-          LoggerFactory.getLogger(Projection.class),
-          "projection {} has no onErased, and may retain erased data (notice at position {})",
-          name,
-          notice.event().position());
     }
 
     /**
@@ -485,6 +517,10 @@ public final class Projection<T> {
      *     TypedHandlers.Builder#deferUnknownTypes defers unknown types} and the filter lists types
      */
     public Projection<T> build() {
+      if (onErased.isPresent() && inheritedFrom.orElse(generation) != generation) {
+        INHERITED_ERASURE.warn(
+            onErased.get().getClass(), name + "/" + generation, inheritedFrom.getAsInt());
+      }
       return new Projection<>(
           copy(),
           handler.orElseThrow(

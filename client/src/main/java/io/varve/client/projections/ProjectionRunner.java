@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Ownership.</b> An unshared projection belongs to the runner that started last; an earlier
  * runner ends with {@link FencedException}. The partitions of a shared projection ({@link
- * Projection.Builder#partitions}) are spread evenly over the live runners of all processes, and
- * rebalanced when runners join or leave.
+ * Projection.Builder#partitions}) are spread evenly over the live runners that use the same store,
+ * and rebalanced when runners join or leave.
  *
  * <p><b>Threads.</b> Each owned partition has a thread that calls the handler. One more thread
  * coordinates them and completes the futures of {@link #await(long)}, so dependent stages must be
@@ -60,7 +60,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final Thread thread;
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
-  private final UUID logIdentity;
+  private final Head startHead;
+  private volatile RunnerOrigin origin = RunnerOrigin.inThisProcess("");
 
   /** The runner's thread only. */
   private Optional<Leases> leases;
@@ -71,8 +72,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
 
   private ProjectionRunner(
-      VarveClient client, Projection<T> projection, UUID logIdentity, Clock clock) {
-    this.logIdentity = logIdentity;
+      VarveClient client, Projection<T> projection, Head startHead, Clock clock) {
+    this.startHead = startHead;
     this.client = client;
     this.clock = clock;
     this.projection = projection;
@@ -104,8 +105,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection, Clock clock) {
     Head head = client.head();
-    ProjectionRunner<T> runner =
-        new ProjectionRunner<>(client, projection, head.logIdentity(), clock);
+    ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection, head, clock);
     runner.open();
     runner.progress.head(head.position());
     runner.supervisor.registerGauges(new Gauges(projection, projection.name()), runner::metrics);
@@ -118,7 +118,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private Leases newLeases() {
     String id = UUID.randomUUID().toString();
-    return new Leases(new LeaseLog(client, projection, id), projection, id, workers, clock);
+    LeaseLog log = new LeaseLog(client, projection, id, () -> origin, startHead.position());
+    return new Leases(log, projection, id, workers, clock);
   }
 
   private void open() {
@@ -127,8 +128,17 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         projection.generation(),
         projection.partitions(),
         projection.shared(),
-        logIdentity);
+        startHead.logIdentity());
     EventSelection.register(projection);
+    if (projection.shared()) {
+      identifyStore();
+    }
+  }
+
+  private void identifyStore() {
+    origin =
+        RunnerOrigin.inThisProcess(
+            store.identity(projection.name()).map(UUID::toString).orElse(""));
   }
 
   private void reopen() {
@@ -205,12 +215,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   /**
    * Blocks until {@link #await(long)} completes.
    *
-   * @throws DeadlineExceededException if the deadline expires
+   * @throws DeadlineExceededException if the deadline expires; its message says so if the runner
+   *     lacked a database connection
    * @throws ProjectionException if the runner ends first, or the thread is interrupted
    */
   public Applied await(long position, Duration deadline) {
     try {
-      return Waiters.get(clock, await(position), "projection " + projection, position, deadline);
+      return Waiters.get(
+          clock, await(position), "projection " + projection, () -> store, position, deadline);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProjectionException("interrupted while waiting for position " + position, e);
@@ -463,6 +475,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     if (!fenced.isEmpty() && projection.liveGeneration() > projection.generation()) {
       fail(StoreChecks.retired(projection.name(), projection.generation()));
       return;
+    }
+    if (!fenced.isEmpty()) {
+      try {
+        // A database that has lost its identity has given the other runner a new one.
+        identifyStore();
+      } catch (CheckpointStoreException e) {
+        LOG.debug("could not read the identity of the store", e);
+      }
     }
     of.tick();
   }

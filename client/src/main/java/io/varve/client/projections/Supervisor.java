@@ -24,6 +24,7 @@ final class Supervisor {
   final Clock clock;
   final Counters counters = new Counters(Optional.empty());
   final StartupRetries retries = new StartupRetries();
+  final UnusedConnection unusedConnection = new UnusedConnection();
   final CompletableFuture<Void> done = new CompletableFuture<>();
 
   private final Set<Thread> threads = new CopyOnWriteArraySet<>();

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The futures that await a position. Thread-safe; never runs caller code under its lock. */
@@ -79,13 +80,24 @@ final class Waiters {
    * Blocks for a future of {@link #add}, as {@link ProjectionRunner#await(long, Duration)} does.
    */
   static Applied get(
-      Clock clock, CompletableFuture<Applied> future, String what, long position, Duration deadline)
+      Clock clock,
+      CompletableFuture<Applied> future,
+      String what,
+      Supplier<CheckpointStore<?>> store,
+      long position,
+      Duration deadline)
       throws InterruptedException {
     try {
       return clock.get(future, deadline.toNanos());
     } catch (TimeoutException e) {
       throw new DeadlineExceededException(
-          what + " did not reach position " + position + " within " + deadline, e);
+          what
+              + " did not reach position "
+              + position
+              + " within "
+              + deadline
+              + lackOfConnection(store.get(), deadline),
+          e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         cause.addSuppressed(e);
@@ -95,6 +107,17 @@ final class Waiters {
     } finally {
       future.cancel(false);
     }
+  }
+
+  private static String lackOfConnection(CheckpointStore<?> store, Duration deadline) {
+    long millis =
+        store instanceof JdbcCheckpointStore jdbc
+            ? jdbc.connectionWaits().within(deadline).toMillis()
+            : 0;
+    return millis == 0
+        ? ""
+        : ". For %s ms of that, its runner got no database connection: the database is unreachable, or the pool is exhausted, as by callers that hold a connection while they wait"
+            .formatted(millis);
   }
 
   /** Completes the futures that await {@code position} or an earlier one. */

@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,6 +78,42 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
         .isInstanceOf(IllegalStateException.class);
     assertThat(database.number("SELECT SUM(n) FROM noted")).isEqualTo(1);
     assertThat(store.claim(PARTITION, token).position()).isEqualTo(1);
+  }
+
+  @Test
+  void rebuildInPlaceAndResetEmptyTablesWithCheckpoints() throws Exception {
+    database.execute("CREATE TABLE noted (n BIGINT)");
+    JdbcCheckpointStore store = database.store();
+    TransactionalWork<Connection> empty =
+        connection -> Database.run(connection, "DELETE FROM noted");
+    store.rebuildInPlace("q", 1, empty);
+    store.open("q", 1, 1, false, LOG);
+    Optional<UUID> identity = store.identity("q");
+    store.commit(
+        commit(store.claimNext(PARTITION).token(), 0, 1), connection -> note(connection, 1));
+
+    store.rebuildInPlace("q", 1, empty);
+    TransactionalWork<Connection> failing =
+        connection -> {
+          empty.run(connection);
+          throw new IllegalStateException();
+        };
+    assertThatThrownBy(() -> store.rebuildInPlace("q", 2, failing))
+        .isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> store.reset("q", failing)).isInstanceOf(IllegalStateException.class);
+    assertThat(database.number("SELECT COUNT(*) FROM noted")).isOne();
+    assertThat(store.checkpoints("q", 1).get(0).position()).isOne();
+
+    store.rebuildInPlace("q", 2, empty);
+    assertThat(database.number("SELECT COUNT(*) FROM noted")).isZero();
+    assertThat(store.liveGeneration("q")).hasValue(2);
+    assertThatThrownBy(() -> store.open("q", 1, 1, false, LOG)).hasMessageContaining("replaced");
+
+    store.open("q", 2, 1, false, LOG);
+    store.reset("q", empty);
+    store.open("q", 1, 4, true, UUID.randomUUID());
+    assertThat(store.checkpoints("q", 2)).isEmpty();
+    assertThat(database.store().identity("q")).isPresent().isEqualTo(identity);
   }
 
   @Test

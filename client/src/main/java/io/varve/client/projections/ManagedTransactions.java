@@ -1,0 +1,28 @@
+package io.varve.client.projections;
+
+import java.sql.Connection;
+
+/**
+ * The transactions of a framework, such as Spring or Hibernate, for {@link JdbcCheckpointStore#of(
+ * javax.sql.DataSource, ManagedTransactions)}. A handler's writes through that framework then
+ * commit with the checkpoint. Must be thread-safe.
+ */
+public interface ManagedTransactions {
+  /**
+   * Runs the body on this thread, in a new transaction at READ COMMITTED, and passes it that
+   * transaction's connection. Commits if the body returns, and otherwise rolls back. The body may
+   * call this method again, for an independent transaction.
+   *
+   * @throws Exception if the body has thrown, or the transaction cannot begin or commit
+   */
+  void run(TransactionalWork<Connection> body) throws Exception;
+
+  /**
+   * Called in the transaction after each event. Should send buffered writes to the database and
+   * drop cached rows, so that a failure belongs to its event, and no result depends on where a
+   * batch ends.
+   *
+   * @throws Exception if the transaction can no longer commit; it counts as the event's failure
+   */
+  default void afterEvent() throws Exception {}
+}

@@ -1,0 +1,68 @@
+package io.varve.client.projections;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.Event;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+
+/**
+ * The checkpoint store and the process of a runner, which its leases and heartbeats carry as
+ * metadata. Events of runners before 0.8 have neither.
+ *
+ * @param store the store's {@linkplain CheckpointStore#identity identity}; empty if unknown
+ * @param host a hash of the host's name
+ * @param started when the process started, in milliseconds since the epoch
+ */
+record RunnerOrigin(String store, String host, long pid, long started) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final RunnerOrigin UNKNOWN = new RunnerOrigin("", "", 0, 0);
+  private static final RunnerOrigin THIS_PROCESS =
+      new RunnerOrigin(
+          "",
+          Integer.toHexString(
+              ManagementFactory.getRuntimeMXBean().getName().replaceFirst(".*@", "").hashCode()),
+          ProcessHandle.current().pid(),
+          ManagementFactory.getRuntimeMXBean().getStartTime());
+
+  static RunnerOrigin inThisProcess(String store) {
+    return new RunnerOrigin(store, THIS_PROCESS.host, THIS_PROCESS.pid, THIS_PROCESS.started);
+  }
+
+  static RunnerOrigin of(Event event) {
+    try {
+      JsonNode fields = JSON.readTree(event.metadata().toUtf8());
+      return new RunnerOrigin(
+          fields.path("store").asText(),
+          fields.path("host").asText(),
+          fields.path("pid").asLong(),
+          fields.path("started").asLong());
+    } catch (IOException notJson) {
+      return UNKNOWN;
+    }
+  }
+
+  String json() {
+    return JSON.createObjectNode()
+        .put("store", store)
+        .put("host", host)
+        .put("pid", pid)
+        .put("started", started)
+        .toString();
+  }
+
+  boolean mayShareStoreWith(RunnerOrigin other) {
+    return store.isEmpty() || other.store.isEmpty() || store.equals(other.store);
+  }
+
+  /**
+   * Whether this was a process of this host that no longer runs. Containers that share a host name
+   * can mistake each other for one.
+   */
+  boolean hasEnded() {
+    return host.equals(THIS_PROCESS.host)
+        && (pid == THIS_PROCESS.pid
+            ? started != THIS_PROCESS.started
+            : ProcessHandle.of(pid).isEmpty());
+  }
+}
