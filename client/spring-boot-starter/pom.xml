@@ -13,7 +13,7 @@
 
   <artifactId>varve-spring-boot-starter</artifactId>
   <name>Varve: Spring Boot starter</name>
-  <description>A configured client, its health, and warm connections, for Spring Boot 3.5 and 4.</description>
+  <description>A configured client, commands, read models, consumers and health, for Spring Boot 3.5 and 4.</description>
 
   <properties>
     <!-- The integration tier repeats all tests on Spring Boot 3; so does naming a test. -->
@@ -66,6 +66,34 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- Read models need JDBC, and work with JPA. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-data-jpa</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -142,6 +170,9 @@
               <classpathDependencyExcludes>
                 <exclude>org.springframework:*</exclude>
                 <exclude>org.springframework.boot:*</exclude>
+                <exclude>org.springframework.data:*</exclude>
+                <exclude>org.hibernate*:*</exclude>
+                <exclude>jakarta.persistence:*</exclude>
                 <exclude>io.micrometer:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
@@ -160,6 +191,22 @@
                       <artifactId>*</artifactId>
                     </exclusion>
                   </exclusions>
+                </dependency>
+                <dependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-data-jpa</artifactId>
+                  <version>${spring-boot-3.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-logging</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </dependency>
+                <dependency>
+                  <groupId>io.micrometer</groupId>
+                  <artifactId>micrometer-core</artifactId>
+                  <version>${micrometer.version}</version>
                 </dependency>
                 <dependency>
                   <groupId>org.springframework.boot</groupId>

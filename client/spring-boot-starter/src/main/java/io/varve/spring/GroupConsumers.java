@@ -13,10 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -27,10 +30,33 @@ import org.springframework.core.env.Environment;
 /** Runs a consumer for each group that has a {@link GroupHandler}, while the application runs. */
 final class GroupConsumers implements SmartLifecycle, ApplicationListener<ContextRefreshedEvent> {
 
+  private record Running(String group, BackgroundRunner<GroupConsumer> runner) {}
+
+  /** The consumer starts once the check, which may call the cluster, has passed. */
+  private record Consume(GroupConsumer.Builder builder, Runnable check)
+      implements BackgroundRunner.Task<GroupConsumer> {
+    @Override
+    public GroupConsumer start() {
+      check.run();
+      return builder.start();
+    }
+
+    @Override
+    public void attend(GroupConsumer consumer) throws ExecutionException, InterruptedException {
+      consumer.done().get();
+    }
+
+    @Override
+    public void close(GroupConsumer consumer) {
+      consumer.close();
+    }
+  }
+
   private final HandlerBeans handlerBeans;
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
-  private final List<ConsumerRunner> running = new CopyOnWriteArrayList<>();
+  private final List<Running> running = new CopyOnWriteArrayList<>();
+  private final Map<String, GroupMetrics> metrics = new ConcurrentHashMap<>();
   private final Map<String, String> ended = new ConcurrentSkipListMap<>();
 
   GroupConsumers(
@@ -52,7 +78,8 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     ended.clear();
     Map<String, List<HandlerMethod>> handlers =
         handlerBeans.handlers().stream().collect(Collectors.groupingBy(HandlerMethod::group));
-    Map<String, GroupProperties> given = GroupPropertyNames.bind(environment, handlers.keySet());
+    Map<String, GroupProperties> given =
+        NamedProperties.GROUPS.bind(environment, handlers.keySet());
     try {
       handlers.forEach((group, methods) -> start(group, methods, given.get(group)));
     } catch (RuntimeException e) {
@@ -73,9 +100,7 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
               + " has a @GroupHandler, and there are several VarveClient beans: make one @Primary");
     }
     for (Class<?> only : List.of(Delivered.class, ErasureNotice.class)) {
-      if (methods.stream()
-              .filter(handler -> handler.method().getParameterTypes()[0] == only)
-              .count()
+      if (methods.stream().filter(handler -> handler.target().firstParameter() == only).count()
           > 1) {
         throw new IllegalStateException(
             "the group "
@@ -122,22 +147,21 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     if (options.create()) {
       builder.createIfMissing(settings, options.groupStart());
     }
-    methods.forEach(method -> method.addTo(builder));
-    ConsumerRunner runner =
-        new ConsumerRunner(
-            group,
-            builder,
-            () -> {
-              options.checkExisting(groups, group, settings);
-              options.createIfAtHead(groups, group, settings);
-            });
-    runner.start(error -> ended.put(group, error));
-    running.add(runner);
+    GroupMetrics counted = metrics.computeIfAbsent(group, any -> new GroupMetrics());
+    methods.forEach(method -> method.addTo(builder, counted));
+    Runnable check =
+        () -> {
+          options.checkExisting(groups, group, settings);
+          options.createIfAtHead(groups, group, settings);
+        };
+    var runner = new BackgroundRunner<>("consumer of group " + group, new Consume(builder, check));
+    runner.start(error -> ended.put(group, error.toString()));
+    running.add(new Running(group, runner));
   }
 
   /**
    * Prefers the application's beans, which know older generations, to JSON of the handlers'
-   * classes.
+   * classes. Never the starter's codec, whose further types the group would no longer defer.
    */
   private EventCodec codec(List<HandlerMethod> methods) {
     Supplier<EventTypes> ofHandlers =
@@ -146,23 +170,32 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
                 methods.stream()
                     .flatMap(method -> method.eventClass().stream())
                     .toArray(Class<?>[]::new));
-    return beans
-        .getBeanProvider(EventCodec.class)
-        .getIfAvailable(
-            () ->
-                EventCodec.json(
-                    beans.getBeanProvider(EventTypes.class).getIfAvailable(ofHandlers)));
+    return ApplicationEvents.definesCodec(beans)
+        ? beans.getBean(EventCodec.class)
+        : EventCodec.json(beans.getBeanProvider(EventTypes.class).getIfAvailable(ofHandlers));
   }
 
   /** The types that consumers have left to a newer instance, by group. */
   Map<String, Set<String>> deferredTypes() {
     Map<String, Set<String>> types = new TreeMap<>();
-    for (ConsumerRunner runner : running) {
-      runner
-          .deferredTypes()
-          .forEach(type -> types.computeIfAbsent(runner.group(), any -> new TreeSet<>()).add(type));
+    for (String group : metrics.keySet()) {
+      consumers(group)
+          .flatMap(consumer -> consumer.deferredTypes().stream())
+          .forEach(type -> types.computeIfAbsent(group, any -> new TreeSet<>()).add(type));
     }
     return types;
+  }
+
+  /** A group's running consumers, one for each cluster. */
+  Stream<GroupConsumer> consumers(String group) {
+    return running.stream()
+        .filter(one -> one.group.equals(group))
+        .flatMap(one -> one.runner.current().stream());
+  }
+
+  /** The metrics of the groups that have been started. */
+  Map<String, GroupMetrics> metrics() {
+    return Map.copyOf(metrics);
   }
 
   /** The errors of failed consumers, by group. */
@@ -172,7 +205,7 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
 
   @Override
   public void stop() {
-    running.forEach(ConsumerRunner::close);
+    running.forEach(one -> one.runner.close());
     running.clear();
   }
 

@@ -12,11 +12,11 @@ import java.lang.annotation.Target;
  * Marks a bean method as a handler of a consumer group. A group's handlers share one consumer,
  * which runs for the application's lifetime and is configured under {@code varve.groups.NAME}.
  *
- * <p>The method takes an event object or an {@link ErasureNotice}, optionally followed by {@link
- * Delivered}. A method that takes only {@link Delivered} receives all events without another
- * handler. It must return {@code void}: returning acknowledges the event, throwing refuses it.
- * Startup fails if Spring would defer or skip the call, as with {@code @Async}, or if the bean is
- * not a singleton.
+ * <p>The method takes an event class, a sealed type of them, or an {@link ErasureNotice},
+ * optionally followed by {@link Delivered}. A method that takes only {@link Delivered} receives all
+ * events without another handler. It must return {@code void}: returning acknowledges the event,
+ * throwing refuses it. Startup fails if Spring would defer or skip the call, as with
+ * {@code @Async}, or if the bean is not a singleton.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

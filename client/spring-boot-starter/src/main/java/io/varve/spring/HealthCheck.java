@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
@@ -25,12 +26,11 @@ final class HealthCheck {
   private final VarveClient client;
   private final VarveProperties.Health options;
   private final ObjectProvider<GroupConsumers> consumers;
+  private final ObjectProvider<RunningReadModels> readModels;
 
-  HealthCheck(
-      VarveClient client,
-      VarveProperties.Health options,
-      ObjectProvider<GroupConsumers> consumers) {
-    this.consumers = consumers;
+  HealthCheck(VarveClient client, VarveProperties.Health options, BeanFactory beans) {
+    this.consumers = beans.getBeanProvider(GroupConsumers.class);
+    this.readModels = beans.getBeanProvider(RunningReadModels.class);
     this.client = client;
     this.options = options;
   }
@@ -50,7 +50,8 @@ final class HealthCheck {
       // This needs a majority too, and is open to every valid token.
       var unused = await(client.logs().describeAsync(client.logName()));
     }
-    Map<String, Throwable> ended = ProjectionRunner.failures(client);
+    Map<String, Throwable> ended = new TreeMap<>(ProjectionRunner.failures(client));
+    readModels.forEach(all -> ended.putAll(all.failures()));
     report(details, "endedProjections", ended);
     report(details, "failedRebuilds", ProjectionRunner.failedRebuilds(client));
     Map<String, String> endedConsumers =

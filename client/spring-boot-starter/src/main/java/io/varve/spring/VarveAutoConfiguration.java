@@ -1,25 +1,39 @@
 package io.varve.spring;
 
 import io.opentelemetry.api.OpenTelemetry;
+import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregates;
+import io.varve.client.commands.Commands;
+import io.varve.client.serialization.EventCodec;
 import io.varve.client.tracing.OpenTelemetryTracing;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** Creates the application's client from its properties and connects it at startup. */
+/**
+ * Supplies the client, codec and commands, and runs the application's consumers and read models.
+ */
 @AutoConfiguration
 @EnableConfigurationProperties(VarveProperties.class)
 public class VarveAutoConfiguration {
+  /** Their delays add up to about ten seconds. */
+  private static final int COMMAND_ATTEMPTS = 40;
 
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
@@ -51,6 +65,50 @@ public class VarveAutoConfiguration {
   @ConditionalOnSingleCandidate(VarveClient.class)
   VarveWarmUp varveWarmUp(VarveClient client, VarveProperties properties) {
     return new VarveWarmUp(client, properties);
+  }
+
+  /**
+   * Lazy, because an application that never uses it may have classes that contradict each other.
+   */
+  @Bean(ApplicationEvents.CODEC_BEAN)
+  @Lazy
+  @Fallback
+  @ConditionalOnMissingBean
+  EventCodec varveEventCodec(ConfigurableListableBeanFactory beans) {
+    return EventCodec.json(ApplicationEvents.types(beans));
+  }
+
+  @Bean
+  @Lazy
+  @Fallback
+  @ConditionalOnMissingBean
+  @ConditionalOnSingleCandidate(VarveClient.class)
+  Commands varveCommands(
+      VarveClient client,
+      EventCodec codec,
+      ObjectProvider<Aggregates<?>> aggregates,
+      BeanFactory beans) {
+    return Commands.builder(client)
+        .codec(codec)
+        .retry(RetryPolicy.defaults().withMaxAttempts(COMMAND_ATTEMPTS))
+        .aggregates(aggregates.stream().toArray(Aggregates<?>[]::new))
+        .collaboratorsFrom(type -> beans.getBeanProvider(type).getIfAvailable())
+        .build();
+  }
+
+  @Bean
+  RunningReadModels varveReadModels(
+      ConfigurableListableBeanFactory beans, Environment environment) {
+    return new RunningReadModels(beans, environment);
+  }
+
+  @Bean
+  @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+  ApplicationListener<ContextRefreshedEvent> varveMeters(
+      ConfigurableListableBeanFactory beans,
+      RunningReadModels readModels,
+      GroupConsumers consumers) {
+    return new VarveMeters(beans, readModels, consumers);
   }
 
   @Bean

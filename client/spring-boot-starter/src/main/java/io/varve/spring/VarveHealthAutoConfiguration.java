@@ -1,7 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.VarveClient;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -22,8 +22,8 @@ public class VarveHealthAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(name = "varveHealthIndicator")
   HealthIndicator varveHealthIndicator(
-      VarveClient client, VarveProperties properties, ObjectProvider<GroupConsumers> consumers) {
-    return new Indicator(new HealthCheck(client, properties.health(), consumers));
+      VarveClient client, VarveProperties properties, BeanFactory beans) {
+    return new Indicator(new HealthCheck(client, properties.health(), beans));
   }
 
   private static final class Indicator extends AbstractHealthIndicator {

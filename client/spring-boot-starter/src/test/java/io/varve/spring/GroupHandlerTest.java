@@ -27,15 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Tests {@code @GroupHandler} methods in an application connected to a node. */
 @VarveTest
 class GroupHandlerTest {
-  @EnableAutoConfiguration
-  static class Application {}
-
   @EventType("OrderPlaced")
   record OrderPlaced(long total) {}
 
@@ -58,7 +54,7 @@ class GroupHandlerTest {
 
   private static ApplicationContextRunner application(EmbeddedVarve varve, Class<?> handlers) {
     return new ApplicationContextRunner()
-        .withUserConfiguration(Application.class, handlers)
+        .withUserConfiguration(WithoutDatabase.class, handlers)
         .withPropertyValues("varve.target=" + varve.target());
   }
 
@@ -81,10 +77,7 @@ class GroupHandlerTest {
         .run(
             context -> {
               HealthCheck health =
-                  new HealthCheck(
-                      shop,
-                      new VarveProperties.Health(Eventually.TIMEOUT),
-                      context.getBeanProvider(GroupConsumers.class));
+                  new HealthCheck(shop, new VarveProperties.Health(Eventually.TIMEOUT), context);
               Eventually.holds(() -> !health.ask().up());
               assertThat(health.ask().details().get("endedConsumers"))
                   .asString()
@@ -112,10 +105,7 @@ class GroupHandlerTest {
         .run(
             context -> {
               HealthCheck health =
-                  new HealthCheck(
-                      log,
-                      new VarveProperties.Health(Eventually.TIMEOUT),
-                      context.getBeanProvider(GroupConsumers.class));
+                  new HealthCheck(log, new VarveProperties.Health(Eventually.TIMEOUT), context);
               Eventually.holds(() -> health.ask().details().containsKey("deferredTypes"));
               assertThat(health.ask().details())
                   .containsEntry("deferredTypes", Map.of("receipts", Set.of("OrderPaid")));

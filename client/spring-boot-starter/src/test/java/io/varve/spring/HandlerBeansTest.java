@@ -29,7 +29,6 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.annotation.Cacheable;
@@ -48,9 +47,6 @@ import org.springframework.scheduling.annotation.EnableAsync;
 /** A proxied, lazy, scoped or hidden handler bean must either work or fail startup. */
 @VarveTest
 class HandlerBeansTest {
-  @EnableAutoConfiguration
-  static class Application {}
-
   public interface Service {}
 
   public static class Plain implements Service {
@@ -207,7 +203,7 @@ class HandlerBeansTest {
   private static ApplicationContextRunner application(EmbeddedVarve varve, Class<?>... beans) {
     return new ApplicationContextRunner()
         .withUserConfiguration(beans)
-        .withUserConfiguration(Application.class)
+        .withUserConfiguration(WithoutDatabase.class)
         .withPropertyValues("varve.target=" + varve.target());
   }
 
@@ -296,7 +292,7 @@ class HandlerBeansTest {
             new SystemEnvironmentPropertySource("systemEnvironment", variables));
     environment.getPropertySources().addLast(new MapPropertySource("file", file));
     ConfigurationPropertySources.attach(environment);
-    return GroupPropertyNames.bind(environment, Set.of(groups));
+    return NamedProperties.GROUPS.bind(environment, Set.of(groups));
   }
 
   @ParameterizedTest

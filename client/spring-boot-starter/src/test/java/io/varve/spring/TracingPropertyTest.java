@@ -20,15 +20,11 @@ import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 @VarveTest
 class TracingPropertyTest {
-  @EnableAutoConfiguration
-  static class Application {}
-
   @EventType("Ordered")
   record Ordered() {}
 
@@ -57,7 +53,7 @@ class TracingPropertyTest {
 
   private static ApplicationContextRunner application(EmbeddedVarve varve) {
     return new ApplicationContextRunner()
-        .withUserConfiguration(Application.class)
+        .withUserConfiguration(WithoutDatabase.class)
         .withPropertyValues("varve.target=" + varve.target(), "varve.deadline=1m");
   }
 

@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -34,9 +33,6 @@ import org.springframework.context.ApplicationContext;
 /** Tests the starter in an application. Runs once per supported Spring Boot version. */
 @VarveTest
 class VarveStarterTest {
-
-  @EnableAutoConfiguration
-  static class Application {}
 
   /** An application with only the auto-configurations listed in the resource of the same name. */
   @ImportAutoConfiguration
@@ -48,7 +44,7 @@ class VarveStarterTest {
   void configureApplication(EmbeddedVarve varve) {
     application =
         new ApplicationContextRunner()
-            .withUserConfiguration(Application.class)
+            .withUserConfiguration(WithoutDatabase.class)
             .withPropertyValues("varve.target=" + varve.target());
   }
 

@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
@@ -25,76 +24,101 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.env.Environment;
 
 /**
- * Assigns the properties under {@code varve.groups} to groups. Spring's binding of maps cannot do
- * this: an environment variable spells a dash, dot, underscore or capital in a group's name in
- * other ways, and does not show where the name ends.
+ * Assigns properties such as {@code varve.groups.NAME.SETTING} to their owners. Spring's binding of
+ * maps cannot do this: an environment variable spells a dash, dot, underscore or capital in a name
+ * in other ways, and does not show where the name ends.
+ *
+ * @param <P> the record of one owner's settings
  */
-final class GroupPropertyNames {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupProperties.class);
-  private static final ConfigurationPropertyName ROOT =
-      ConfigurationPropertyName.of("varve.groups");
+final class NamedProperties<P> {
+  static final NamedProperties<GroupProperties> GROUPS =
+      new NamedProperties<>(
+          "varve.groups",
+          GroupProperties.class,
+          components("filter.", FilterProperties.class),
+          "groups",
+          "no method has a @GroupHandler for that group");
+
+  static final NamedProperties<ReadModelProperties> READ_MODELS =
+      new NamedProperties<>(
+          "varve.read-models",
+          ReadModelProperties.class,
+          Stream.empty(),
+          "read models",
+          "no @ReadModel has that name");
+
+  private final ConfigurationPropertyName root;
+  private final Class<P> type;
+  private final String kind;
+  private final String noOwner;
 
   /** The settings' names, such as {@code filter.sourceType}, by their uniform spelling. */
-  private static final Map<String, String> SETTINGS =
-      Stream.concat(
-              components("", GroupProperties.class), components("filter.", FilterProperties.class))
-          .collect(Collectors.toMap(GroupPropertyNames::uniform, name -> name));
+  private final Map<String, String> settings;
 
   /** One way to read a property's name. The setting is empty if it is unknown. */
-  private record Reading(String group, boolean exact, String rest, Optional<String> setting) {}
+  private record Reading(String owner, boolean exact, String rest, Optional<String> setting) {}
 
-  private GroupPropertyNames() {}
+  private NamedProperties(
+      String root, Class<P> type, Stream<String> nested, String kind, String noOwner) {
+    this.root = ConfigurationPropertyName.of(root);
+    this.type = type;
+    this.kind = kind;
+    this.noOwner = noOwner;
+    this.settings =
+        Stream.concat(components("", type), nested)
+            .collect(Collectors.toMap(NamedProperties::uniform, name -> name));
+  }
 
   /**
-   * Binds the properties of each group.
+   * Binds the properties of each owner.
    *
-   * @throws IllegalStateException if one belongs to no group or to several, or is an unknown part
+   * @throws IllegalStateException if one belongs to no owner or to several, or is an unknown part
    *     of a filter
    */
-  static Map<String, GroupProperties> bind(Environment environment, Set<String> groups) {
+  Map<String, P> bind(Environment environment, Set<String> owners) {
     Map<String, List<ConfigurationPropertySource>> sources = new HashMap<>();
-    groups.forEach(group -> sources.put(group, new ArrayList<>()));
+    owners.forEach(owner -> sources.put(owner, new ArrayList<>()));
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       if (source instanceof IterableConfigurationPropertySource names) {
         // One source for each of the environment's, to keep their precedence.
-        rename(names, groups).forEach((group, properties) -> sources.get(group).add(properties));
+        rename(names, owners).forEach((owner, properties) -> sources.get(owner).add(properties));
       }
     }
-    Map<String, GroupProperties> bound = new HashMap<>();
+    Map<String, P> bound = new HashMap<>();
     sources.forEach(
-        (group, own) ->
+        (owner, own) ->
             bound.put(
-                group,
+                owner,
                 new Binder(own, new PropertySourcesPlaceholdersResolver(environment))
-                    .bindOrCreate(prefix(group), GroupProperties.class)));
+                    .bindOrCreate(prefix(owner), type)));
     return bound;
   }
 
-  /** Returns a source's properties by group, under their canonical names. */
-  private static Map<String, MapConfigurationPropertySource> rename(
-      IterableConfigurationPropertySource source, Set<String> groups) {
+  /** Returns a source's properties by owner, under their canonical names. */
+  private Map<String, MapConfigurationPropertySource> rename(
+      IterableConfigurationPropertySource source, Set<String> owners) {
     Map<String, MapConfigurationPropertySource> renamed = new HashMap<>();
-    for (ConfigurationPropertyName name : source.filter(ROOT::isAncestorOf)) {
-      Reading reading = read(name, groups);
+    for (ConfigurationPropertyName name : source.filter(root::isAncestorOf)) {
+      Reading reading = read(name, owners);
       ConfigurationProperty property = source.getConfigurationProperty(name);
       if (property != null && reading.setting.isPresent()) {
         renamed
-            .computeIfAbsent(reading.group, any -> new MapConfigurationPropertySource())
-            .put(prefix(reading.group) + "." + reading.setting.get(), property.getValue());
+            .computeIfAbsent(reading.owner, any -> new MapConfigurationPropertySource())
+            .put(prefix(reading.owner) + "." + reading.setting.get(), property.getValue());
       }
     }
     return renamed;
   }
 
-  private static String prefix(String group) {
-    return ROOT + "[" + group + "]";
+  private String prefix(String owner) {
+    return root + "[" + owner + "]";
   }
 
-  private static Reading read(ConfigurationPropertyName name, Set<String> groups) {
+  private Reading read(ConfigurationPropertyName name, Set<String> owners) {
     int end = name.getNumberOfElements();
     boolean indexed = name.isNumericIndex(end - 1);
     List<String> parts =
-        IntStream.range(ROOT.getNumberOfElements(), indexed ? end - 1 : end)
+        IntStream.range(root.getNumberOfElements(), indexed ? end - 1 : end)
             .mapToObj(i -> name.getElement(i, Form.ORIGINAL))
             .toList();
     String index = indexed ? "[" + name.getLastElement(Form.ORIGINAL) + "]" : "";
@@ -103,22 +127,20 @@ final class GroupPropertyNames {
     for (int split = 0; split < parts.size(); split++) {
       String spelled = String.join(".", parts.subList(0, split));
       String rest = uniform(String.join("", parts.subList(split, parts.size())));
-      for (String group : groups) {
-        if (uniform(group).equals(uniform(spelled))) {
+      for (String owner : owners) {
+        if (uniform(owner).equals(uniform(spelled))) {
           readings.add(
               new Reading(
-                  group,
-                  group.equals(spelled),
+                  owner,
+                  owner.equals(spelled),
                   rest,
-                  Optional.ofNullable(SETTINGS.get(rest)).map(setting -> setting + index)));
+                  Optional.ofNullable(settings.get(rest)).map(setting -> setting + index)));
         }
       }
     }
     if (readings.isEmpty()) {
       throw new IllegalStateException(
-          name
-              + " is set, but no method has a @GroupHandler for that group; known groups: "
-              + new TreeSet<>(groups));
+          name + " is set, but " + noOwner + "; known " + kind + ": " + new TreeSet<>(owners));
     }
     List<Reading> known = readings.stream().filter(reading -> reading.setting.isPresent()).toList();
     List<Reading> exact = known.stream().filter(Reading::exact).toList();
@@ -126,8 +148,10 @@ final class GroupPropertyNames {
     if (best.size() > 1) {
       throw new IllegalStateException(
           name
-              + " matches the groups "
-              + best.stream().map(Reading::group).toList()
+              + " matches the "
+              + kind
+              + " "
+              + best.stream().map(Reading::owner).toList()
               + ": spell the name exactly, in a file or in SPRING_APPLICATION_JSON");
     }
     if (best.isEmpty() && readings.get(0).rest.startsWith("filter")) {
@@ -135,7 +159,7 @@ final class GroupPropertyNames {
       throw new IllegalStateException(name + " is not a filter property");
     }
     if (best.isEmpty()) {
-      LOG.warn("Ignoring the unknown property {}", name);
+      LoggerFactory.getLogger(type).warn("Ignoring the unknown property {}", name);
     }
     return best.isEmpty() ? readings.get(0) : best.get(0);
   }

@@ -1,0 +1,23 @@
+package io.varve.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares that a generation of a {@link ReadModel} has tables of its own, and marks the method
+ * that points readers to them, as by replacing a view. The older generation keeps running until the
+ * new one has caught up. The method then runs in the transaction that makes the new one live.
+ *
+ * <p>It takes no parameters, and may be empty. It must be repeatable, because it also runs at the
+ * read model's first start and after each {@link OnReset}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface OnSwitchOver {
+  /** The generation that introduced the tables. A later one rebuilds them in place. */
+  int generation();
+}

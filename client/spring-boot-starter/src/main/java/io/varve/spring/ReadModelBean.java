@@ -1,0 +1,238 @@
+package io.varve.spring;
+
+import io.varve.client.ErasureNotice;
+import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.projections.JdbcCheckpointStore;
+import io.varve.client.projections.Projection;
+import io.varve.client.projections.TypedHandlers;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.text.Warnings;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+
+/** A bean with {@link ReadModel}: its checked methods, and the projection that they define. */
+final class ReadModelBean {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadModel.class);
+
+  final Class<?> type;
+  final ReadModel declared;
+  final PlatformTransactionManager transactionManager;
+
+  private final Object bean;
+  private final ConfigurableListableBeanFactory beans;
+  private final List<BeanMethod> handlers = new ArrayList<>();
+  private final Optional<BeanMethod> onErased;
+  private final Optional<BeanMethod> onReset;
+  private final Optional<BeanMethod> onSwitchOver;
+
+  /** Throws {@link IllegalStateException} if an event could be applied other than once. */
+  ReadModelBean(
+      Object bean, Class<?> type, ReadModel declared, ConfigurableListableBeanFactory beans) {
+    this.bean = bean;
+    this.type = type;
+    this.declared = declared;
+    this.beans = beans;
+    this.transactionManager = findTransactionManager();
+    List<BeanMethod> ofErasures = new ArrayList<>();
+    for (BeanMethod method : methods(On.class)) {
+      (method.firstParameter() == ErasureNotice.class ? ofErasures : handlers).add(method);
+    }
+    if (handlers.isEmpty()) {
+      throw refused("has no @On method for an event");
+    }
+    this.onErased = sole(ofErasures, "@On methods for ErasureNotice");
+    this.onReset = sole(methods(OnReset.class), "@OnReset methods");
+    this.onSwitchOver = sole(methods(OnSwitchOver.class), "@OnSwitchOver methods");
+    if (ownTablesSince() > declared.generation()) {
+      throw refused("has an @OnSwitchOver for a later generation than its own: raise that too");
+    }
+  }
+
+  private PlatformTransactionManager findTransactionManager() {
+    if (!declared.transactionManager().isEmpty()) {
+      return beans.getBean(declared.transactionManager(), PlatformTransactionManager.class);
+    }
+    String[] names =
+        BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+            beans, PlatformTransactionManager.class);
+    if (names.length != 1) {
+      // Even a primary one may not be that of the read model's repositories.
+      throw refused(
+          names.length == 0
+              ? "needs a transaction manager: configure a DataSource"
+              : "must name the transactionManager of its tables' database, one of "
+                  + List.of(names));
+    }
+    return beans.getBean(names[0], PlatformTransactionManager.class);
+  }
+
+  private List<BeanMethod> methods(Class<? extends Annotation> role) {
+    return BeanMethod.annotated(type, role).stream()
+        .map(
+            method -> {
+              checkSignature(method, role);
+              checkTransaction(method, role);
+              return BeanMethod.of(
+                  bean, method, role, "Set the read model's partitions instead", beans);
+            })
+        .toList();
+  }
+
+  private static void checkSignature(Method method, Class<? extends Annotation> role) {
+    Class<?>[] takes = method.getParameterTypes();
+    boolean fits =
+        role == On.class
+            ? (takes.length == 1 || (takes.length == 2 && takes[1] == Event.class))
+                && takes[0] != Event.class
+            : takes.length == 0;
+    if (!fits || method.getReturnType() != void.class) {
+      throw BeanMethod.refused(
+          method,
+          role,
+          "it must return void and take "
+              + (role == On.class
+                  ? "an event's class, a sealed type or ErasureNotice, optionally followed by Event"
+                  : "nothing"));
+    }
+  }
+
+  private void checkTransaction(Method method, Class<? extends Annotation> role) {
+    TransactionAttribute own =
+        new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, type);
+    if (own == null) {
+      return;
+    }
+    String manager = Objects.requireNonNullElse(own.getQualifier(), "");
+    if (Set.of(
+                TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+                TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
+                TransactionDefinition.PROPAGATION_NEVER)
+            .contains(own.getPropagationBehavior())
+        || (beans.containsBean(manager) && !beans.getBean(manager).equals(transactionManager))) {
+      throw BeanMethod.refused(
+          method,
+          role,
+          "its @Transactional would leave the checkpoint's transaction, so that its writes could be repeated: remove that annotation");
+    }
+  }
+
+  private Optional<BeanMethod> sole(List<BeanMethod> methods, String what) {
+    if (methods.size() > 1) {
+      throw refused("has several " + what + ": keep one");
+    }
+    return methods.stream().findFirst();
+  }
+
+  IllegalStateException refused(String why) {
+    return new IllegalStateException(
+        "the read model '" + declared.name() + "' (" + type.getName() + ") " + why);
+  }
+
+  /** The generation of the {@link OnSwitchOver} method; 0 if there is none. */
+  int ownTablesSince() {
+    return BeanMethod.annotated(type, OnSwitchOver.class).stream()
+        .map(method -> AnnotatedElementUtils.findMergedAnnotation(method, OnSwitchOver.class))
+        .mapToInt(OnSwitchOver::generation)
+        .max()
+        .orElse(0);
+  }
+
+  boolean canReset() {
+    return onReset.isPresent();
+  }
+
+  /** Empties the tables, as far as the bean can, and points readers to them. */
+  void reset() throws Exception {
+    if (onReset.isPresent()) {
+      onReset.get().call();
+    }
+    switchOver();
+  }
+
+  void switchOver() throws Exception {
+    if (onSwitchOver.isPresent()) {
+      onSwitchOver.get().call();
+    }
+  }
+
+  Projection<Connection> projection(JdbcCheckpointStore store, ReadModelProperties options) {
+    try {
+      Projection.Builder<Connection> builder =
+          Projection.builder(declared.name(), store)
+              .generation(generation(options))
+              .partitions(declared.partitions())
+              .filter(new Filter(List.of(), Optional.of(List.of()), List.of(declared.sources())))
+              .handler(typedHandlers())
+              .onErased((notice, unused) -> erase(notice))
+              .lease(options.lease())
+              .batchEvents(options.batchEvents())
+              .handlerTimeout(options.handlerTimeout());
+      if (declared.skipExpired()) {
+        builder.onMissing(
+            gap ->
+                LOG.info(
+                    "Read model {} skips expired events up to position {}",
+                    declared.name(),
+                    gap.position()));
+      }
+      return builder.build();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalStateException(refused("is invalid: " + e.getMessage()).getMessage(), e);
+    }
+  }
+
+  private int generation(ReadModelProperties options) {
+    if (options.generation() == null) {
+      return declared.generation();
+    }
+    // Otherwise a release that raises the annotation's generation to that number would not rebuild.
+    if (options.generation() <= declared.generation()) {
+      throw refused(
+          "has the generation %s, and its property only %s: remove the property, and give the class a generation that has not run yet"
+              .formatted(declared.generation(), options.generation()));
+    }
+    return options.generation();
+  }
+
+  private TypedHandlers<Connection> typedHandlers() {
+    EventCodec codec = beans.getBean(EventCodec.class);
+    EventTypes types = codec.types().ignoring(declared.ignoredTypes());
+    for (BeanMethod handler : handlers) {
+      types = types.with(handler.firstParameter());
+    }
+    var typed = TypedHandlers.<Connection>builder(codec.withTypes(types)).deferUnknownTypes();
+    for (BeanMethod handler : handlers) {
+      typed.on(handler.firstParameter(), (event, recorded) -> handler.call(event, recorded));
+    }
+    return typed.build();
+  }
+
+  private void erase(ErasureNotice notice) throws Exception {
+    if (onErased.isPresent()) {
+      onErased.get().call(notice, notice.event());
+    } else {
+      Warnings.warn(
+          LOG,
+          "Read model {} may retain erased data (notice at position {}): add an @On method for ErasureNotice, and rebuild it",
+          declared.name(),
+          notice.event().position());
+    }
+  }
+}

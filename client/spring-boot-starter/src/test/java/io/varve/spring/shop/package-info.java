@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.spring.shop;
+
+import org.jspecify.annotations.NullMarked;
