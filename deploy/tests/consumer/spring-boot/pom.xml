@@ -46,7 +46,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <artifactId>spring-boot-starter-data-jpa</artifactId>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
@@ -98,6 +98,17 @@
             </goals>
             <configuration>
               <silent>true</silent>
+            </configuration>
+          </execution>
+          <!-- Surefire fetches the launcher of the project's JUnit only when it runs a test. -->
+          <execution>
+            <id>launcher</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>get</goal>
+            </goals>
+            <configuration>
+              <artifact>org.junit.platform:junit-platform-launcher:${junit-jupiter.version}</artifact>
             </configuration>
           </execution>
         </executions>

@@ -29,11 +29,9 @@ class TestingYourCodeDocTest {
 
   @Test
   void pageShowsExactlyTheseSnippets() throws IOException {
-    Path example = Path.of("../../docs/examples/spring-boot");
     SnippetPage.assertShows(
         Path.of("../../docs/testing-your-code.md"),
-        Path.of("src/test/java/io/varve/testkit/docs/TestingYourCodeDocTest.java"),
-        example.resolve("src/test/java/io/varve/example/orders/OrdersApplicationTest.java"));
+        Path.of("src/test/java/io/varve/testkit/docs/TestingYourCodeDocTest.java"));
   }
 
   record AccountId(String value) implements EventSourceId {}

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows {@code docs/java-service.md} outside the checkout, with only the Varve artifacts that the
- * page's first command installs. One offline Maven run builds both projects.
+ * Follows {@code docs/java-service.md} and the Spring Boot guide outside the checkout, with only
+ * the Varve artifacts that the former's first command installs. One offline Maven run builds all
+ * projects.
  */
 @Tag("system")
 class JavaServicePageTest extends WithInstalledArtifacts {
@@ -28,7 +29,8 @@ class JavaServicePageTest extends WithInstalledArtifacts {
 
   @Test
   void documentedProjectsBuildOutsideCheckout() throws Exception {
-    String page = Files.readString(SERVICE_PAGE);
+    String page =
+        Files.readString(SERVICE_PAGE) + Files.readString(ROOT.resolve("docs/spring-boot.md"));
     Path projects = directory.resolve("projects");
     copy(EXAMPLE, projects.resolve("spring-boot"));
     for (Matcher file = FILE.matcher(page); file.find(); ) {
@@ -36,6 +38,10 @@ class JavaServicePageTest extends WithInstalledArtifacts {
       Files.createDirectories(written.getParent());
       Files.writeString(written, file.group(2));
     }
+    // Modules of one build need different names.
+    Files.writeString(
+        projects.resolve("accounts/pom.xml"),
+        Files.readString(EXAMPLE.resolve("pom.xml")).replace(">orders<", ">guide<"));
     Files.writeString(
         projects.resolve("pom.xml"),
         """
@@ -48,6 +54,7 @@ class JavaServicePageTest extends WithInstalledArtifacts {
           <modules>
             <module>plain</module>
             <module>spring-boot</module>
+            <module>accounts</module>
           </modules>
         </project>
         """);
@@ -61,6 +68,11 @@ class JavaServicePageTest extends WithInstalledArtifacts {
     runOffline(projects, snippet("service-test").strip());
 
     assertThat(projects.resolve("plain/target/surefire-reports/com.example.AccountsTest.txt"))
+        .content()
+        .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    assertThat(
+            projects.resolve(
+                "accounts/target/surefire-reports/com.example.accounts.AccountsApplicationTest.txt"))
         .content()
         .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     assertThat(projects.resolve("spring-boot/target/test-classes/io/varve/example/orders"))
@@ -80,7 +92,7 @@ class JavaServicePageTest extends WithInstalledArtifacts {
   private void runOffline(Path projects, String command) throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(Arrays.asList(command.split(" ", -1)));
     words.addAll(List.of("-B", "-o"));
-    words.addAll(List.of("-Dtest=AccountsTest", "-Dsurefire.failIfNoSpecifiedTests=false"));
+    words.addAll(List.of("-Dtest=Accounts*Test", "-Dsurefire.failIfNoSpecifiedTests=false"));
     Pom root = Pom.in(ROOT);
     for (String plugin : List.of("resources", "compiler", "surefire")) {
       String name = "maven-" + plugin + "-plugin";

@@ -2,7 +2,8 @@ package io.varve.example.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.projections.ProjectionRunner;
+import io.varve.example.orders.billing.InvoiceTable;
+import io.varve.spring.ReadModels;
 import io.varve.testkit.AwaitGroup;
 import io.varve.testkit.EmbeddedVarve;
 import java.io.IOException;
@@ -26,10 +27,11 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** The whole service, over HTTP, against a node in this process. */
-@SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
+@SpringBootTest(
+    webEnvironment = WebEnvironment.RANDOM_PORT,
+    properties = "varve.read-models.invoices.await-timeout=1m")
 class OrdersApplicationTest {
 
-  // snippet: spring
   private static final EmbeddedVarve VARVE = EmbeddedVarve.start();
 
   /** Before Spring makes its beans. */
@@ -39,8 +41,6 @@ class OrdersApplicationTest {
     // After the context has closed, so that projections can release their leases.
     SpringApplication.getShutdownHandlers().add(VARVE::close);
   }
-
-  // end
 
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -99,14 +99,14 @@ class OrdersApplicationTest {
   }
 
   @Test
-  void billsANewSubscription(@Autowired ProjectionRunner<?> invoices) throws Exception {
+  void billsANewSubscription(@Autowired ReadModels readModels) throws Exception {
     String ada = "{\"email\": \"ada@example.com\", \"cents\": 900}";
     assertThat(put("/subscriptions/s-1", ada).statusCode()).isEqualTo(201);
     assertThat(put("/subscriptions/s-2", ada).statusCode()).isEqualTo(409);
     assertThat(put("/subscriptions/s-2", "{\"cents\": 900}").statusCode()).isEqualTo(400);
 
     AwaitGroup.done(VARVE.client(), "billing");
-    invoices.await(VARVE.client().head().position(), Duration.ofMinutes(1));
+    readModels.await(InvoiceTable.class, VARVE.client().head().position());
     assertThat(get("/subscriptions/s-1/invoices").body())
         .isEqualTo("[{\"number\":1,\"cents\":900}]");
   }

@@ -14,15 +14,16 @@ import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventSourceId;
-import io.varve.client.commands.EventType;
 import io.varve.client.groups.Delivered;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.example.disputes.PaymentDisputed;
 import io.varve.example.orders.OrdersApplication;
 import io.varve.example.orders.StockEvent;
 import io.varve.example.orders.billing.BillingEvent.Invoiced;
 import io.varve.spring.GroupHandler;
+import io.varve.spring.ReadModels;
 import io.varve.testing.Eventually;
 import io.varve.testing.databases.PostgresServer;
 import io.varve.testkit.AwaitGroup;
@@ -50,7 +51,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.HttpStatus;
 
@@ -64,16 +64,12 @@ class ServiceLifeTest {
           Rule.under("$projection/").withMaxCount(1_000),
           Rule.under("_varve/timers/").withMaxAge(Duration.ofDays(30)));
 
-  @EventType("PaymentDisputed")
-  record PaymentDisputed() {}
-
   /** What the next release adds: a type, whose handler ends the subscription. */
   record SecondRelease(Commands commands) {
     static final EventCodec CODEC =
         EventCodec.json(EventTypes.of(StockEvent.class, BillingEvent.class, PaymentDisputed.class));
 
     @Bean
-    @Primary
     static EventCodec secondCodec() {
       return CODEC;
     }
@@ -176,7 +172,7 @@ class ServiceLifeTest {
   private void rebuild() {
     awaitHousekeeping();
     // Only a rebuild can bring these rows back.
-    api().sql().update("DELETE FROM invoice_1");
+    api().table().deleteAllInBatch();
     startInstance(2, SecondRelease.class);
     instances.removeFirst().close();
   }
@@ -229,7 +225,8 @@ class ServiceLifeTest {
 
   private void assertBilled() {
     AwaitGroup.done(log, "billing");
-    ProjectionRunner<?> invoices = instances.getLast().getBean(ProjectionRunner.class);
+    ProjectionRunner<?> invoices =
+        instances.getLast().getBean(ReadModels.class).runner(InvoiceTable.class);
     assertThat(invoices.await(log.head().position(), Eventually.TIMEOUT).parked()).isEmpty();
     monthsOwed.forEach(
         (id, months) ->
@@ -281,10 +278,13 @@ class ServiceLifeTest {
                 (GenericApplicationContext context) ->
                     context.registerBean(
                         "testClock", Clock.class, node::clock, bean -> bean.setPrimary(true)))
+            .properties(
+                tableGeneration > 1
+                    ? Map.of("varve.read-models.invoices.generation", tableGeneration)
+                    : Map.of())
             .run(
                 "--varve.target=" + node.target(),
                 "--varve.log=" + log.logName(),
-                "--invoices.generation=" + tableGeneration,
                 "--spring.datasource.url=" + databaseUrl,
                 "--spring.main.banner-mode=off"));
   }

@@ -7,8 +7,6 @@ import io.varve.example.orders.billing.BillingEvent.Invoiced;
 import java.util.List;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
-import org.springframework.jdbc.core.DataClassRowMapper;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -18,7 +16,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Subscriptions over HTTP. */
 @RestController
-record BillingController(Commands commands, JdbcTemplate sql) {
+record BillingController(Commands commands, Invoices table) {
   record SignUp(String email, long cents) {
     SignUp {
       if (email == null || !email.contains("@") || cents < 1) {
@@ -44,9 +42,8 @@ record BillingController(Commands commands, JdbcTemplate sql) {
 
   @GetMapping("/subscriptions/{id}/invoices")
   List<Invoiced> invoices(@PathVariable String id) {
-    return sql.query(
-        "SELECT number, cents FROM invoice WHERE source = ? ORDER BY version",
-        new DataClassRowMapper<>(Invoiced.class),
-        Subscription.PREFIX + id);
+    return table.findBySourceOrderByVersion(Subscription.PREFIX + id).stream()
+        .map(invoice -> new Invoiced(invoice.number, invoice.cents))
+        .toList();
   }
 }

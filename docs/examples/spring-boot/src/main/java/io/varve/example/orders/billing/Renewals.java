@@ -3,10 +3,7 @@ package io.varve.example.orders.billing;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.groups.Delivered;
-import io.varve.example.orders.billing.BillingEvent.Cancelled;
-import io.varve.example.orders.billing.BillingEvent.Invoiced;
 import io.varve.example.orders.billing.BillingEvent.RenewalDue;
-import io.varve.example.orders.billing.BillingEvent.Subscribed;
 import io.varve.spring.GroupHandler;
 import org.springframework.stereotype.Component;
 
@@ -18,13 +15,6 @@ record Renewals(Commands commands) {
     delivered.execute(commands, new Renew(EventSourceId.of(delivered.event().source())));
   }
 
-  // The group warns of a known type without a handler, in case one was forgotten.
   @GroupHandler("billing")
-  void ignore(Subscribed event) {}
-
-  @GroupHandler("billing")
-  void ignore(Invoiced event) {}
-
-  @GroupHandler("billing")
-  void ignore(Cancelled event) {}
+  void ignore(BillingEvent other) {}
 }
