@@ -208,7 +208,7 @@ final class ReadModelRunner {
         .map(ProjectionRunner::metrics);
   }
 
-  /** Why it could not start or switch over. The runner's own failures are listed by its client. */
+  /** Why it has failed, unless a newer generation has replaced it. */
   Optional<Throwable> failure() {
     return Optional.ofNullable(run).map(now -> now.failure);
   }
@@ -238,6 +238,10 @@ final class ReadModelRunner {
         runner.done().get();
       } catch (ExecutionException ended) {
         ready.completeExceptionally(ended.getCause());
+        // A deployment ends the older generation, whose instances stay healthy.
+        if (liveGeneration() <= projection.generation()) {
+          throw ended;
+        }
       }
     }
 
@@ -262,6 +266,7 @@ final class ReadModelRunner {
       } catch (UnavailableException
           | OverloadedException
           | DeadlineExceededException
+          | CheckpointStoreException
           | TimeoutException e) {
         LOG.warn("Read model {} cannot catch up yet, retrying: {}", projection, e.toString());
         return false;

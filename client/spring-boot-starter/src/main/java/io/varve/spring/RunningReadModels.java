@@ -131,7 +131,7 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
         .toList();
   }
 
-  /** The errors of the read models that could not start or switch over, by name. */
+  /** The errors of the read models that have failed, by name. */
   Map<String, Throwable> failures() {
     Map<String, Throwable> failures = new TreeMap<>();
     all().forEach(one -> one.failure().ifPresent(why -> failures.put(one.projection.name(), why)));

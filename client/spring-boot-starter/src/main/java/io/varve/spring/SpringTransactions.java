@@ -86,7 +86,7 @@ public final class SpringTransactions {
           }
 
           @Override
-          public void afterEvent() {
+          public void flush() {
             if (Objects.requireNonNull(current.get()).isRollbackOnly()) {
               throw new UnexpectedRollbackException(
                   "the handler has caught an exception that marked its transaction as rollback-only: rethrow it, or avoid it");

@@ -105,10 +105,8 @@ public class VarveAutoConfiguration {
   @Bean
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   ApplicationListener<ContextRefreshedEvent> varveMeters(
-      ConfigurableListableBeanFactory beans,
-      RunningReadModels readModels,
-      GroupConsumers consumers) {
-    return new VarveMeters(beans, readModels, consumers);
+      ConfigurableListableBeanFactory beans, GroupConsumers consumers) {
+    return new VarveMeters(beans, consumers);
   }
 
   @Bean

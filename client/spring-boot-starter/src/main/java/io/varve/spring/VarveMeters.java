@@ -37,15 +37,10 @@ final class VarveMeters implements ApplicationListener<ContextRefreshedEvent> {
           "lag", ProjectionMetrics::lag);
 
   private final ConfigurableListableBeanFactory beans;
-  private final RunningReadModels readModels;
   private final GroupConsumers consumers;
 
-  VarveMeters(
-      ConfigurableListableBeanFactory beans,
-      RunningReadModels readModels,
-      GroupConsumers consumers) {
+  VarveMeters(ConfigurableListableBeanFactory beans, GroupConsumers consumers) {
     this.beans = beans;
-    this.readModels = readModels;
     this.consumers = consumers;
   }
 
@@ -56,12 +51,14 @@ final class VarveMeters implements ApplicationListener<ContextRefreshedEvent> {
   }
 
   private void register(MeterRegistry registry) {
-    for (ReadModelRunner model : readModels.all()) {
-      register(registry, model.projection.name(), model, ReadModelRunner::metrics);
-    }
     for (String name : beans.getSingletonNames()) {
       Object bean = beans.getSingleton(name);
-      if (bean instanceof ProjectionRunner<?> runner) {
+      if (bean instanceof RunningReadModels models) {
+        models
+            .all()
+            .forEach(
+                one -> register(registry, one.projection.name(), one, ReadModelRunner::metrics));
+      } else if (bean instanceof ProjectionRunner<?> runner) {
         register(registry, runner.projection().name(), runner, one -> Optional.of(one.metrics()));
       } else if (bean instanceof LogsRunner<?> runner) {
         register(registry, name, runner, one -> Optional.of(one.metrics()));

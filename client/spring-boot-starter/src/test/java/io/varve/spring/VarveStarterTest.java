@@ -1,5 +1,6 @@
 package io.varve.spring;
 
+import static io.varve.spring.HealthText.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Filter;
@@ -28,7 +29,6 @@ import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
 
 /** Tests the starter in an application. Runs once per supported Spring Boot version. */
 @VarveTest
@@ -218,16 +218,5 @@ class VarveStarterTest {
                 assertThat(context)
                     .getFailure()
                     .hasStackTraceContaining("the Varve cluster is not available"));
-  }
-
-  /** Returns the health as text, because the Spring Boot versions share no health type. */
-  private static String health(ApplicationContext context) {
-    Object indicator = context.getBean("varveHealthIndicator");
-    try {
-      Object health = indicator.getClass().getMethod("health").invoke(indicator);
-      return String.valueOf(health);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError(indicator.getClass() + " has no health()", e);
-    }
   }
 }

@@ -71,11 +71,11 @@ final class GuardedConnection implements InvocationHandler {
     return of(transaction).filter(guard -> !guard.used).isPresent();
   }
 
-  /** Calls {@link ManagedTransactions#afterEvent} if a transaction is managed. */
-  static void afterEvent(Object transaction) throws Exception {
+  /** Calls {@link ManagedTransactions#flush} if a transaction is managed. */
+  static void flush(Object transaction) throws Exception {
     Optional<ManagedTransactions> managed = of(transaction).flatMap(guard -> guard.managed);
     if (managed.isPresent()) {
-      managed.get().afterEvent();
+      managed.get().flush();
     }
   }
 

@@ -81,7 +81,7 @@ final class HandlerCalls<T> {
           .run(
               () -> {
                 projection.apply(event, transaction);
-                GuardedConnection.afterEvent(transaction);
+                GuardedConnection.flush(transaction);
               });
       unusedConnection.record(projection, event, transaction);
     } catch (Throwable thrown) {

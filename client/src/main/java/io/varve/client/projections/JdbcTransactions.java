@@ -112,10 +112,15 @@ final class JdbcTransactions {
    */
   boolean lendForDdl(Connection connection, TransactionalWork<? super Connection> work)
       throws Exception {
+    TransactionalWork<Connection> flushed =
+        lent -> {
+          work.run(lent);
+          GuardedConnection.flush(lent);
+        };
     if (!connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
-      return lend(connection, work);
+      return lend(connection, flushed);
     }
-    lend(connection, unused -> runOnSecondConnection(work));
+    lend(connection, unused -> runOnSecondConnection(flushed));
     return false;
   }
 

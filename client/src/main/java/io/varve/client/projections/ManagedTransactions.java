@@ -18,11 +18,12 @@ public interface ManagedTransactions {
   void run(TransactionalWork<Connection> body) throws Exception;
 
   /**
-   * Called in the transaction after each event. Should send buffered writes to the database and
-   * drop cached rows, so that a failure belongs to its event, and no result depends on where a
-   * batch ends.
+   * Called in the transaction after each event, and after other work. Should send buffered writes
+   * to the database and drop cached rows, so that a failure belongs to its event, and no result
+   * depends on where a batch ends.
    *
-   * @throws Exception if the transaction can no longer commit; it counts as the event's failure
+   * @throws Exception if the transaction can no longer commit; it counts as a failure of the event
+   *     or work
    */
-  default void afterEvent() throws Exception {}
+  default void flush() throws Exception {}
 }

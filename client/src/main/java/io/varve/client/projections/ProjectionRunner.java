@@ -61,7 +61,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
   private final Head startHead;
-  private volatile RunnerOrigin origin = RunnerOrigin.inThisProcess("");
+  private volatile String storeIdentity = "";
 
   /** The runner's thread only. */
   private Optional<Leases> leases;
@@ -118,7 +118,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private Leases newLeases() {
     String id = UUID.randomUUID().toString();
-    LeaseLog log = new LeaseLog(client, projection, id, () -> origin, startHead.position());
+    LeaseLog log =
+        new LeaseLog(
+            client,
+            projection,
+            id,
+            () -> RunnerOrigin.inThisProcess(storeIdentity),
+            startHead.position());
     return new Leases(log, projection, id, workers, clock);
   }
 
@@ -136,9 +142,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private void identifyStore() {
-    origin =
-        RunnerOrigin.inThisProcess(
-            store.identity(projection.name()).map(UUID::toString).orElse(""));
+    storeIdentity = store.identity(projection.name()).map(UUID::toString).orElse("");
   }
 
   private void reopen() {

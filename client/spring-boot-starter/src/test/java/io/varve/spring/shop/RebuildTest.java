@@ -1,10 +1,10 @@
 package io.varve.spring.shop;
 
+import static io.varve.spring.HealthText.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Event;
-import io.varve.client.VarveClient;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.spring.On;
 import io.varve.spring.OnSwitchOver;
@@ -69,12 +69,27 @@ class RebuildTest extends ShopTest {
                         assertThat(ended).failsWithin(Eventually.TIMEOUT);
                         assertThat(rows(context, "customer")).containsExactly("ada  3");
                       });
-              assertThat(ProjectionRunner.failures(old.getBean(VarveClient.class))).isEmpty();
+              assertThat(health(old)).startsWith("UP");
             });
     jdbc(JdbcTotals.class)
         .run(
             context ->
                 assertThat(context).getFailure().hasStackTraceContaining("was replaced by 2"));
+  }
+
+  @Test
+  void healthIsDownWhenDatabaseLosesTheRebuild() {
+    jdbc(JdbcTotals.class)
+        .withPropertyValues(SECOND)
+        .run(
+            context -> {
+              JdbcTemplate sql = context.getBean(JdbcTemplate.class);
+              sql.update("UPDATE varve_projection SET live_generation = 1");
+              sql.update("DELETE FROM varve_checkpoint");
+              sell("ada", 1);
+              Eventually.holds(() -> health(context).startsWith("DOWN"));
+              assertThat(health(context)).contains("endedProjections={totals=");
+            });
   }
 
   @Test
