@@ -68,7 +68,7 @@ final class BackgroundRunner<R> implements AutoCloseable {
       return;
     }
     synchronized (this) {
-      if (closed.getCount() > 0) {
+      if (!isClosed()) {
         started.complete(running);
         return;
       }
@@ -86,13 +86,13 @@ final class BackgroundRunner<R> implements AutoCloseable {
       }
       task.attend(started.join());
     } catch (ExecutionException logged) {
-      if (closed.getCount() > 0) {
+      if (!isClosed()) {
         onFailure.accept(Objects.requireNonNullElse(logged.getCause(), logged));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
-      if (closed.getCount() > 0) {
+      if (!isClosed()) {
         LOG.error("The {} has failed: {}", name, e.toString());
         onFailure.accept(e);
       }
@@ -108,6 +108,10 @@ final class BackgroundRunner<R> implements AutoCloseable {
   Optional<R> await(Duration timeout) {
     return Optional.ofNullable(
         started.copy().completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS).join());
+  }
+
+  boolean isClosed() {
+    return closed.getCount() == 0;
   }
 
   @Override

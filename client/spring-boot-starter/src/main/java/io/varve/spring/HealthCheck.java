@@ -54,6 +54,10 @@ final class HealthCheck {
     readModels.forEach(all -> ended.putAll(all.failures()));
     report(details, "endedProjections", ended);
     report(details, "failedRebuilds", ProjectionRunner.failedRebuilds(client));
+    readModels.stream()
+        .map(RunningReadModels::parkedSources)
+        .filter(parked -> !parked.isEmpty())
+        .forEach(parked -> details.put("parkedSources", parked));
     Map<String, String> endedConsumers =
         consumers.stream().findFirst().map(GroupConsumers::ended).orElse(Map.of());
     if (!endedConsumers.isEmpty()) {

@@ -8,11 +8,12 @@ import java.lang.annotation.Target;
 
 /**
  * Declares that a generation of a {@link ReadModel} has tables of its own, and marks the method
- * that points readers to them, as by replacing a view. The older generation keeps running until the
- * new one has caught up. The method then runs in the transaction that makes the new one live.
+ * that points the readers' views to them. The older generation keeps running until the new one has
+ * caught up. The method then runs in the transaction that makes the new one live, and ends the
+ * older one.
  *
- * <p>It takes no parameters, and may be empty. It must be repeatable, because it also runs at the
- * read model's first start and after each {@link OnReset}.
+ * <p>It takes no parameters. It must be repeatable, because it also runs at the read model's first
+ * start and after each {@link OnReset}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

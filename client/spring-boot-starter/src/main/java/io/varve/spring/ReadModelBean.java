@@ -176,7 +176,7 @@ final class ReadModelBean {
     try {
       Projection.Builder<Connection> builder =
           Projection.builder(declared.name(), store)
-              .generation(generation(options))
+              .generation(declared.generation())
               .partitions(declared.partitions())
               .filter(new Filter(List.of(), Optional.of(List.of()), List.of(declared.sources())))
               .handler(typedHandlers())
@@ -196,19 +196,6 @@ final class ReadModelBean {
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(refused("is invalid: " + e.getMessage()).getMessage(), e);
     }
-  }
-
-  private int generation(ReadModelProperties options) {
-    if (options.generation() == null) {
-      return declared.generation();
-    }
-    // Otherwise a release that raises the annotation's generation to that number would not rebuild.
-    if (options.generation() <= declared.generation()) {
-      throw refused(
-          "has the generation %s, and its property only %s: remove the property, and give the class a generation that has not run yet"
-              .formatted(declared.generation(), options.generation()));
-    }
-    return options.generation();
   }
 
   private TypedHandlers<Connection> typedHandlers() {

@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import java.time.Duration;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -9,7 +10,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled whether it runs in this instance
  * @param log its log; null = the client's
- * @param generation replaces the annotation's lower one, as after a restore
+ * @param rebuildForLog the identity of a log for which checkpoints of another log are discarded
  * @param waitAtStartup whether startup waits until it has caught up and is live
  * @param resetAtStartup whether every start empties its tables and checkpoint
  * @param awaitTimeout the timeout of {@link ReadModels#await}
@@ -17,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record ReadModelProperties(
     @DefaultValue("true") boolean enabled,
     @Nullable String log,
-    @Nullable Integer generation,
+    @Nullable UUID rebuildForLog,
     @DefaultValue("true") boolean waitAtStartup,
     @DefaultValue("false") boolean resetAtStartup,
     @DefaultValue("10s") Duration awaitTimeout,

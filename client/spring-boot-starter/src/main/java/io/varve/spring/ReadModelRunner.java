@@ -1,42 +1,25 @@
 package io.varve.spring;
 
-import io.varve.client.DeadlineExceededException;
-import io.varve.client.OverloadedException;
-import io.varve.client.UnavailableException;
+import io.varve.client.EventsGoneException;
 import io.varve.client.VarveClient;
-import io.varve.client.projections.Checkpoint;
 import io.varve.client.projections.CheckpointStoreException;
 import io.varve.client.projections.JdbcCheckpointStore;
-import io.varve.client.projections.ParkedAction;
-import io.varve.client.projections.ParkedSource;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.projections.ReplacedLogException;
 import io.varve.client.text.Warnings;
 import java.sql.Connection;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one read model: prepares its generation, starts it, and makes it live. Thread-safe. */
+/** Runs one read model, and empties its tables when that is due. Thread-safe. */
 final class ReadModelRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ReadModel.class);
-
-  /** Startup stops waiting for a live generation that has not advanced for this long. */
-  private static final Duration STALL = Duration.ofSeconds(10);
-
-  /** The old generation is paused for at most this long. */
-  private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
-
-  private static final long RETRY_MILLIS = 500;
 
   final ReadModelBean bean;
   final Projection<Connection> projection;
@@ -46,7 +29,9 @@ final class ReadModelRunner {
 
   private final JdbcCheckpointStore store;
   private boolean hasStarted;
-  private volatile @Nullable Run run;
+
+  /** Null while it is stopped, or waits to rebuild in place. */
+  private volatile @Nullable ReadModelRun run;
 
   ReadModelRunner(ReadModelBean bean, VarveClient client, ReadModelProperties options) {
     this.bean = bean;
@@ -58,81 +43,116 @@ final class ReadModelRunner {
     this.projection = bean.projection(store, options);
   }
 
-  /** Starts the runner, in the background if the cluster is unavailable. */
-  synchronized void start() {
-    createMissingTables();
-    if (!hasStarted) {
-      resetIfDue();
-      hasStarted = true;
-    }
-    prepareGeneration();
-    Run next = new Run();
-    next.background.start(next::failed);
-    run = next;
-  }
-
-  /** Only if they are missing, since the application may lack the privilege. */
-  private void createMissingTables() {
-    try {
-      int unused = liveGeneration();
-    } catch (CheckpointStoreException missing) {
-      store.createTables();
-    }
-  }
-
-  private int liveGeneration() {
-    return store.liveGeneration(projection.name()).orElse(0);
-  }
-
-  private void resetIfDue() {
-    if (options.resetAtStartup() || (transactions.hasRecreatedSchema() && bean.canReset())) {
-      requireResettable();
-      emptyAll();
-    } else if (transactions.hasRecreatedSchema() && liveGeneration() > 0) {
-      Warnings.warn(
-          LOG,
-          "Hibernate has recreated its tables (ddl-auto), but the read model {} continues from its checkpoint, so its entities lack the earlier events: add an @OnReset method, which makes it start over",
-          projection.name());
-    }
-  }
-
-  private void requireResettable() {
-    if (!bean.canReset()) {
-      throw bean.refused("cannot be reset without an @OnReset method, which empties its tables");
-    }
-  }
-
-  private void emptyAll() {
-    unchecked(() -> store.reset(projection.name(), unused -> bean.reset()));
-  }
-
-  /** Empties the tables for a new generation, unless it has its own. */
-  private void prepareGeneration() {
-    int live = liveGeneration();
+  /** Starts the runner, or checks a rebuild in place. An older generation is left running. */
+  synchronized void prepare() {
+    int live = createMissingTables();
     int generation = projection.generation();
-    if (live >= generation) {
-      return;
-    }
-    // An unreachable cluster must not leave readers with empty tables.
-    if (live > 0) {
+    boolean isFirst = !hasStarted;
+    hasStarted = true;
+    if (live == 0) {
+      emptying(() -> store.rebuildInPlace(projection.name(), generation, unused -> bean.reset()));
+    } else if (isFirst && isResetDue()) {
+      empty();
+    } else if (live < generation && bean.ownTablesSince() == generation) {
+      // Without the cluster, the application would start on empty tables.
       var unused = client.head();
-      if (bean.ownTablesSince() == generation) {
-        return;
-      }
+    } else if (live < generation) {
       if (!bean.canReset()) {
         throw bean.refused(
             "would apply every event again to the tables of generation %s. Add an @OnReset method that empties them, or give generation %s its own tables and an @OnSwitchOver(generation = %2$s) method"
                 .formatted(live, generation));
       }
+      checkReplay();
+      return;
     }
-    unchecked(() -> store.rebuildInPlace(projection.name(), generation, unused -> bean.reset()));
+    start();
+  }
+
+  /** Ends the older generation, if any, now or as soon as this one has caught up. */
+  synchronized void goLive() {
+    if (run == null) {
+      emptying(
+          () ->
+              store.rebuildInPlace(
+                  projection.name(), projection.generation(), unused -> bean.reset()));
+      start();
+    }
+    running().allowSwitchOver();
+  }
+
+  /** Blocks startup until the runner, if it has started, has got as far as it may. */
+  void awaitStartup() {
+    if (options.waitAtStartup()) {
+      Optional.ofNullable(run).ifPresent(ReadModelRun::awaitStartup);
+    }
+  }
+
+  /** Returns the live generation. The application may lack the privilege to create tables. */
+  private int createMissingTables() {
+    try {
+      return store.liveGeneration(projection.name()).orElse(0);
+    } catch (CheckpointStoreException missing) {
+      return store.createTables().liveGeneration(projection.name()).orElse(0);
+    }
+  }
+
+  private boolean isResetDue() {
+    if (transactions.hasRecreatedSchema() && !bean.canReset()) {
+      Warnings.warn(
+          LOG,
+          "Hibernate has recreated its tables (ddl-auto), but the read model {} continues from its checkpoint, so its entities lack the earlier events: add an @OnReset method, which makes it start over",
+          projection.name());
+    }
+    return options.resetAtStartup() || (transactions.hasRecreatedSchema() && bean.canReset());
+  }
+
+  private void start() {
+    ReadModelRun next = new ReadModelRun(bean, client, projection, this::startRunner);
+    next.begin();
+    run = next;
+  }
+
+  private ProjectionRunner<Connection> startRunner() {
+    try {
+      return ProjectionRunner.start(client, projection);
+    } catch (ReplacedLogException e) {
+      UUID identity = client.head().logIdentity();
+      if (!identity.equals(options.rebuildForLog())) {
+        throw new ProjectionException(
+            "the read model '%s' was built from another log. If its log was restored or replaced, empty and rebuild its tables with varve.read-models.%1$s.rebuild-for-log=%s"
+                .formatted(projection.name(), identity),
+            e);
+      }
+      empty();
+      return ProjectionRunner.start(client, projection);
+    }
+  }
+
+  /** The tables may hold the only trace of expired events. */
+  private void checkReplay() {
+    try {
+      ProjectionRunner.checkReplay(client, projection);
+    } catch (EventsGoneException e) {
+      throw new ProjectionException(
+          "the read model '%s' was not emptied, because some of its events may have expired. To rebuild it without them, set skipExpired"
+              .formatted(projection.name()),
+          e);
+    }
+  }
+
+  private void empty() {
+    if (!bean.canReset()) {
+      throw bean.refused("cannot be reset without an @OnReset method, which empties its tables");
+    }
+    checkReplay();
+    emptying(() -> store.reset(projection.name(), projection.generation(), unused -> bean.reset()));
   }
 
   private interface Work {
     void run() throws Exception;
   }
 
-  private void unchecked(Work work) {
+  private void emptying(Work work) {
     try {
       work.run();
     } catch (Exception e) {
@@ -140,176 +160,30 @@ final class ReadModelRunner {
     }
   }
 
-  /** Blocks startup while the read model catches up, and throws if it fails meanwhile. */
-  void awaitStartup() {
-    Run started = running();
-    if (!options.waitAtStartup() || started.background.current().isEmpty()) {
-      return;
-    }
-    for (long before = position(); !started.isReady(); ) {
-      long now = position();
-      if (now <= before && liveGeneration() >= projection.generation()) {
-        LOG.warn(
-            "Read model {} is not advancing from position {}; startup continues", projection, now);
-        return;
-      }
-      LOG.info("Startup waits for the read model {}, at position {}", projection, now);
-      before = now;
-    }
-  }
-
-  /** The average over the partitions of all instances. */
-  private long position() {
-    return store.checkpoints(projection.name(), projection.generation()).stream()
-            .mapToLong(Checkpoint::position)
-            .sum()
-        / projection.partitions();
-  }
-
   synchronized void reset() {
-    requireResettable();
-    running().background.close();
-    try {
-      emptyAll();
-    } finally {
-      start();
-    }
+    ReadModelRun before = running();
+    empty();
+    // It would notice only within five seconds, and confirm waits until then.
+    before.stop();
+    start();
+    goLive();
     awaitStartup();
   }
 
   synchronized void stop() {
-    Optional.ofNullable(run).ifPresent(last -> last.background.close());
+    Optional.ofNullable(run).ifPresent(ReadModelRun::stop);
     run = null;
   }
 
-  private Run running() {
-    return Optional.ofNullable(run).orElseThrow(() -> bean.refused("has been stopped"));
+  ReadModelRun running() {
+    return current().orElseThrow(() -> bean.refused("is not running"));
   }
 
-  /** Returns the projection's runner, once it has reached the cluster. */
-  ProjectionRunner<Connection> runner() {
-    Run started = running();
-    return started
-        .background
-        .await(started.failure == null ? options.awaitTimeout() : Duration.ZERO)
-        .orElseThrow(
-            () ->
-                started.failure != null
-                    ? new ProjectionException(
-                        "the read model " + projection + " could not start: " + started.failure,
-                        started.failure)
-                    : new UnavailableException(
-                        "the read model " + projection + " has not reached the cluster yet", null));
+  Optional<ReadModelRun> current() {
+    return Optional.ofNullable(run);
   }
 
   Optional<ProjectionMetrics> metrics() {
-    return Optional.ofNullable(run)
-        .flatMap(now -> now.background.current())
-        .map(ProjectionRunner::metrics);
-  }
-
-  /** Why it has failed, unless a newer generation has replaced it. */
-  Optional<Throwable> failure() {
-    return Optional.ofNullable(run).map(now -> now.failure);
-  }
-
-  /** One start of the read model, until it is stopped. */
-  private final class Run implements BackgroundRunner.Task<ProjectionRunner<Connection>> {
-    final BackgroundRunner<ProjectionRunner<Connection>> background =
-        new BackgroundRunner<>("read model " + projection.name(), this);
-
-    /** Completes when the generation has caught up and is live. */
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
-
-    volatile @Nullable Throwable failure;
-
-    @Override
-    public ProjectionRunner<Connection> start() {
-      return ProjectionRunner.start(client, projection);
-    }
-
-    @Override
-    public void attend(ProjectionRunner<Connection> runner) throws Exception {
-      try {
-        while (!catchUp(runner)) {
-          Thread.sleep(RETRY_MILLIS);
-        }
-        ready.complete(null);
-        runner.done().get();
-      } catch (ExecutionException ended) {
-        ready.completeExceptionally(ended.getCause());
-        // A deployment ends the older generation, whose instances stay healthy.
-        if (liveGeneration() <= projection.generation()) {
-          throw ended;
-        }
-      }
-    }
-
-    /** Returns whether the generation has reached the head and is live. */
-    private boolean catchUp(ProjectionRunner<Connection> runner) throws Exception {
-      if (runner.done().isDone()) {
-        runner.done().get();
-        return true;
-      }
-      try {
-        var unused = runner.await(client.head().position()).get();
-        if (!runner.isLive()) {
-          List<ParkedSource> parked = runner.parked();
-          if (!parked.isEmpty()) {
-            reportIfSettled(parked);
-            return false;
-          }
-          runner.switchOver(SWITCH_TIMEOUT, connection -> bean.switchOver());
-          LOG.info("Read model {} is live", projection);
-        }
-        return true;
-      } catch (UnavailableException
-          | OverloadedException
-          | DeadlineExceededException
-          | CheckpointStoreException
-          | TimeoutException e) {
-        LOG.warn("Read model {} cannot catch up yet, retrying: {}", projection, e.toString());
-        return false;
-      }
-    }
-
-    /** A starting runner retries the sources that an earlier release has parked. */
-    private void reportIfSettled(List<ParkedSource> parked) {
-      if (!ready.isDone() && parked.stream().allMatch(one -> one.action() == ParkedAction.NONE)) {
-        String why =
-            "the rebuild %s cannot go live while it has parked sources (%s), such as '%s' for %s"
-                .formatted(
-                    projection, parked.size(), parked.get(0).source(), parked.get(0).error());
-        LOG.warn("{}", why);
-        ready.completeExceptionally(new ProjectionException(why));
-      }
-    }
-
-    void failed(Throwable why) {
-      failure = why;
-      ready.completeExceptionally(why);
-    }
-
-    /** Waits for at most {@link #STALL}. */
-    boolean isReady() {
-      try {
-        ready.get(STALL.toNanos(), TimeUnit.NANOSECONDS);
-        return true;
-      } catch (TimeoutException stillBehind) {
-        return false;
-      } catch (ExecutionException e) {
-        throw new ProjectionException(
-            "the read model " + projection + " has failed: " + e.getCause(), e.getCause());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new ProjectionException(
-            "interrupted while the read model " + projection + " catches up", e);
-      }
-    }
-
-    @Override
-    public void close(ProjectionRunner<Connection> runner) {
-      runner.close();
-    }
+    return current().flatMap(ReadModelRun::metrics);
   }
 }

@@ -52,6 +52,8 @@ public interface ReadModels {
    * development and tests: readers see incomplete tables meanwhile.
    *
    * @throws IllegalStateException if it has no {@link OnReset} method
+   * @throws ProjectionException if events have expired, or a newer generation is live; nothing has
+   *     changed
    */
   void reset(Class<?> readModel);
 }

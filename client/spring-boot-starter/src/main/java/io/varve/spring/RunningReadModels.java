@@ -4,6 +4,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.projections.Applied;
 import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.text.WarningPerClass;
 import java.util.LinkedHashMap;
@@ -55,7 +56,10 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
       runners = create();
     }
     try {
-      all().forEach(ReadModelRunner::start);
+      // A release that one read model refuses must not have replaced another's older generation.
+      all().forEach(ReadModelRunner::prepare);
+      all().forEach(ReadModelRunner::awaitStartup);
+      all().forEach(ReadModelRunner::goLive);
       all().forEach(ReadModelRunner::awaitStartup);
       running = true;
     } catch (RuntimeException e) {
@@ -134,8 +138,25 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
   /** The errors of the read models that have failed, by name. */
   Map<String, Throwable> failures() {
     Map<String, Throwable> failures = new TreeMap<>();
-    all().forEach(one -> one.failure().ifPresent(why -> failures.put(one.projection.name(), why)));
+    all()
+        .forEach(
+            one ->
+                one.current()
+                    .flatMap(ReadModelRun::failure)
+                    .ifPresent(why -> failures.put(one.projection.name(), why)));
     return failures;
+  }
+
+  /** The number of parked sources in this instance's partitions, by read model; never 0. */
+  Map<String, Integer> parkedSources() {
+    Map<String, Integer> parked = new TreeMap<>();
+    for (ReadModelRunner one : all()) {
+      one.metrics()
+          .map(ProjectionMetrics::parkedSources)
+          .filter(count -> count > 0)
+          .ifPresent(count -> parked.put(one.projection.name(), count));
+    }
+    return parked;
   }
 
   @Override
@@ -194,7 +215,7 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
         .transactions
         .releaseBeforeWaiting()
         .ifPresent(problem -> holding.warn(caller(), problem));
-    return runner.runner().await(position, runner.options.awaitTimeout());
+    return runner.running().await(position, runner.options.awaitTimeout());
   }
 
   private static Class<?> caller() {
@@ -210,7 +231,8 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
 
   @Override
   public ProjectionRunner<?> runner(Class<?> readModel) {
-    return find(readModel).runner();
+    ReadModelRunner runner = find(readModel);
+    return runner.running().runner(runner.options.awaitTimeout());
   }
 
   @Override

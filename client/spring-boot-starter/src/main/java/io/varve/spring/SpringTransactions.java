@@ -127,10 +127,9 @@ public final class SpringTransactions {
    * @return what it still holds, and the remedy
    */
   Optional<String> releaseBeforeWaiting() {
-    if (TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.hasResource(dataSource)) {
+    if (TransactionSynchronizationManager.hasResource(dataSource)) {
       return Optional.of(
-          "inside a transaction. That holds a database connection, so under load the read model gets none, and the waits time out. The transaction may also keep reading older rows. Wait outside @Transactional");
+          "inside a transaction or @Transactional method. That holds a database connection, so under load the read model gets none, and the waits time out. The transaction may also keep reading older rows. Wait outside @Transactional");
     }
     return jpa.flatMap(JpaSessions::releaseOpenSession);
   }

@@ -234,31 +234,29 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
 
   /**
    * Makes a generation live with empty checkpoints, to rebuild a projection in the same tables.
-   * Call it before starting that generation's runner; it does nothing if that generation or a newer
-   * one is live. The runners of older generations end. Readers see incomplete tables until the
-   * runner has caught up, which {@link #switchOver} avoids.
+   * Call it before starting that generation's runner; it does nothing if the generation is live.
+   * The runners of older generations end. Readers see incomplete tables until the runner has caught
+   * up, which {@link #switchOver} avoids. To keep the tables if events have expired, first call
+   * {@link ProjectionRunner#checkReplay}.
    *
-   * @param empty empties the projection's tables, in the same transaction
+   * @param empty empties the generation's tables, in the same transaction
+   * @throws ProjectionException if a newer generation is live
    * @throws Exception any exception from that work, unchanged; the checkpoints are then kept
    */
   public void rebuildInPlace(
       String projection, int generation, TransactionalWork<? super Connection> empty)
       throws Exception {
-    new JdbcReset(transactions, projection, empty)
-        .raiseTo(ProjectionPartition.requireGeneration(generation));
+    new JdbcReset(transactions, projection, generation, empty).unlessLive();
   }
 
   /**
-   * Deletes a projection's checkpoints and parked sources, of all generations, as in development.
-   * Its next runner starts at the first event, and may declare anything. Runners that are still
-   * running start over within five seconds.
-   *
-   * @param empty empties the projection's tables, in the same transaction
-   * @throws Exception any exception from that work, unchanged; the checkpoints are then kept
+   * Like {@link #rebuildInPlace}, but also if the generation is live, as in development. Its next
+   * runner may declare another filter, partitions or log. Runners that are still running start over
+   * within five seconds.
    */
-  public void reset(String projection, TransactionalWork<? super Connection> empty)
+  public void reset(String projection, int generation, TransactionalWork<? super Connection> empty)
       throws Exception {
-    new JdbcReset(transactions, projection, empty).forget();
+    new JdbcReset(transactions, projection, generation, empty).always();
   }
 
   @Override

@@ -3,20 +3,24 @@ package io.varve.client.projections;
 import static io.varve.client.internal.JdbcStatements.update;
 
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
+import java.util.OptionalInt;
 
-/** Deletes a projection's checkpoints, in one transaction with the work that empties its tables. */
+/** Makes a generation live without checkpoints, in one transaction with emptying its tables. */
 record JdbcReset(
-    JdbcTransactions transactions, String projection, TransactionalWork<? super Connection> empty) {
+    JdbcTransactions transactions,
+    String projection,
+    int generation,
+    TransactionalWork<? super Connection> empty) {
   JdbcReset {
     ProjectionPartition.requireName(projection);
+    ProjectionPartition.requireGeneration(generation);
   }
 
   /** See {@link JdbcCheckpointStore#rebuildInPlace}. */
-  void raiseTo(int generation) throws Exception {
+  void unlessLive() throws Exception {
     try {
-      transactions.runWithWork(connection -> raise(connection, generation));
+      transactions.runWithWork(connection -> reset(connection, false));
     } catch (CheckpointStoreException e) {
       // Another instance may have been first to insert the projection's row.
       if (transactions.run(connection -> JdbcGenerations.live(connection, projection)).orElse(0)
@@ -26,47 +30,40 @@ record JdbcReset(
     }
   }
 
-  private boolean raise(Connection connection, int generation) throws Exception {
-    if (JdbcGenerations.lockLive(connection, projection).isEmpty()) {
+  /** See {@link JdbcCheckpointStore#reset}. */
+  void always() throws Exception {
+    transactions.runWithWork(connection -> reset(connection, true));
+  }
+
+  private boolean reset(Connection connection, boolean evenIfLive) throws Exception {
+    OptionalInt live = JdbcGenerations.lockLive(connection, projection);
+    StoreChecks.notRetired(projection, generation, live.orElse(0));
+    if (live.isEmpty()) {
       JdbcGenerations.insert(connection, projection, generation);
-    } else if (update(
-            connection,
-            "UPDATE varve_projection SET live_generation = ? WHERE projection = ? AND live_generation < ?",
-            generation,
-            projection,
-            generation)
-        == 0) {
+    } else if (live.getAsInt() < generation || evenIfLive) {
+      update(
+          connection,
+          "UPDATE varve_projection SET live_generation = ? WHERE projection = ?",
+          generation,
+          projection);
+    } else {
       return false;
     }
-    clear(connection, generation);
-    return true;
-  }
-
-  /** See {@link JdbcCheckpointStore#reset}. */
-  void forget() throws Exception {
-    transactions.runWithWork(
-        connection -> {
-          update(connection, "DELETE FROM varve_projection WHERE projection = ?", projection);
-          clear(connection, 0);
-          return true;
-        });
-  }
-
-  private void clear(Connection connection, int live) throws Exception {
-    deleteGenerations(connection);
-    if (transactions.lendForDdl(connection, empty)) {
-      JdbcTransactions.requireNotRolledBack(
-          JdbcGenerations.live(connection, projection).orElse(0) == live);
-    }
-  }
-
-  /** The checkpoints go first, because their locks wait for the handlers that are running. */
-  private void deleteGenerations(Connection connection) throws SQLException {
+    // The checkpoints go first, because their locks wait for the handlers that are running. A later
+    // generation keeps its own, since its tables are not emptied.
     for (String table : List.of("varve_checkpoint", "varve_parked", "varve_generation")) {
       update(
           connection,
-          "DELETE FROM " + table + " WHERE projection = ? AND generation > 0",
-          projection);
+          "DELETE FROM " + table + " WHERE projection = ? AND generation BETWEEN 1 AND ?",
+          projection,
+          generation);
     }
+    if (transactions.lendForDdl(connection, empty)) {
+      JdbcTransactions.requireNotRolledBack(
+          JdbcGenerations.live(connection, projection).orElse(0) == generation
+              && JdbcCheckpoints.read(connection, JdbcTables.OF_GENERATION, projection, generation)
+                  .isEmpty());
+    }
+    return true;
   }
 }

@@ -8,7 +8,7 @@ record Layout(int partitions, boolean shared, UUID logIdentity) {
   void require(Layout declared, String projection, int generation) {
     String which = "generation " + generation + " of projection '" + projection + "'";
     if (!logIdentity.equals(declared.logIdentity)) {
-      throw new ProjectionException(
+      throw new ReplacedLogException(
           "%s has positions of log %s, but the cluster now holds log %s (it was restored or replaced): rebuild as a new generation. If this runner reads another tenant's log, give each log its own projection name"
               .formatted(which, logIdentity, declared.logIdentity));
     }

@@ -210,6 +210,10 @@ public final class Projection<T> {
     return settings.lease;
   }
 
+  boolean allowsGaps() {
+    return settings.onMissing.isPresent();
+  }
+
   boolean isIdempotent() {
     return settings.idempotent;
   }

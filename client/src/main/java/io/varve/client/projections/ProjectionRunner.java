@@ -1,8 +1,11 @@
 package io.varve.client.projections;
 
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.ExitWarning;
@@ -114,6 +117,23 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     ExitWarning.until(runner.supervisor.done, "the projection " + projection);
     projection.checkFilter(client, runner.supervisor.done);
     return runner;
+  }
+
+  /**
+   * Checks that a rebuild could read all of a projection's events. Unless the projection has {@link
+   * Projection.Builder#onMissing}, this reads them once, without calling the handler.
+   *
+   * @throws io.varve.client.EventsGoneException if some may have expired
+   */
+  public static void checkReplay(VarveClient client, Projection<?> projection) {
+    if (projection.allowsGaps()) {
+      return;
+    }
+    ReadOptions.Builder options = ReadOptions.builder().tellMissing();
+    projection.subscriptionFilter().ifPresent(options::filter);
+    try (EventStream events = client.read(options.build())) {
+      events.stream().filter(Event::isMissing).findFirst().ifPresent(projection::missing);
+    }
   }
 
   private Leases newLeases() {

@@ -5,6 +5,9 @@ final class UnknownGenerationException extends ProjectionException {
   private static final long serialVersionUID = 1L;
 
   UnknownGenerationException(String what) {
-    super("the store does not know " + what + ": open it first");
+    super(
+        "the store has no checkpoint for "
+            + what
+            + ": it was reset, replaced or lost, or you must open it first");
   }
 }

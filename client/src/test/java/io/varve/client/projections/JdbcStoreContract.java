@@ -100,7 +100,8 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
         };
     assertThatThrownBy(() -> store.rebuildInPlace("q", 2, failing))
         .isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> store.reset("q", failing)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> store.reset("q", 1, failing))
+        .isInstanceOf(IllegalStateException.class);
     assertThat(database.number("SELECT COUNT(*) FROM noted")).isOne();
     assertThat(store.checkpoints("q", 1).get(0).position()).isOne();
 
@@ -110,9 +111,13 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
     assertThatThrownBy(() -> store.open("q", 1, 1, false, LOG)).hasMessageContaining("replaced");
 
     store.open("q", 2, 1, false, LOG);
-    store.reset("q", empty);
-    store.open("q", 1, 4, true, UUID.randomUUID());
-    assertThat(store.checkpoints("q", 2)).isEmpty();
+    store.open("q", 3, 1, false, LOG);
+    assertThatThrownBy(() -> store.reset("q", 1, empty)).hasMessageContaining("replaced");
+    assertThatThrownBy(() -> store.open("q", 2, 1, false, UUID.randomUUID()))
+        .isInstanceOf(ReplacedLogException.class);
+    store.reset("q", 2, empty);
+    store.open("q", 2, 4, true, UUID.randomUUID());
+    assertThat(store.checkpoints("q", 3)).as("a rebuild in other tables").hasSize(1);
     assertThat(database.store().identity("q")).isPresent().isEqualTo(identity);
   }
 

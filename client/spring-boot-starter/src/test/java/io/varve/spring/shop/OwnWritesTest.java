@@ -22,8 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -73,8 +76,13 @@ class OwnWritesTest extends ShopTest {
     }
   }
 
-  @Test
-  void firstWaitInsideTransactionWarns() {
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        TransactionDefinition.PROPAGATION_REQUIRED,
+        TransactionDefinition.PROPAGATION_NOT_SUPPORTED
+      })
+  void firstWaitInsideTransactionWarns(int propagation) {
     jdbc(JdbcTotals.class)
         .withPropertyValues(longAwaitTimeout())
         .run(
@@ -83,11 +91,15 @@ class OwnWritesTest extends ShopTest {
               try (LogCapture logged = LogCapture.ofCurrentThread()) {
                 readModels.await(JdbcTotals.class, sell("ada", 1));
                 assertThat(logged.lines(ReadModels.class)).isEmpty();
+                // Even without a transaction, the scope keeps the connection of its first query.
+                TransactionTemplate scope = context.getBean(TransactionTemplate.class);
+                scope.setPropagationBehavior(propagation);
                 for (int i = 0; i < 2; i++) {
-                  context
-                      .getBean(TransactionTemplate.class)
-                      .executeWithoutResult(
-                          status -> readModels.await(JdbcTotals.class, sell("ada", 1)));
+                  scope.executeWithoutResult(
+                      status -> {
+                        assertThat(rows(context, "customer")).hasSize(1);
+                        readModels.await(JdbcTotals.class, sell("ada", 1));
+                      });
                 }
                 assertThat(logged.lines(ReadModels.class))
                     .singleElement()

@@ -11,6 +11,7 @@ import io.varve.spring.OnSwitchOver;
 import io.varve.spring.ReadModel;
 import io.varve.spring.ReadModels;
 import io.varve.testing.Eventually;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -19,7 +20,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** New generations and resets of read models. */
 @Tag("integration")
 class RebuildTest extends ShopTest {
-  private static final String SECOND = "varve.read-models.totals.generation=2";
+  @ReadModel(name = "totals", sources = "customer/", generation = 2)
+  static class Second extends JdbcTotals {
+    Second(JdbcTemplate sql) {
+      super(sql);
+    }
+  }
 
   @ReadModel(name = "totals", sources = "customer/")
   record WithoutReset(JdbcTemplate sql) {
@@ -51,23 +57,31 @@ class RebuildTest extends ShopTest {
   }
 
   @Test
-  void newGenerationRebuildsInPlaceAndEndsTheOldOne() {
+  void newGenerationRebuildsInPlaceAndOldInstanceWaitsForIt() {
     sell("ada", 1);
     jdbc(JdbcTotals.class)
+        .withPropertyValues(longAwaitTimeout())
         .run(
             old -> {
               catchUp(old, JdbcTotals.class);
               old.getBean(JdbcTemplate.class).update("UPDATE customer SET cents = 99");
-              var ended = old.getBean(ReadModels.class).runner(JdbcTotals.class).done();
+              ReadModels outdated = old.getBean(ReadModels.class);
 
-              jdbc(JdbcTotals.class)
-                  .withPropertyValues(SECOND)
+              jdbc(Second.class)
                   .run(
                       context -> {
-                        sell("ada", 2);
-                        catchUp(context, JdbcTotals.class);
-                        assertThat(ended).failsWithin(Eventually.TIMEOUT);
-                        assertThat(rows(context, "customer")).containsExactly("ada  3");
+                        outdated.await(JdbcTotals.class, sell("ada", 2));
+                        assertThat(rows(old, "customer")).containsExactly("ada  3");
+                        assertThat(outdated.runner(JdbcTotals.class).done())
+                            .failsWithin(Eventually.TIMEOUT);
+                        assertThatThrownBy(() -> outdated.reset(JdbcTotals.class))
+                            .hasMessageContaining("was replaced by 2");
+
+                        sell("bad", -1);
+                        catchUp(context, Second.class);
+                        assertThat(health(context))
+                            .startsWith("UP")
+                            .contains("parkedSources={totals=1}");
                       });
               assertThat(health(old)).startsWith("UP");
             });
@@ -77,10 +91,52 @@ class RebuildTest extends ShopTest {
                 assertThat(context).getFailure().hasStackTraceContaining("was replaced by 2"));
   }
 
+  @ReadModel(name = "wider", sources = "customer/")
+  static class Narrow {
+    @On
+    void any(SaleEvent event) {}
+  }
+
+  @ReadModel(
+      name = "wider",
+      sources = {"customer/", "guest/"})
+  static class Widened extends Narrow {}
+
+  @Test
+  void refusedReleaseLeavesOlderGenerationAndItsTable() {
+    sell("ada", 1);
+    sell("ada", 2);
+    jdbc(JdbcTotals.class, Narrow.class)
+        .run(
+            old -> {
+              catchUp(old, JdbcTotals.class);
+              for (Class<?> rebuild : List.of(Second.class, Doubled.class)) {
+                jdbc(rebuild, Widened.class)
+                    .run(
+                        context ->
+                            assertThat(context)
+                                .getFailure()
+                                .hasStackTraceContaining("has run with the filter"));
+              }
+              log.rules().trim("customer/ada", 1);
+              jdbc(Second.class)
+                  .run(
+                      context ->
+                          assertThat(context)
+                              .getFailure()
+                              .hasStackTraceContaining("was not emptied"));
+              assertThatThrownBy(() -> old.getBean(ReadModels.class).reset(JdbcTotals.class))
+                  .hasMessageContaining("was not emptied");
+
+              sell("ada", 4);
+              catchUp(old, JdbcTotals.class);
+              assertThat(rows(old, "customer")).containsExactly("ada  7");
+            });
+  }
+
   @Test
   void healthIsDownWhenDatabaseLosesTheRebuild() {
-    jdbc(JdbcTotals.class)
-        .withPropertyValues(SECOND)
+    jdbc(Second.class)
         .run(
             context -> {
               JdbcTemplate sql = context.getBean(JdbcTemplate.class);
@@ -125,6 +181,8 @@ class RebuildTest extends ShopTest {
                 assertThat(context)
                     .getFailure()
                     .hasStackTraceContaining("parked sources (1), such as 'customer/rich'"));
+    // The abandoned generation's table keeps its rows, and so must keep its checkpoint.
+    jdbc(JdbcTotals.class).run(old -> old.getBean(ReadModels.class).reset(JdbcTotals.class));
     jdbc(Doubled.class)
         .withPropertyValues("varve.read-models.totals.wait-at-startup=false")
         .run(
@@ -137,6 +195,15 @@ class RebuildTest extends ShopTest {
             });
   }
 
+  @ReadModel(name = "totals", sources = "customer/", generation = 3)
+  static class RaisedAgain {
+    @On
+    void sold(SaleEvent.Sold sold) {}
+
+    @OnSwitchOver(generation = 2)
+    void replaceView() {}
+  }
+
   @Test
   void generationThatWouldReuseFilledTablesIsRefused() {
     jdbc(WithoutReset.class)
@@ -145,25 +212,12 @@ class RebuildTest extends ShopTest {
                 assertThatThrownBy(
                         () -> context.getBean(ReadModels.class).reset(WithoutReset.class))
                     .hasMessageContaining("@OnReset"));
-    jdbc(WithoutReset.class)
-        .withPropertyValues(SECOND)
+    jdbc(RaisedAgain.class)
         .run(
             context ->
                 assertThat(context)
                     .getFailure()
                     .hasStackTraceContaining("would apply every event again"));
-    jdbc(Doubled.class)
-        .withPropertyValues("varve.read-models.totals.generation=3")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("would apply every event again"));
-    jdbc(Doubled.class)
-        .withPropertyValues(SECOND)
-        .run(
-            context ->
-                assertThat(context).getFailure().hasStackTraceContaining("remove the property"));
   }
 
   @Test
@@ -182,9 +236,16 @@ class RebuildTest extends ShopTest {
     log.logs().create("next-" + name);
     ApplicationContextRunner onOtherLog =
         jdbc(JdbcTotals.class).withPropertyValues("varve.read-models.totals.log=next-" + name);
-    onOtherLog.run(
-        context ->
-            assertThat(context).getFailure().hasStackTraceContaining("has positions of log"));
+    String remedy =
+        "varve.read-models.totals.rebuild-for-log=" + log.log("next-" + name).head().logIdentity();
+    onOtherLog.run(context -> assertThat(context).getFailure().hasStackTraceContaining(remedy));
+    ApplicationContextRunner rebuilding = onOtherLog.withPropertyValues(remedy);
+    rebuilding.run(
+        context -> {
+          assertThat(rows(context, "customer")).isEmpty();
+          context.getBean(JdbcTemplate.class).update("INSERT INTO customer VALUES ('kept', '', 0)");
+        });
+    rebuilding.run(context -> assertThat(rows(context, "customer")).hasSize(1));
     onOtherLog
         .withPropertyValues("varve.read-models.totals.reset-at-startup=true")
         .run(context -> assertThat(rows(context, "customer")).isEmpty());

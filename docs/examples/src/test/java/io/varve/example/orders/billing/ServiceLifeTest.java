@@ -114,7 +114,7 @@ class ServiceLifeTest {
     node.client().logs().create(log.logName());
     HOUSEKEEPING.forEach(log.rules()::set);
     log.append(NewEvent.builder("presence/ada", "Seen").build());
-    startInstance(1);
+    startInstance(Map.of());
     // Begin on a day that every month has.
     ZonedDateTime now = ZonedDateTime.now(node.clock());
     node.advanceClock(Duration.between(now, now.plusMonths(1).withDayOfMonth(1)));
@@ -163,7 +163,7 @@ class ServiceLifeTest {
     var old = instances.getFirst().getBean("varveHealthIndicator", HealthIndicator.class);
     Eventually.holds(() -> String.valueOf(old.health()).contains("deferredProjections={invoices="));
     assertThat(old.health()).asString().startsWith("UP");
-    startInstance(1, SecondRelease.class);
+    startInstance(Map.of(), SecondRelease.class);
     dispute("ed");
     passMonths(1);
     instances.removeFirst().close();
@@ -173,7 +173,7 @@ class ServiceLifeTest {
     awaitHousekeeping();
     // Only a rebuild can bring these rows back.
     api().table().deleteAllInBatch();
-    startInstance(2, SecondRelease.class);
+    startInstance(Map.of("varve.read-models.invoices.reset-at-startup", true), SecondRelease.class);
     instances.removeFirst().close();
   }
 
@@ -199,7 +199,9 @@ class ServiceLifeTest {
     varve("log", "drop", "shop", "--yes");
 
     log = node.client().log("restored");
-    startInstance(3, SecondRelease.class);
+    startInstance(
+        Map.of("varve.read-models.invoices.rebuild-for-log", log.head().logIdentity()),
+        SecondRelease.class);
     advanceMonth();
     AwaitGroup.done(log, "billing");
     assertThat(replay("flo")).as("while timers are paused").hasSize(monthsOwed.get("flo") - 2);
@@ -269,7 +271,7 @@ class ServiceLifeTest {
     active.remove(id);
   }
 
-  private void startInstance(int tableGeneration, Class<?>... additions) {
+  private void startInstance(Map<String, Object> properties, Class<?>... additions) {
     instances.add(
         new SpringApplicationBuilder(OrdersApplication.class)
             .sources(additions)
@@ -278,10 +280,7 @@ class ServiceLifeTest {
                 (GenericApplicationContext context) ->
                     context.registerBean(
                         "testClock", Clock.class, node::clock, bean -> bean.setPrimary(true)))
-            .properties(
-                tableGeneration > 1
-                    ? Map.of("varve.read-models.invoices.generation", tableGeneration)
-                    : Map.of())
+            .properties(properties)
             .run(
                 "--varve.target=" + node.target(),
                 "--varve.log=" + log.logName(),
