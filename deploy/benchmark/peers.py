@@ -14,6 +14,7 @@ from load import Driver, listens
 
 CLIENT = Path(__file__).resolve().parent / "peers"
 ROOT = CLIENT.parents[2]
+STARTER = ROOT / "client/spring-boot-starter"
 START_LIMIT_SECONDS = 120
 
 # For each node, its port for clients and its port for the other nodes.
@@ -92,8 +93,9 @@ def varve_driver(cluster, main="VarveWrites", arguments=(), jars=(), jvm_flags=(
     lib = home / "lib" if (home / "lib").is_dir() else home / "deploy/target/varve/lib"
     classes = cluster.work / "driver"
     libraries = ":".join([f"{lib}/*", *jars])
-    sources = ["-sourcepath", CLIENT / "src/main/java", CLIENT / f"src/main/java/io/varve/peers/{main}.java"]
-    run([jdk("javac"), "-proc:none", "-cp", libraries, "-d", classes, *sources])
+    # A distribution lacks the starter, so javac compiles what a driver uses of it.
+    sources = ["-sourcepath", f"{CLIENT}/src/main/java:{STARTER}/src/main/java", CLIENT / f"src/main/java/io/varve/peers/{main}.java"]
+    run([jdk("javac"), "-proc:none", "-parameters", "-cp", libraries, "-d", classes, *sources])
     # As in the launcher.
     flags = [f"-Djava.library.path={lib}/native", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4"]
     with client(*flags, *jvm_flags, "-cp", f"{classes}:{libraries}", f"io.varve.peers.{main}", cluster.targets, *arguments) as process:

@@ -96,6 +96,21 @@
           <groupId>io.varve</groupId>
           <artifactId>varve-client</artifactId>
         </dependency>
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-spring-boot-starter</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-jdbc</artifactId>
+          <version>${spring-boot.version}</version>
+          <exclusions>
+            <exclusion>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-starter-logging</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

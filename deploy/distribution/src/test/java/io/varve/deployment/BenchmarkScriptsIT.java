@@ -74,6 +74,7 @@ class BenchmarkScriptsIT {
         "÷ loads without erasures: Varve",
         "÷ loads without expired events: Varve",
         "project 1 logs: Varve ÷ plain (Varve)",
+        "project 1 logs: Spring ÷ Varve",
         "decision.load: long history ÷ short history",
         "decision.fold: long history ÷ short history",
         "client's heap after 10,000 sources, MiB",

@@ -8,6 +8,7 @@ import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,24 +30,26 @@ import java.util.stream.IntStream;
  * Projects logs into PostgreSQL, or runs the same statements without Varve. Answers each line
  * "VARIANT LOGS CALLERS SEED" of standard input with the events per second, as JSON.
  */
-public final class VarveProjections {
+public class VarveProjections {
   private static final int BATCH = 100;
   private static final int THREADS = 8;
   private static final int SOURCES = 10_000;
-  private static final Duration DEADLINE = Duration.ofMinutes(30);
+  static final Duration DEADLINE = Duration.ofMinutes(30);
+  static final String UPSERT =
+      "INSERT INTO total VALUES (?, ?, 1) ON CONFLICT (log, source) DO UPDATE SET n = total.n + 1";
 
-  private final VarveClient client;
-  private final HikariDataSource database = new HikariDataSource();
+  final VarveClient client;
+  final HikariDataSource database = new HikariDataSource();
+  final int events;
   private final JdbcCheckpointStore store = JdbcCheckpointStore.of(database);
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-  private final int events;
 
-  private VarveProjections(String targets, String url, String password, int events) {
-    this.client = VarveClient.builder().target(targets).deadline(DEADLINE).build();
-    this.events = events;
-    database.setJdbcUrl(url);
+  VarveProjections(String[] args) throws IOException {
+    this.client = VarveClient.builder().target(args[0]).deadline(DEADLINE).build();
+    this.events = Integer.parseInt(args[3]);
+    database.setJdbcUrl(args[1]);
     database.setUsername("postgres");
-    database.setPassword(password);
+    database.setPassword(Files.readString(Path.of(args[2])));
   }
 
   /**
@@ -54,28 +57,37 @@ public final class VarveProjections {
    */
   public static void main(String[] args) throws Exception {
     Driver.haltOnUncaughtException();
-    VarveProjections benchmark =
-        new VarveProjections(
-            args[0], args[1], Files.readString(Path.of(args[2])), Integer.parseInt(args[3]));
+    new VarveProjections(args).serve();
+  }
+
+  void serve() throws Exception {
     Scanner in = new Scanner(System.in, StandardCharsets.UTF_8);
     while (in.hasNext()) {
       String variant = in.next();
       int logs = in.nextInt();
       in.nextInt(); // Projections have no callers.
-      System.out.println("{\"per_s\":" + benchmark.measure(variant, logs, in.next()) + "}");
+      System.out.println("{\"per_s\":" + measure(variant, logs, in.next()) + "}");
     }
     System.exit(0);
   }
 
-  private double measure(String variant, int count, String run) throws Exception {
-    String prefix = "of" + count + "-";
-    List<String> logs = IntStream.range(0, count).mapToObj(n -> prefix + n).toList();
-    int each = events / count;
+  static String prefix(int logs) {
+    return "of" + logs + "-";
+  }
+
+  void recreateTable() throws SQLException {
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute(
           "DROP TABLE IF EXISTS total; CREATE TABLE total (log text, source text, n bigint, PRIMARY KEY (log, source))");
     }
+  }
+
+  double measure(String variant, int count, String run) throws Exception {
+    String prefix = prefix(count);
+    List<String> logs = IntStream.range(0, count).mapToObj(n -> prefix + n).toList();
+    int each = events / count;
+    recreateTable();
     store.createTables();
     long began = System.nanoTime();
     switch (variant) {
@@ -151,9 +163,7 @@ public final class VarveProjections {
   }
 
   private static void upsert(Connection connection, String log, String source) throws SQLException {
-    try (PreparedStatement upsert =
-        connection.prepareStatement(
-            "INSERT INTO total VALUES (?, ?, 1) ON CONFLICT (log, source) DO UPDATE SET n = total.n + 1")) {
+    try (PreparedStatement upsert = connection.prepareStatement(UPSERT)) {
       upsert.setString(1, log);
       upsert.setString(2, source);
       upsert.executeUpdate();
