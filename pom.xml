@@ -999,6 +999,7 @@
                     <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy, and the tests' Browser and GatewaySite. -->
                     <artifact>:varve-testkit</artifact>
                     <artifact>:selenium-chrome-driver</artifact>
+                    <artifact>:h2</artifact>
                     <artifact>:mariadb-java-client</artifact>
                     <artifact>:postgresql</artifact>
                     <artifact>:varve-test-logging</artifact>

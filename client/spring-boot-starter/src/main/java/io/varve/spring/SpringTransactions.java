@@ -34,11 +34,12 @@ public final class SpringTransactions {
           && ClassUtils.isPresent(
               "jakarta.persistence.EntityManager", SpringTransactions.class.getClassLoader());
 
+  private static final ThreadLocal<@Nullable TransactionStatus> CURRENT = new ThreadLocal<>();
+
   private final PlatformTransactionManager manager;
   private final Optional<JpaSessions> jpa;
   private final DataSource dataSource;
   private final DefaultTransactionDefinition definition = new DefaultTransactionDefinition();
-  private final ThreadLocal<@Nullable TransactionStatus> current = new ThreadLocal<>();
 
   /**
    * The timeout, in seconds, limits the handlers' statements, which an interrupt does not reach.
@@ -87,7 +88,7 @@ public final class SpringTransactions {
 
           @Override
           public void flush() {
-            if (Objects.requireNonNull(current.get()).isRollbackOnly()) {
+            if (Objects.requireNonNull(CURRENT.get()).isRollbackOnly()) {
               throw new UnexpectedRollbackException(
                   "the handler has caught an exception that marked its transaction as rollback-only: rethrow it, or avoid it");
             }
@@ -97,9 +98,9 @@ public final class SpringTransactions {
   }
 
   private void inTransaction(TransactionalWork<Connection> body) throws Exception {
-    TransactionStatus outer = current.get();
+    TransactionStatus outer = CURRENT.get();
     TransactionStatus status = manager.getTransaction(definition);
-    current.set(status);
+    CURRENT.set(status);
     try {
       if (!TransactionSynchronizationManager.hasResource(dataSource)) {
         throw new ProjectionException(
@@ -111,7 +112,7 @@ public final class SpringTransactions {
       manager.rollback(status);
       throw e;
     } finally {
-      current.set(outer);
+      CURRENT.set(outer);
     }
     manager.commit(status);
   }
