@@ -130,8 +130,9 @@ public final class VarveAggregates {
                 commands.run(new Reserve(order(sku), sku, cached));
               }
             });
+    // Both states check the new event before its append, and the filter's folds it once it is read.
     require(
-        !cached || FOLDED.sum() <= 2L * products * commandsEach,
+        !cached || FOLDED.sum() <= 3L * products * commandsEach,
         "states were not cached: " + products + " products may be too many, so lower --operations");
     return productsPerSecond * commandsEach;
   }
