@@ -54,6 +54,13 @@ final class JpaSessions {
     return "create".equals(action) || "create-drop".equals(action);
   }
 
+  /** The schema of entities that name none, if Hibernate has one of its own. */
+  Optional<String> defaultSchema() {
+    return Optional.ofNullable(factory.getProperties().get("hibernate.default_schema"))
+        .map(schema -> schema.toString().replaceAll("[\"`]", ""))
+        .filter(schema -> !schema.isEmpty());
+  }
+
   /**
    * Outside a transaction, a context is bound by open-in-view. Hibernate holds its connection from
    * the first query to the end of the request, and answers later queries with the entities it has.

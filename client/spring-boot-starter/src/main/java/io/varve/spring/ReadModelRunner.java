@@ -46,6 +46,15 @@ final class ReadModelRunner {
   /** Starts the runner, or checks a rebuild in place. An older generation is left running. */
   synchronized void prepare() {
     int live = createMissingTables();
+    transactions
+        .schemaWithoutCheckpoints()
+        .ifPresent(
+            schema ->
+                Warnings.warn(
+                    LOG,
+                    "The checkpoint of the read model {} is outside Hibernate's default schema '{}'. A read model of that name in another schema would share it, and each would get only some events: give the connections that schema, as with spring.datasource.hikari.schema",
+                    projection.name(),
+                    schema));
     int generation = projection.generation();
     boolean isFirst = !hasStarted;
     hasStarted = true;

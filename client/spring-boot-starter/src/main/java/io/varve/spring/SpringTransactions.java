@@ -11,6 +11,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -120,6 +121,15 @@ public final class SpringTransactions {
   /** Whether Hibernate has dropped and created its tables at this start. */
   boolean hasRecreatedSchema() {
     return jpa.filter(JpaSessions::recreatesSchema).isPresent();
+  }
+
+  /** Hibernate's default schema, unless it is the connections', which has the checkpoints. */
+  Optional<String> schemaWithoutCheckpoints() {
+    return jpa.flatMap(JpaSessions::defaultSchema)
+        .filter(
+            schema ->
+                !schema.equalsIgnoreCase(
+                    new JdbcTemplate(dataSource).execute(Connection::getSchema)));
   }
 
   /**

@@ -16,6 +16,7 @@ import io.varve.spring.GroupHandler;
 import io.varve.spring.On;
 import io.varve.spring.ReadModel;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import io.varve.testkit.AwaitGroup;
 import java.sql.Connection;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,6 +81,26 @@ class DeclarationsTest extends ShopTest {
     assertRefused(
         jdbc(JdbcTotals.class).withPropertyValues("varve.read-models.total.enabled=false"),
         "no @ReadModel has that name");
+  }
+
+  @Test
+  void checkpointOutsideHibernatesSchemaIsWarnedOf() {
+    ApplicationContextRunner application =
+        jpa(JpaTotals.class)
+            .withPropertyValues(
+                "spring.datasource.url=jdbc:h2:mem:"
+                    + name
+                    + ";INIT=CREATE SCHEMA IF NOT EXISTS shop",
+                "spring.jpa.properties.hibernate.default_schema=shop");
+    try (LogCapture logged = LogCapture.ofCurrentThread()) {
+      application
+          .withPropertyValues("spring.datasource.hikari.schema=SHOP")
+          .run(context -> assertThat(context).hasNotFailed());
+      assertThat(logged.lines()).noneMatch(line -> line.contains("default schema"));
+      application.run(context -> assertThat(context).hasNotFailed());
+      assertThat(logged.lines())
+          .anyMatch(line -> line.contains("outside Hibernate's default schema 'shop'"));
+    }
   }
 
   static class TwoManagers {

@@ -202,6 +202,32 @@ class PostgresReadModelTest extends ShopTest {
         .hasMessageContainingAll("the table", "cents=2000001", "cents=1000001");
   }
 
+  @ReadModel(name = "totals", sources = "customer/")
+  static class Sleeping extends JdbcTotals {
+    Sleeping(JdbcTemplate sql) {
+      super(sql);
+    }
+
+    @On
+    void viewed(SaleEvent.Viewed viewed) {
+      sql.execute("SELECT pg_sleep(3600)");
+    }
+  }
+
+  @Test
+  void statementThatOutlastsHandlerTimeoutParksOnlyItsSource() {
+    commands.run(new Append("slow", new SaleEvent.Viewed()));
+    sell("ada", 1);
+    jdbc(Sleeping.class)
+        .withPropertyValues(properties.toArray(String[]::new))
+        .withPropertyValues("varve.read-models.totals.handler-timeout=5s")
+        .run(
+            context -> {
+              await("the later sale", () -> table().containsKey("customer/ada"));
+              assertThat(parked()).containsExactly("customer/slow");
+            });
+  }
+
   private void tableEqualsFoldOfLog(
       Class<?> configuration,
       Class<?> hanging,
