@@ -172,7 +172,14 @@
                 <exclude>org.springframework.boot:*</exclude>
                 <exclude>org.springframework.data:*</exclude>
                 <exclude>org.hibernate*:*</exclude>
-                <exclude>jakarta.persistence:*</exclude>
+                <exclude>jakarta.*:*</exclude>
+                <exclude>com.sun.istack:*</exclude>
+                <exclude>com.zaxxer:*</exclude>
+                <exclude>net.bytebuddy:*</exclude>
+                <exclude>org.aspectj:*</exclude>
+                <exclude>org.eclipse.angus:*</exclude>
+                <exclude>org.glassfish.jaxb:*</exclude>
+                <exclude>org.jboss.logging:*</exclude>
                 <exclude>io.micrometer:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
@@ -201,12 +208,21 @@
                       <groupId>org.springframework.boot</groupId>
                       <artifactId>spring-boot-starter-logging</artifactId>
                     </exclusion>
+                    <exclusion>
+                      <groupId>org.slf4j</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>org.yaml</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
                   </exclusions>
                 </dependency>
                 <dependency>
                   <groupId>io.micrometer</groupId>
                   <artifactId>micrometer-core</artifactId>
-                  <version>${micrometer.version}</version>
+                  <!-- That of Spring Boot 3.5. -->
+                  <version>1.15.12</version>
                 </dependency>
                 <dependency>
                   <groupId>org.springframework.boot</groupId>
