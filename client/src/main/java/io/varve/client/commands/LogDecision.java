@@ -301,7 +301,10 @@ final class LogDecision extends ActiveDecision implements Decision {
     requireActive();
     Filter filter = codec.types().withFormerNames(requested);
     noteRead(filter);
-    unit.loaders().missedTags().by(filter).ifPresent(why -> MISSED_GENERATION.warn(command, why));
+    codec
+        .types()
+        .missedBy(filter, Object.class)
+        .ifPresent(why -> MISSED_GENERATION.warn(command, why));
     S state = initial;
     long head;
     boolean matched = false;

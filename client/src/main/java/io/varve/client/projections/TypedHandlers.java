@@ -3,7 +3,7 @@ package io.varve.client.projections;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
-import io.varve.client.internal.events.EventClasses;
+import io.varve.client.internal.util.EventClasses;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.NewerEventException;
 import java.util.ArrayList;
@@ -242,7 +242,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
         throw new IllegalArgumentException(
             type.getName() + " is not registered in the codec's EventTypes: add it there");
       }
-      Optional<Class<?>> newer = EventClasses.upcastTo(type, codec.types());
+      Optional<Class<?>> newer = codec.types().upcastTo(type);
       if (newer.isPresent()) {
         throw new IllegalArgumentException(
             type.getName()

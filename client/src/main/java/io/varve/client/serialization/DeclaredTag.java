@@ -2,8 +2,7 @@ package io.varve.client.serialization;
 
 import io.varve.client.Filter;
 import io.varve.client.commands.EventTag;
-import io.varve.client.internal.events.DeclaredTags;
-import io.varve.client.internal.events.EventClasses;
+import io.varve.client.internal.util.EventClasses;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;

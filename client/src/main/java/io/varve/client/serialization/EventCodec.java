@@ -3,7 +3,6 @@ package io.varve.client.serialization;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
-import io.varve.client.internal.events.DeclaredTags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.Index;
 import io.varve.client.commands.EventType;
-import io.varve.client.internal.events.EventClasses;
+import io.varve.client.internal.util.EventClasses;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class EventTypes {
   private final Map<String, String> renamed;
 
   private final Set<String> ignored;
+  private final Map<Class<?>, MissedTags> missedTags = new ConcurrentHashMap<>();
 
   /** The annotated event types of unregistered classes. */
   private final ClassValue<EventTypeId> annotated =
@@ -163,6 +165,27 @@ public final class EventTypes {
   /** Returns the registered classes, of all generations. */
   public Set<Class<?>> classes() {
     return ids.keySet();
+  }
+
+  /**
+   * Describes events of a fold that its filter misses, because it selects by a {@linkplain
+   * io.varve.client.commands.EventTag declared tag} that one of the fold's classes or their
+   * generations lacks. Empty if there are none.
+   *
+   * @param events the type that is folded; for {@code Object}, only generations are compared
+   */
+  public Optional<String> missedBy(Filter filter, Class<?> events) {
+    return missedTags.computeIfAbsent(events, type -> new MissedTags(this, type)).by(filter);
+  }
+
+  /**
+   * Returns the class of the next generation, if a class's events are upcast.
+   *
+   * @throws IllegalArgumentException as {@link #idOf}
+   */
+  public Optional<Class<?>> upcastTo(Class<?> type) {
+    EventTypeId id = idOf(type);
+    return classOf(new EventTypeId(id.name(), id.generation() + 1));
   }
 
   /** Whether this type was declared with {@link #ignoring}. */

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.ArrayType;
-import io.varve.client.internal.events.EventClasses;
+import io.varve.client.internal.util.EventClasses;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;

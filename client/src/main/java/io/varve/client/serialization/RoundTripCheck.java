@@ -2,7 +2,6 @@ package io.varve.client.serialization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.commands.EventSourceId;
-import io.varve.client.internal.events.InstanceFields;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.varve.client.serialization;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.commands.EventSourceId;
-import io.varve.client.internal.events.EventClasses;
+import io.varve.client.internal.util.EventClasses;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;

@@ -7,7 +7,6 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
-import io.varve.client.internal.events.MissedTags;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,7 +71,7 @@ class DeclaredTagTest {
           .build();
 
   private static Optional<String> missedBy(Filter filter) {
-    return new MissedTags(TYPES, Object.class).by(filter);
+    return TYPES.missedBy(filter, Object.class);
   }
 
   private static FilterItem.Builder tagged(String tag) {
@@ -91,14 +90,15 @@ class DeclaredTagTest {
   @Test
   void filterMissesFoldedClassWithoutItsTagButNoOtherClass() {
     EventTypes all = TYPES.with(Booking.class);
-    MissedTags ofBookings = new MissedTags(all, Booking.class);
     Filter guest = Filter.tags("guest:ann");
 
-    assertThat(ofBookings.by(guest).orElseThrow()).contains("Cancelled", "'guest'");
-    assertThat(new MissedTags(all, Booked.class).by(guest)).isEmpty();
-    assertThat(new MissedTags(all, Object.class).by(guest)).isEmpty();
-    assertThat(ofBookings.by(Filter.tags("product:7"))).isEmpty();
-    assertThat(ofBookings.by(Filter.anyOf(tagged("guest:ann").types("Booked").build()))).isEmpty();
+    assertThat(all.missedBy(guest, Booking.class).orElseThrow()).contains("Cancelled", "'guest'");
+    assertThat(all.missedBy(guest, Booked.class)).isEmpty();
+    assertThat(all.missedBy(guest, Object.class)).isEmpty();
+    assertThat(all.missedBy(Filter.tags("product:7"), Booking.class)).isEmpty();
+    assertThat(
+            all.missedBy(Filter.anyOf(tagged("guest:ann").types("Booked").build()), Booking.class))
+        .isEmpty();
   }
 
   @Test

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
-import io.varve.client.internal.events.InstanceFields;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -6,8 +6,6 @@ import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.StateContents;
-import io.varve.client.internal.events.EventClasses;
-import io.varve.client.internal.events.MissedTags;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventSerializationException;
 import io.varve.client.serialization.EventTypes;
@@ -41,7 +39,6 @@ public final class EventFold<S> {
   /** The registered types that a typed aggregate skips without decoding them. */
   private final Set<String> foreignTypes;
 
-  private final MissedTags missedTags;
   private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
   EventFold(
@@ -52,12 +49,10 @@ public final class EventFold<S> {
       this.codec = codec.withTypes(codec.types().with(typed.eventClass()));
       this.defersUnknown = true;
       this.foreignTypes = foreignTypes(typed.eventClass(), this.codec.types());
-      this.missedTags = new MissedTags(this.codec.types(), typed.eventClass());
     } else {
       this.codec = codec;
       this.defersUnknown = defersUnknown;
       this.foreignTypes = Set.of();
-      this.missedTags = new MissedTags(codec.types(), Object.class);
     }
     try {
       this.appliesUnknown =
@@ -93,11 +88,12 @@ public final class EventFold<S> {
   }
 
   private static boolean isUpcast(Class<?> type, EventTypes types) {
-    return EventClasses.upcastTo(type, types).isPresent();
+    return types.upcastTo(type).isPresent();
   }
 
-  MissedTags missedTags() {
-    return missedTags;
+  /** The type of the events that the aggregate gets. */
+  Class<?> eventClass() {
+    return aggregate instanceof TypedAggregate<S> typed ? typed.eventClass() : Object.class;
   }
 
   /** Whether the aggregate gets the events of a type. */

@@ -7,6 +7,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.aggregates.StateCache.FilterEntry;
 import io.varve.client.internal.read.ReportsRemovals;
+import io.varve.client.serialization.EventTypes;
 import io.varve.proto.v1.RemovalCounts;
 import io.varve.sources.SystemSource;
 import java.util.Iterator;
@@ -27,12 +28,13 @@ public final class FilterLoader<S> {
    * @throws IllegalArgumentException if the filter misses a class that the aggregate folds
    */
   public FilterLoader(StateLoader<S> states, Filter requested) {
-    Optional<String> missed = states.fold().missedTags().by(requested);
+    EventTypes types = states.fold().codec().types();
+    Optional<String> missed = types.missedBy(requested, states.fold().eventClass());
     if (missed.isPresent()) {
       throw new IllegalArgumentException(missed.get());
     }
     this.states = states;
-    this.filter = states.fold().codec().types().withFormerNames(requested);
+    this.filter = types.withFormerNames(requested);
   }
 
   /** The filter that is read, with the former names of its types. */

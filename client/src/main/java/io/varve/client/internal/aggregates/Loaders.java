@@ -4,8 +4,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.TypedAggregate;
-import io.varve.client.internal.LruMap;
-import io.varve.client.internal.events.MissedTags;
+import io.varve.client.internal.util.LruMap;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ public final class Loaders {
   private static volatile @Nullable Function<Aggregates<?>, StateLoader<?>> accessor;
 
   private final EventCodec codec;
-  private final MissedTags missedTags;
   private final Map<Aggregate<?>, StateLoader<?>> configured = new HashMap<>();
   private final Map<Aggregate<?>, StateLoader<?>> created = LruMap.create(MAX_AGGREGATES);
 
@@ -38,7 +36,6 @@ public final class Loaders {
    */
   public Loaders(EventCodec codec, List<Aggregates<?>> instances) {
     this.codec = codec;
-    this.missedTags = new MissedTags(codec.types(), Object.class);
     for (Aggregates<?> instance : instances) {
       StateLoader<?> loader = Objects.requireNonNull(accessor).apply(instance);
       if (loader.aggregate() instanceof TypedAggregate
@@ -62,11 +59,6 @@ public final class Loaders {
   /** Called when {@link Aggregates} is initialized, whose API must not show its loader. */
   public static void setAccessor(Function<Aggregates<?>, StateLoader<?>> loaderOf) {
     accessor = loaderOf;
-  }
-
-  /** The check of a filter that is read without an aggregate. */
-  public MissedTags missedTags() {
-    return missedTags;
   }
 
   /** Returns an aggregate's loader for a client's log. */

@@ -2,7 +2,7 @@ package io.varve.client.internal.aggregates;
 
 import io.varve.client.Filter;
 import io.varve.client.aggregates.AggregateState;
-import io.varve.client.internal.LruMap;
+import io.varve.client.internal.util.LruMap;
 import io.varve.proto.v1.RemovalCounts;
 import java.util.Map;
 import java.util.Optional;

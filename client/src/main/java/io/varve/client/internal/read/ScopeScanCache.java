@@ -2,7 +2,7 @@ package io.varve.client.internal.read;
 
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Filter;
-import io.varve.client.internal.LruMap;
+import io.varve.client.internal.util.LruMap;
 import java.util.Map;
 
 /**

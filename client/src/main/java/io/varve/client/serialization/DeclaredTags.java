@@ -1,9 +1,10 @@
-package io.varve.client.internal.events;
+package io.varve.client.serialization;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
+import io.varve.client.internal.util.EventClasses;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the tags that an event object declares with {@link EventTag}. Thread-safe. */
-public final class DeclaredTags {
+final class DeclaredTags {
 
   /** Classes whose {@code toString} is stable, and equal for equal values. */
   private static final Set<Class<?>> SCALARS =
@@ -81,7 +82,7 @@ public final class DeclaredTags {
   private DeclaredTags() {}
 
   /** Returns the tags, in the order of their declarations. */
-  public static Set<String> of(Object event) throws ReflectiveOperationException {
+  static Set<String> of(Object event) throws ReflectiveOperationException {
     Set<String> tags = new LinkedHashSet<>();
     for (Tagged tagged : TAGGED.get(event.getClass())) {
       tags(tagged.name(), tagged.member, tagged.getter.get(event)).forEach(tags::add);
@@ -89,17 +90,17 @@ public final class DeclaredTags {
     return tags;
   }
 
-  public static Stream<String> tags(String name, String member, @Nullable Object value) {
+  static Stream<String> tags(String name, String member, @Nullable Object value) {
     return texts(member, value).map(text -> name + ":" + text);
   }
 
   /** Returns the names of the tags that a class declares. */
-  public static Set<String> names(Class<?> event) {
+  static Set<String> names(Class<?> event) {
     return TAGGED.get(event).stream().map(Tagged::name).collect(Collectors.toSet());
   }
 
   /** Returns the boxed classes of the values that give a class's events a tag of this name. */
-  public static List<Class<?>> valueClasses(Class<?> event, String name) {
+  static List<Class<?>> valueClasses(Class<?> event, String name) {
     return TAGGED.get(event).stream()
         .filter(tagged -> tagged.name().equals(name))
         .<Class<?>>map(tagged -> valueClass(TYPES.constructType(tagged.type)))

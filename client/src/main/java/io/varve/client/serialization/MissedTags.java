@@ -1,9 +1,8 @@
-package io.varve.client.internal.events;
+package io.varve.client.serialization;
 
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
-import io.varve.client.internal.LruMap;
-import io.varve.client.serialization.EventTypes;
+import io.varve.client.internal.util.LruMap;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Compares a filter's tags with those that the classes of a fold declare. Thread-safe. */
-public final class MissedTags {
+final class MissedTags {
   private static final int MAX_CACHED_FILTERS = 64;
 
   /** A filter's item without its tags' values, so that one result serves all of them. */
@@ -34,17 +33,14 @@ public final class MissedTags {
    *
    * @param events the type that is folded; for {@code Object}, only generations are compared
    */
-  public MissedTags(EventTypes types, Class<?> events) {
+  MissedTags(EventTypes types, Class<?> events) {
     this.types = types;
     this.events = events;
     this.allTags = new TreeSet<>(declaredBy(types.classes()));
   }
 
-  /**
-   * Describes events of the fold that a filter misses, because it selects by a declared tag that
-   * one of the fold's classes or their generations lacks. Empty if there are none.
-   */
-  public Optional<String> by(Filter filter) {
+  /** See {@link EventTypes#missedBy}. */
+  Optional<String> by(Filter filter) {
     return results.computeIfAbsent(filter.anyOf().stream().map(this::item).toList(), this::find);
   }
 

@@ -1,10 +1,7 @@
-package io.varve.client.internal.events;
+package io.varve.client.internal.util;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import io.varve.client.serialization.EventTypeId;
-import io.varve.client.serialization.EventTypes;
 import java.lang.reflect.Modifier;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Relations between the classes of events and of their values. */
@@ -17,12 +14,6 @@ public final class EventClasses {
       return Stream.of(type.getPermittedSubclasses()).flatMap(EventClasses::concrete);
     }
     return Modifier.isAbstract(type.getModifiers()) ? Stream.empty() : Stream.of(type);
-  }
-
-  /** Returns the class of the next generation, if a class's events are upcast. */
-  public static Optional<Class<?>> upcastTo(Class<?> type, EventTypes types) {
-    EventTypeId id = types.idOf(type);
-    return types.classOf(new EventTypeId(id.name(), id.generation() + 1));
   }
 
   /** Returns a primitive type's wrapper, and any other class unchanged. */

@@ -1,4 +1,4 @@
-package io.varve.client.internal.events;
+package io.varve.client.serialization;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The fields in which an event object keeps its state. Thread-safe. */
-public final class InstanceFields {
+final class InstanceFields {
 
   private static final ClassValue<List<Field>> OF_CLASS =
       new ClassValue<>() {
@@ -33,11 +33,11 @@ public final class InstanceFields {
 
   private InstanceFields() {}
 
-  public static List<Field> of(Class<?> type) {
+  static List<Field> of(Class<?> type) {
     return OF_CLASS.get(type);
   }
 
-  public static @Nullable Object value(Field field, Object holder) {
+  static @Nullable Object value(Field field, Object holder) {
     try {
       return field.get(holder);
     } catch (IllegalAccessException cannotHappen) {
@@ -46,7 +46,7 @@ public final class InstanceFields {
   }
 
   /** Whether a value is one that JSON leaves out: null, or an empty Optional of any kind. */
-  public static boolean isAbsent(@Nullable Object value) {
+  static boolean isAbsent(@Nullable Object value) {
     return value == null
         || (value instanceof Optional<?> any && any.isEmpty())
         || (value instanceof OptionalInt small && small.isEmpty())

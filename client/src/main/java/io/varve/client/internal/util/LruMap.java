@@ -1,4 +1,4 @@
-package io.varve.client.internal;
+package io.varve.client.internal.util;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
