@@ -41,6 +41,14 @@ public record RetryPolicy(
     return DEFAULTS;
   }
 
+  /**
+   * Backs off as {@link #defaults} does, for 40 attempts in about ten seconds. A command that loads
+   * an aggregate has this policy unless it is given another.
+   */
+  public static RetryPolicy forConflicts() {
+    return DEFAULTS.withMaxAttempts(40);
+  }
+
   /** One attempt only. */
   public static RetryPolicy none() {
     return NONE;

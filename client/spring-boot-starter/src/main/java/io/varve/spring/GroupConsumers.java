@@ -6,6 +6,7 @@ import io.varve.client.Groups;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.projections.TypedHandlers;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.util.List;
@@ -32,12 +33,22 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
 
   private record Running(String group, BackgroundRunner<GroupConsumer> runner) {}
 
-  /** The consumer starts once the check, which may call the cluster, has passed. */
-  private record Consume(GroupConsumer.Builder builder, Runnable check)
+  /** A group's consumer in one cluster. */
+  private record Consume(
+      String group,
+      GroupProperties options,
+      Groups groups,
+      GroupSettings settings,
+      GroupConsumer.Builder builder)
       implements BackgroundRunner.Task<GroupConsumer> {
+    void checkExisting() {
+      options.checkExisting(groups, group, settings);
+    }
+
     @Override
     public GroupConsumer start() {
-      check.run();
+      checkExisting();
+      options.createIfAtHead(groups, group, settings);
       return builder.start();
     }
 
@@ -73,25 +84,39 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     }
   }
 
+  /** Throws what {@link #start} would refuse, and starts nothing. Needs the cluster. */
+  void check() {
+    declared().forEach(Consume::checkExisting);
+  }
+
   @Override
   public void start() {
     ended.clear();
-    Map<String, List<HandlerMethod>> handlers =
-        handlerBeans.handlers().stream().collect(Collectors.groupingBy(HandlerMethod::group));
-    Map<String, GroupProperties> given =
-        NamedProperties.GROUPS.bind(environment, handlers.keySet());
     try {
-      handlers.forEach((group, methods) -> start(group, methods, given.get(group)));
+      for (Consume consume : declared()) {
+        var runner = new BackgroundRunner<>("consumer of group " + consume.group, consume);
+        runner.start(error -> ended.put(consume.group, error.toString()));
+        running.add(new Running(consume.group, runner));
+      }
     } catch (RuntimeException e) {
       stop();
       throw e;
     }
   }
 
-  private void start(String group, List<HandlerMethod> methods, GroupProperties options) {
-    if (!options.enabled()) {
-      return;
-    }
+  private List<Consume> declared() {
+    Map<String, List<HandlerMethod>> handlers =
+        handlerBeans.handlers().stream().collect(Collectors.groupingBy(HandlerMethod::group));
+    Map<String, GroupProperties> given =
+        NamedProperties.GROUPS.bind(environment, handlers.keySet());
+    return handlers.keySet().stream()
+        .filter(group -> given.get(group).enabled())
+        .flatMap(group -> inEachCluster(group, handlers.get(group), given.get(group)))
+        .toList();
+  }
+
+  private Stream<Consume> inEachCluster(
+      String group, List<HandlerMethod> methods, GroupProperties options) {
     VarveClient client = beans.getBeanProvider(VarveClient.class).getIfUnique();
     if (client == null) {
       throw new IllegalStateException(
@@ -116,16 +141,14 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     }
     VarveClient log = options.log() == null ? client : client.log(options.log());
     String prefix = options.logPrefix();
-    if (prefix == null) {
-      start(group, methods, options, log, log.groups());
-    } else {
-      for (VarveClient cluster : client.clusters()) {
-        start(group, methods, options, log, cluster.groups().ofPrefix(prefix));
-      }
-    }
+    Stream<Groups> groups =
+        prefix == null
+            ? Stream.of(log.groups())
+            : client.clusters().stream().map(cluster -> cluster.groups().ofPrefix(prefix));
+    return groups.map(among -> consumer(group, methods, options, log, among));
   }
 
-  private void start(
+  private Consume consumer(
       String group,
       List<HandlerMethod> methods,
       GroupProperties options,
@@ -149,14 +172,12 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     }
     GroupMetrics counted = metrics.computeIfAbsent(group, any -> new GroupMetrics());
     methods.forEach(method -> method.addTo(builder, counted));
-    Runnable check =
-        () -> {
-          options.checkExisting(groups, group, settings);
-          options.createIfAtHead(groups, group, settings);
-        };
-    var runner = new BackgroundRunner<>("consumer of group " + group, new Consume(builder, check));
-    runner.start(error -> ended.put(group, error.toString()));
-    running.add(new Running(group, runner));
+    // The consumer would refuse two handlers for one class only as it starts.
+    TypedHandlers.Builder<Delivered> typed = TypedHandlers.builder(codec);
+    methods.forEach(
+        method -> method.eventClass().ifPresent(type -> typed.on(type, (event, delivered) -> {})));
+    var unused = typed.build();
+    return new Consume(group, options, groups, settings, builder);
   }
 
   /**

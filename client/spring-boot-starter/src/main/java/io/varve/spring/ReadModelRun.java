@@ -100,9 +100,19 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
     } catch (ExecutionException ended) {
       endStartup(Objects.requireNonNullElse(ended.getCause(), ended));
       // A deployment ends the older generation, whose instances stay healthy.
-      if (stored.liveGeneration() <= projection.generation()) {
+      if (!isReplaced()) {
         throw ended;
       }
+    }
+  }
+
+  /** False if the database does not answer, so that the runner's own failure is reported. */
+  private boolean isReplaced() {
+    try {
+      return stored.liveGeneration() > projection.generation();
+    } catch (CheckpointStoreException e) {
+      LOG.debug("Cannot read the live generation of the read model {}", projection, e);
+      return false;
     }
   }
 
@@ -221,8 +231,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
     try {
       return runner.await(position, timeout);
     } catch (ProjectionException ended) {
-      if (Thread.currentThread().isInterrupted()
-          || !(background.isClosed() || stored.liveGeneration() > projection.generation())) {
+      if (Thread.currentThread().isInterrupted() || !(background.isClosed() || isReplaced())) {
         throw ended;
       }
       return stored.awaitLive(position, deadline);

@@ -58,14 +58,12 @@ final class ReadModelRunner {
     int generation = projection.generation();
     boolean isFirst = !hasStarted;
     hasStarted = true;
-    if (live == 0) {
-      emptying(() -> store.rebuildInPlace(projection.name(), generation, unused -> bean.reset()));
-    } else if (isFirst && isResetDue()) {
+    if (live > 0 && isFirst && isResetDue()) {
       empty();
-    } else if (live < generation && bean.ownTablesSince() == generation) {
+    } else if (replacesOlderGeneration() && bean.ownTablesSince() == generation) {
       // Without the cluster, the application would start on empty tables.
       var unused = client.head();
-    } else if (live < generation) {
+    } else if (replacesOlderGeneration()) {
       if (!bean.canReset()) {
         throw bean.refused(
             "would apply every event again to the tables of generation %s. Add an @OnReset method that empties them, or give generation %s its own tables and an @OnSwitchOver(generation = %2$s) method"
@@ -77,13 +75,15 @@ final class ReadModelRunner {
     start();
   }
 
+  boolean replacesOlderGeneration() {
+    int live = liveGeneration();
+    return live > 0 && live < projection.generation();
+  }
+
   /** Ends the older generation, if any, now or as soon as this one has caught up. */
   synchronized void goLive() {
     if (run == null) {
-      emptying(
-          () ->
-              store.rebuildInPlace(
-                  projection.name(), projection.generation(), unused -> bean.reset()));
+      rebuildInPlace();
       start();
     }
     running().allowSwitchOver();
@@ -99,10 +99,16 @@ final class ReadModelRunner {
   /** Returns the live generation. The application may lack the privilege to create tables. */
   private int createMissingTables() {
     try {
-      return store.liveGeneration(projection.name()).orElse(0);
+      return liveGeneration();
     } catch (CheckpointStoreException missing) {
-      return store.createTables().liveGeneration(projection.name()).orElse(0);
+      store.createTables();
+      return liveGeneration();
     }
+  }
+
+  /** Returns 0 before the first start under this name. */
+  private int liveGeneration() {
+    return store.liveGeneration(projection.name()).orElse(0);
   }
 
   private boolean isResetDue() {
@@ -122,6 +128,13 @@ final class ReadModelRunner {
   }
 
   private ProjectionRunner<Connection> startRunner() {
+    if (liveGeneration() == 0) {
+      // A renamed read model finds its tables filled.
+      if (bean.canReset()) {
+        checkReplay();
+      }
+      rebuildInPlace();
+    }
     try {
       return ProjectionRunner.start(client, projection);
     } catch (ReplacedLogException e) {
@@ -155,6 +168,13 @@ final class ReadModelRunner {
     }
     checkReplay();
     emptying(() -> store.reset(projection.name(), projection.generation(), unused -> bean.reset()));
+  }
+
+  private void rebuildInPlace() {
+    emptying(
+        () ->
+            store.rebuildInPlace(
+                projection.name(), projection.generation(), unused -> bean.reset()));
   }
 
   private interface Work {

@@ -34,13 +34,16 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
 
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
+  private final GroupConsumers consumers;
 
   /** Empty for a read model that is disabled. Null until the first start. */
   private volatile @Nullable Map<Class<?>, Optional<ReadModelRunner>> runners;
 
   private volatile boolean running;
 
-  RunningReadModels(ConfigurableListableBeanFactory beans, Environment environment) {
+  RunningReadModels(
+      ConfigurableListableBeanFactory beans, Environment environment, GroupConsumers consumers) {
+    this.consumers = consumers;
     this.beans = beans;
     this.environment = environment;
   }
@@ -56,8 +59,11 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
       runners = create();
     }
     try {
-      // A release that one read model refuses must not have replaced another's older generation.
+      // A release that the starter refuses must not have replaced an older generation.
       all().forEach(ReadModelRunner::prepare);
+      if (all().stream().anyMatch(ReadModelRunner::replacesOlderGeneration)) {
+        consumers.check();
+      }
       all().forEach(ReadModelRunner::awaitStartup);
       all().forEach(ReadModelRunner::goLive);
       all().forEach(ReadModelRunner::awaitStartup);

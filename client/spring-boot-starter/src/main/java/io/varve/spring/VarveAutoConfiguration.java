@@ -32,9 +32,6 @@ import org.springframework.util.ClassUtils;
 @AutoConfiguration
 @EnableConfigurationProperties(VarveProperties.class)
 public class VarveAutoConfiguration {
-  /** Their delays add up to about ten seconds. */
-  private static final int COMMAND_ATTEMPTS = 40;
-
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   VarveClient varveClient(
@@ -90,7 +87,7 @@ public class VarveAutoConfiguration {
       BeanFactory beans) {
     return Commands.builder(client)
         .codec(codec)
-        .retry(RetryPolicy.defaults().withMaxAttempts(COMMAND_ATTEMPTS))
+        .retry(RetryPolicy.forConflicts())
         .aggregates(aggregates.stream().toArray(Aggregates<?>[]::new))
         .collaboratorsFrom(type -> beans.getBeanProvider(type).getIfAvailable())
         .build();
@@ -98,8 +95,8 @@ public class VarveAutoConfiguration {
 
   @Bean
   RunningReadModels varveReadModels(
-      ConfigurableListableBeanFactory beans, Environment environment) {
-    return new RunningReadModels(beans, environment);
+      ConfigurableListableBeanFactory beans, Environment environment, GroupConsumers consumers) {
+    return new RunningReadModels(beans, environment, consumers);
   }
 
   @Bean

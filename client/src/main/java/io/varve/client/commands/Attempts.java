@@ -14,9 +14,6 @@ import java.util.Optional;
  * unproven is repeated on states from the log, and does not count. Not thread-safe.
  */
 final class Attempts {
-  /** For commands that load aggregates. Its delays add up to about ten seconds. */
-  private static final RetryPolicy DEFAULT = RetryPolicy.defaults().withMaxAttempts(40);
-
   /** What follows an append. */
   enum Next {
     RETURN,
@@ -31,7 +28,7 @@ final class Attempts {
 
   /** The policy is empty unless the application has chosen one. */
   Attempts(Optional<RetryPolicy> policy) {
-    this.retries = new DecisionRetry(policy.orElse(DEFAULT));
+    this.retries = new DecisionRetry(policy.orElse(RetryPolicy.forConflicts()));
     this.mayRepeat = policy.isPresent();
   }
 

@@ -175,6 +175,9 @@ public final class EventTypes {
    * @param events the type that is folded; for {@code Object}, only generations are compared
    */
   public Optional<String> missedBy(Filter filter, Class<?> events) {
+    if (filter.anyOf().stream().allMatch(item -> item.tags().isEmpty())) {
+      return Optional.empty();
+    }
     return missedTags.computeIfAbsent(events, type -> new MissedTags(this, type)).by(filter);
   }
 

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.spring.GroupHandler;
 import io.varve.spring.On;
 import io.varve.spring.OnSwitchOver;
 import io.varve.spring.ReadModel;
 import io.varve.spring.ReadModels;
 import io.varve.testing.Eventually;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -132,6 +136,58 @@ class RebuildTest extends ShopTest {
               catchUp(old, JdbcTotals.class);
               assertThat(rows(old, "customer")).containsExactly("ada  7");
             });
+  }
+
+  static class Mailer {
+    @GroupHandler("mailer")
+    void sold(SaleEvent.Sold sold) {}
+  }
+
+  static class SecondMailer extends Mailer {}
+
+  @Test
+  void releaseWithRefusedConsumerLeavesOlderGenerationAndItsTable() {
+    log.groups().create("mailer", GroupSettings.defaults().withFilter(Filter.types("Other")));
+    sell("ada", 1);
+    jdbc(JdbcTotals.class)
+        .run(
+            old -> {
+              Map.of(
+                      "Widen it first",
+                      jdbc(Second.class, Mailer.class)
+                          .withPropertyValues("varve.groups.mailer.filter.types=Sold"),
+                      "has two handlers",
+                      jdbc(Second.class, Mailer.class, SecondMailer.class))
+                  .forEach(
+                      (error, release) ->
+                          release.run(
+                              context ->
+                                  assertThat(context).getFailure().hasStackTraceContaining(error)));
+
+              sell("ada", 2);
+              catchUp(old, JdbcTotals.class);
+              assertThat(rows(old, "customer")).containsExactly("ada  3");
+            });
+  }
+
+  @ReadModel(name = "renamed", sources = "customer/")
+  static class Renamed extends JdbcTotals {
+    Renamed(JdbcTemplate sql) {
+      super(sql);
+    }
+  }
+
+  @Test
+  void renamedReadModelKeepsRowsOfExpiredEvents() {
+    sell("ada", 1);
+    sell("ada", 2);
+    jdbc(JdbcTotals.class).run(old -> catchUp(old, JdbcTotals.class));
+    log.rules().trim("customer/ada", 1);
+
+    jdbc(Renamed.class)
+        .run(
+            context -> assertThat(context).getFailure().hasStackTraceContaining("was not emptied"));
+    jdbc(JdbcTotals.class).run(old -> assertThat(rows(old, "customer")).containsExactly("ada  3"));
   }
 
   @Test
