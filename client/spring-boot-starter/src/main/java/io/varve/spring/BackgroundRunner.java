@@ -3,6 +3,7 @@ package io.varve.spring;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.OverloadedException;
 import io.varve.client.UnavailableException;
+import io.varve.client.projections.CheckpointStoreException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -82,7 +83,11 @@ final class BackgroundRunner<R> implements AutoCloseable {
         if (closed.await(RETRY_SECONDS, TimeUnit.SECONDS)) {
           return;
         }
-        tryStart();
+        try {
+          tryStart();
+        } catch (CheckpointStoreException e) {
+          LOG.warn("Cannot start the {}, retrying: {}", name, e.getMessage());
+        }
       }
       task.attend(started.join());
     } catch (ExecutionException logged) {

@@ -1,6 +1,9 @@
 package io.varve.spring;
 
+import io.varve.client.DeadlineExceededException;
 import io.varve.client.EventsGoneException;
+import io.varve.client.OverloadedException;
+import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.CheckpointStoreException;
 import io.varve.client.projections.JdbcCheckpointStore;
@@ -9,6 +12,7 @@ import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.projections.ReplacedLogException;
+import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.Warnings;
 import java.sql.Connection;
 import java.util.Optional;
@@ -29,6 +33,9 @@ final class ReadModelRunner {
 
   private final JdbcCheckpointStore store;
   private boolean hasStarted;
+
+  /** Whether the tables may be emptied, because their events can be applied again. */
+  private volatile boolean isReplayChecked;
 
   /** Null while it is stopped, or waits to rebuild in place. */
   private volatile @Nullable ReadModelRun run;
@@ -60,6 +67,9 @@ final class ReadModelRunner {
     hasStarted = true;
     if (live > 0 && isFirst && isResetDue()) {
       empty();
+    } else if (live == 0 && bean.canReset()) {
+      checkFirstReplay();
+      return;
     } else if (replacesOlderGeneration() && bean.ownTablesSince() == generation) {
       // Without the cluster, the application would start on empty tables.
       var unused = client.head();
@@ -75,7 +85,21 @@ final class ReadModelRunner {
     start();
   }
 
-  boolean replacesOlderGeneration() {
+  /** A renamed read model finds its tables filled. */
+  private void checkFirstReplay() {
+    try {
+      checkReplay();
+    } catch (UnavailableException | OverloadedException | DeadlineExceededException e) {
+      LOG.debug("Read model {} starts in the background", projection, e);
+    }
+  }
+
+  /** Whether {@link #goLive} takes the tables from an earlier release. */
+  boolean replacesTables() {
+    return replacesOlderGeneration() || (run == null && isReplayChecked);
+  }
+
+  private boolean replacesOlderGeneration() {
     int live = liveGeneration();
     return live > 0 && live < projection.generation();
   }
@@ -83,7 +107,9 @@ final class ReadModelRunner {
   /** Ends the older generation, if any, now or as soon as this one has caught up. */
   synchronized void goLive() {
     if (run == null) {
-      rebuildInPlace();
+      if (isReplayChecked) {
+        rebuildInPlace();
+      }
       start();
     }
     running().allowSwitchOver();
@@ -101,7 +127,14 @@ final class ReadModelRunner {
     try {
       return liveGeneration();
     } catch (CheckpointStoreException missing) {
-      store.createTables();
+      try {
+        store.createTables();
+      } catch (CheckpointStoreException e) {
+        throw new CheckpointStoreException(
+            "cannot read the checkpoint tables (%s), nor create them"
+                .formatted(missing.getMessage()),
+            e);
+      }
       return liveGeneration();
     }
   }
@@ -129,7 +162,6 @@ final class ReadModelRunner {
 
   private ProjectionRunner<Connection> startRunner() {
     if (liveGeneration() == 0) {
-      // A renamed read model finds its tables filled.
       if (bean.canReset()) {
         checkReplay();
       }
@@ -154,6 +186,12 @@ final class ReadModelRunner {
   private void checkReplay() {
     try {
       ProjectionRunner.checkReplay(client, projection);
+      isReplayChecked = true;
+    } catch (NewerEventException e) {
+      throw new ProjectionException(
+          "the read model '%s' was not emptied, because its rebuild would stop: %s. To skip the type, set ignoredTypes"
+              .formatted(projection.name(), e.getMessage()),
+          e);
     } catch (EventsGoneException e) {
       throw new ProjectionException(
           "the read model '%s' was not emptied, because some of its events may have expired. To rebuild it without them, set skipExpired"
@@ -166,7 +204,9 @@ final class ReadModelRunner {
     if (!bean.canReset()) {
       throw bean.refused("cannot be reset without an @OnReset method, which empties its tables");
     }
-    checkReplay();
+    if (!bean.declared.skipExpired()) {
+      checkReplay();
+    }
     emptying(() -> store.reset(projection.name(), projection.generation(), unused -> bean.reset()));
   }
 
@@ -202,6 +242,7 @@ final class ReadModelRunner {
   synchronized void stop() {
     Optional.ofNullable(run).ifPresent(ReadModelRun::stop);
     run = null;
+    isReplayChecked = false;
   }
 
   ReadModelRun running() {

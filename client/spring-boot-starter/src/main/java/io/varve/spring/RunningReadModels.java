@@ -34,16 +34,13 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
 
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
-  private final GroupConsumers consumers;
 
   /** Empty for a read model that is disabled. Null until the first start. */
   private volatile @Nullable Map<Class<?>, Optional<ReadModelRunner>> runners;
 
   private volatile boolean running;
 
-  RunningReadModels(
-      ConfigurableListableBeanFactory beans, Environment environment, GroupConsumers consumers) {
-    this.consumers = consumers;
+  RunningReadModels(ConfigurableListableBeanFactory beans, Environment environment) {
     this.beans = beans;
     this.environment = environment;
   }
@@ -61,8 +58,9 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     try {
       // A release that the starter refuses must not have replaced an older generation.
       all().forEach(ReadModelRunner::prepare);
-      if (all().stream().anyMatch(ReadModelRunner::replacesOlderGeneration)) {
-        consumers.check();
+      if (all().stream().anyMatch(ReadModelRunner::replacesTables)) {
+        // Not injected: Spring would start a dependency first, whatever its phase.
+        beans.getBean(GroupConsumers.class).check();
       }
       all().forEach(ReadModelRunner::awaitStartup);
       all().forEach(ReadModelRunner::goLive);

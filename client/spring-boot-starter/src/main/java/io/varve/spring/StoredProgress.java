@@ -42,7 +42,7 @@ record StoredProgress(Projection<?> projection) {
       }
       if (System.nanoTime() - deadline >= 0) {
         throw new DeadlineExceededException(
-            "the read model '%s' is being rebuilt, and has not reached position %s in time"
+            "the read model '%s' was reset or replaced, and its live generation has not reached position %s in time"
                 .formatted(projection.name(), position),
             null);
       }

@@ -95,8 +95,8 @@ public class VarveAutoConfiguration {
 
   @Bean
   RunningReadModels varveReadModels(
-      ConfigurableListableBeanFactory beans, Environment environment, GroupConsumers consumers) {
-    return new RunningReadModels(beans, environment, consumers);
+      ConfigurableListableBeanFactory beans, Environment environment) {
+    return new RunningReadModels(beans, environment);
   }
 
   @Bean

@@ -120,19 +120,23 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Checks that a rebuild could read all of a projection's events. Unless the projection has {@link
-   * Projection.Builder#onMissing}, this reads them once, without calling the handler.
+   * Checks that a rebuild could pass all of a projection's events. This reads them once, without
+   * calling the handler.
    *
-   * @throws io.varve.client.EventsGoneException if some may have expired
+   * @throws io.varve.client.EventsGoneException if some may have expired, unless the projection has
+   *     {@link Projection.Builder#onMissing}
+   * @throws io.varve.client.serialization.NewerEventException if it would defer one
    */
   public static void checkReplay(VarveClient client, Projection<?> projection) {
-    if (projection.allowsGaps()) {
-      return;
-    }
     ReadOptions.Builder options = ReadOptions.builder().tellMissing();
     projection.subscriptionFilter().ifPresent(options::filter);
     try (EventStream events = client.read(options.build())) {
-      events.stream().filter(Event::isMissing).findFirst().ifPresent(projection::missing);
+      for (Event event : events) {
+        if (event.isMissing() && !projection.allowsGaps()) {
+          projection.missing(event);
+        }
+        projection.deferringHandlers().ifPresent(handlers -> handlers.requireNotDeferred(event));
+      }
     }
   }
 

@@ -151,6 +151,10 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     return unhandled.defers();
   }
 
+  void requireNotDeferred(Event event) {
+    unhandled.requireNotDeferred(event);
+  }
+
   /** Checks a projection's filter against these handlers, and adds its types' former names. */
   Filter adapt(Filter filter) {
     if (unhandled.defers() && filter.anyOf().stream().anyMatch(item -> !item.types().isEmpty())) {

@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import io.varve.client.Event;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;
 import io.varve.sources.SystemSource;
@@ -60,6 +61,21 @@ final class UnhandledEvents<T> implements TransactionalHandler<T> {
       otherwise.get().handle(event, transaction);
     } else if (!isSystem(event) && logged.size() < MAX_LOGGED_TYPES && logged.add(event.type())) {
       logSkipped(event);
+    }
+  }
+
+  /** Throws {@link NewerEventException} if the event would wait for a newer instance. */
+  void requireNotDeferred(Event event) {
+    try {
+      if (defers && !isSystem(event) && !codec.types().ignores(event.type())) {
+        codec.requireKnown(event);
+      }
+    } catch (NewerEventException newer) {
+      if (!newer.fromDevice()) {
+        throw newer;
+      }
+    } catch (IllegalArgumentException malformedGeneration) {
+      // That parks only its source.
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
+import io.varve.client.NewEvent;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.spring.GroupHandler;
 import io.varve.spring.On;
@@ -14,11 +15,16 @@ import io.varve.spring.OnSwitchOver;
 import io.varve.spring.ReadModel;
 import io.varve.spring.ReadModels;
 import io.varve.testing.Eventually;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** New generations and resets of read models. */
@@ -114,7 +120,7 @@ class RebuildTest extends ShopTest {
         .run(
             old -> {
               catchUp(old, JdbcTotals.class);
-              for (Class<?> rebuild : List.of(Second.class, Doubled.class)) {
+              for (Class<?> rebuild : List.of(Second.class, Doubled.class, Renamed.class)) {
                 jdbc(rebuild, Widened.class)
                     .run(
                         context ->
@@ -170,6 +176,44 @@ class RebuildTest extends ShopTest {
             });
   }
 
+  /** Stands for a web server. */
+  static class Server implements SmartLifecycle {
+    final List<String> seen = new ArrayList<>();
+    private final ApplicationContext context;
+
+    Server(ApplicationContext context) {
+      this.context = context;
+    }
+
+    @Override
+    public int getPhase() {
+      return DEFAULT_PHASE - 2_048;
+    }
+
+    @Override
+    public void start() {
+      Stream.of("varveReadModels", "varveGroupConsumers")
+          .filter(bean -> context.getBean(bean, Lifecycle.class).isRunning())
+          .forEach(seen::add);
+    }
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean isRunning() {
+      return false;
+    }
+  }
+
+  @Test
+  void readModelsStartBeforeWebServerAndConsumersAfterIt() {
+    jdbc(JdbcTotals.class, Mailer.class, Server.class)
+        .run(
+            context ->
+                assertThat(context.getBean(Server.class).seen).containsExactly("varveReadModels"));
+  }
+
   @ReadModel(name = "renamed", sources = "customer/")
   static class Renamed extends JdbcTotals {
     Renamed(JdbcTemplate sql) {
@@ -188,6 +232,20 @@ class RebuildTest extends ShopTest {
         .run(
             context -> assertThat(context).getFailure().hasStackTraceContaining("was not emptied"));
     jdbc(JdbcTotals.class).run(old -> assertThat(rows(old, "customer")).containsExactly("ada  3"));
+  }
+
+  @Test
+  void rebuildThatWouldStopAtUnknownTypeIsRefused() {
+    sell("ada", 1);
+    jdbc(JdbcTotals.class).run(old -> catchUp(old, JdbcTotals.class));
+    log.append(NewEvent.builder("customer/ada", "Rated").build());
+
+    jdbc(Second.class)
+        .run(
+            context -> assertThat(context).getFailure().hasStackTraceContaining("was not emptied"));
+    jdbc(JdbcTotals.class)
+        .withPropertyValues("varve.read-models.totals.enabled=false")
+        .run(old -> assertThat(rows(old, "customer")).containsExactly("ada  1"));
   }
 
   @Test
