@@ -45,10 +45,11 @@ final class FakeGroup extends GroupServiceGrpc.GroupServiceImplBase {
   final Set<Long> renewed = ConcurrentHashMap.newKeySet();
   final Queue<Group> created = new ConcurrentLinkedQueue<>();
 
-  /** How many of the next joins and describes fail with a retriable error. */
+  /** How many of the next joins, and of the describes before any join, fail retriably. */
   final AtomicInteger unavailable = new AtomicInteger();
 
   volatile boolean exists = true;
+  volatile boolean hasAdmitted;
   volatile Duration ackTimeout = Duration.ofMinutes(10);
 
   Group definition() {
@@ -70,7 +71,8 @@ final class FakeGroup extends GroupServiceGrpc.GroupServiceImplBase {
   @Override
   public void describeGroup(
       DescribeGroupRequest request, StreamObserver<DescribeGroupResponse> to) {
-    refusal()
+    // After its first join, a consumer looks for parked sources at a time of its own.
+    (hasAdmitted ? Optional.<ErrorCode>empty() : refusal())
         .ifPresentOrElse(
             code -> to.onError(status(code)),
             () -> {

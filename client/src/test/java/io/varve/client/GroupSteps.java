@@ -116,6 +116,7 @@ final class GroupSteps {
 
   private void join(List<Long> kept) {
     session = take("a join", group.joining);
+    group.hasAdmitted = true;
     session.send(ConsumeResponse.newBuilder().setGroup(group.definition()).addAllKept(kept));
     session.sendHeartbeats();
   }

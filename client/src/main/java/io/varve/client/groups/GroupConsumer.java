@@ -109,6 +109,7 @@ public final class GroupConsumer implements AutoCloseable {
   private final Optional<GroupSettings> declared;
   private final DeferredTypes deferred;
   private final Thread reader;
+  private final Thread parkedCheck;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   private volatile boolean joined;
@@ -152,6 +153,7 @@ public final class GroupConsumer implements AutoCloseable {
                 deferred);
     this.reader = new Thread(this::run, "varve-group-" + group);
     reader.setDaemon(true);
+    this.parkedCheck = ParkedCheck.of(groups, group);
   }
 
   private void warnOfOtherLog(VarveClient own, VarveClient target) {
@@ -291,6 +293,8 @@ public final class GroupConsumer implements AutoCloseable {
       news.map(message -> inbox.receive(stream, message)).ifPresent(this::receive);
       startHandlers(inbox.tick());
       if (untilIdle && news.filter(DeliveryStream.News::idle).isPresent()) {
+        // A group whose only events are parked is idle at once.
+        parkedCheck.join();
         inbox.close();
       }
       if (joined) {
@@ -308,6 +312,9 @@ public final class GroupConsumer implements AutoCloseable {
     answerNanos = definition.settings().timeToAnswer().toNanos();
     if (!lastJoined.equals(Optional.of(definition))) {
       declared.ifPresent(own -> warnIfNarrower(definition.settings(), own));
+    }
+    if (lastJoined.isEmpty()) {
+      parkedCheck.start();
     }
     lastJoined = Optional.of(definition);
     backoff.reset();

@@ -132,6 +132,25 @@ class GroupConsumerTest {
   }
 
   @Test
+  void startingConsumerReportsParkedSources(VarveClient varve) {
+    count(varve, 1, 1);
+    String error = "a typo in " + varve.logName();
+    GroupConsumer.Builder failing =
+        consumer(varve, ONE_ATTEMPT)
+            .untilIdle()
+            .otherwise(
+                delivered -> {
+                  throw new Refusal(error);
+                });
+    assertThat(failing.start().done()).succeedsWithin(Eventually.TIMEOUT);
+
+    try (LogCapture log = LogCapture.containing(error)) {
+      assertThat(failing.start().done()).succeedsWithin(Eventually.TIMEOUT);
+      assertThat(log.lines()).singleElement().asString().contains("'varve group resume g'", "s0");
+    }
+  }
+
+  @Test
   void secondReactionOrConflictParksTheSource(VarveClient varve) {
     count(varve, 2, 1);
     NewEvent reaction = NewEvent.builder("r", "Reacted").build();
