@@ -4,7 +4,7 @@ import project from '../../eslint.config.mjs';
 
 export default [
   { ignores: ['target', 'src/generated', 'eslint.config.mjs'] },
-  ...project.filter((part) => part.rules).map((part) => ({ ...part, files: ['**/*.ts'] })),
+  ...project.filter((part) => part.rules).map((part) => ({ ...part, files: ['**/*.ts', '**/*.mts'] })),
   ...typescript.configs.strictTypeChecked,
   {
     languageOptions: { parserOptions: { projectService: true } },

@@ -38,6 +38,12 @@ export function text(field: string, value: unknown): string {
   return value;
 }
 
+/** For a name whose absence would widen a selection, or merge different things. */
+export function required(field: string, value: unknown): string {
+  if (value === '') throw invalid(field, 'must not be empty');
+  return text(field, value);
+}
+
 export function list<T, R>(field: string, values: readonly T[], each: (field: string, value: T) => R): R[] {
   const given: unknown = values;
   if (!Array.isArray(given)) throw invalid(field, `must be an array, but is of the type ${typeof values}`);

@@ -1,4 +1,5 @@
 import type { Log } from './log.js';
+import type { Logs } from './logs.js';
 import type { Cluster } from './transport/cluster.js';
 
 /** The part of `VarveClient` that groups and intents depend on. */
@@ -7,5 +8,6 @@ export interface ClientContext {
   readonly name: string;
   /** The first cluster, for the settings that all share. */
   readonly cluster: Cluster;
+  readonly logs: Logs;
   log(name: string): Log;
 }

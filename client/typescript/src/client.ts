@@ -1,11 +1,14 @@
-import { text, uuid } from './checks.js';
+import { invalid, text, uuid } from './checks.js';
 import { Groups } from './groups/groups.js';
 import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
 import type { ClientOptions } from './client-options.js';
+import type { ReadableEventType } from './model/event-type.js';
 import { Projection } from './projection/projection.js';
-import type { ProjectionOptions } from './projection/types.js';
+import { RawApplier } from './projection/raw-applier.js';
+import { ReadModel } from './projection/read-model.js';
+import type { ProjectionOptions, ReadModelOptions } from './projection/types.js';
 import { type Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { LogState } from './transport/log-state.js';
@@ -42,6 +45,7 @@ export class VarveClient extends Log {
     const name = logName('log', options.log ?? '');
     super(router.newRoute(name), new LogState(name, identity));
     this.router = router;
+    if (options.log === '') this.warnOfEmptyName('log');
     this.handles.set(name, this);
     ({ logs: this.logs, groups: this.groups, intents: this.intents } = this.scopedTo(router.clusters));
     this.clusters = router.clusters.map((cluster) => this.scopedTo([cluster]));
@@ -50,6 +54,7 @@ export class VarveClient extends Log {
   /** The handle of a log, which shares this client's connections. Calls no node: a missing log shows when it is used. */
   log(name: string): Log {
     const named = logName('name', name);
+    if (name === '') this.warnOfEmptyName('name');
     const handle = this.handles.get(named) ?? new Log(this.router.newRoute(named), new LogState(named));
     this.handles.set(named, handle);
     return handle;
@@ -61,7 +66,17 @@ export class VarveClient extends Log {
    * @param name identifies its checkpoints: 1 to 100 characters of `A-Za-z0-9._-`
    */
   projection<T>(name: string, options: ProjectionOptions<T>): Projection<T> {
-    return new Projection(this, this.router.clusters, name, options);
+    return new Projection(this, this.router.clusters, new RawApplier(this, name, options));
+  }
+
+  /**
+   * Returns a read model to `run`: typed handlers that write to SQL tables, exactly once. A source whose event keeps
+   * failing is parked, and an unknown event is left to a newer instance.
+   *
+   * @param name unique in its database: 1 to 100 characters of `A-Za-z0-9._-`
+   */
+  readModel<T, E extends ReadableEventType>(name: string, options: ReadModelOptions<T, E>): ReadModel<T> {
+    return new ReadModel(this, this.router.clusters, name, options as unknown as ReadModelOptions<T, never>);
   }
 
   /**
@@ -70,6 +85,10 @@ export class VarveClient extends Log {
    */
   close(): void {
     for (const cluster of this.router.clusters) cluster.close();
+  }
+
+  private warnOfEmptyName(field: string): void {
+    this.cluster.warnOnce(invalid(field, "is empty, and so opens the log 'default'; if that is intended, name it"));
   }
 
   private scopedTo(scope: Clusters): ClusterClient {

@@ -1,12 +1,16 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { isDeepStrictEqual } from 'node:util';
 import type { Appended, AppendId, AppendOptions, Condition } from './append/types.js';
 import { atMostOne, integer, invalid } from './checks.js';
-import { ConflictError, hasCode, VarveError } from './errors.js';
+import { ConflictError, hasCode, Rejection, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
 import { copyFilter, indexNames } from './filter-messages.js';
 import type { Filter, Selection } from './filters.js';
+import type { Aggregate, StateSelection } from './model/aggregate.js';
+import type { ReadableEventType } from './model/event-type.js';
+import { checkLoadable } from './model/new-events.js';
+import { type Loaded, loadState, type StateLog } from './model/state-loader.js';
 import type { CallOptions } from './options.js';
-import type { Read, ReadOptions } from './read/read.js';
 import { checkShape, SHAPES } from './shapes.js';
 import type { Caller, ShareCheck } from './shares.js';
 import { Backoff, type Signals, sleep } from './waiting.js';
@@ -26,6 +30,20 @@ export interface Decision {
 /** Reads, and returns the events to append, or none. It runs again after a conflict, so it must have no other effect. */
 export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
 
+/** A decision that can also load aggregates. */
+export interface CommandDecision extends Decision {
+  /**
+   * Returns the current state of a source, or of the events with declared tags or of a filter. The state is the
+   * caller's own copy, and does not include the events that this decision will append.
+   *
+   * @throws NewerEventError at a type or generation that the aggregate does not know
+   */
+  readonly load: <S, E extends ReadableEventType>(aggregate: Aggregate<S, E>, what: StateSelection<E>) => Promise<S>;
+}
+
+/** A {@link Decider} that can load aggregates. It rejects by throwing a `Rejection`. */
+export type Command = (decision: CommandDecision) => ReturnType<Decider>;
+
 /** Here `timeoutMs` holds for each read and append. */
 export interface DecideOptions extends CallOptions {
   /** How often to decide before the last `ConflictError` is thrown, 1 to 1,000,000. Default: 20. */
@@ -41,26 +59,51 @@ export interface DecideOptions extends CallOptions {
  *
  * @internal
  */
-export interface DecisionLog {
+export interface DecisionLog extends StateLog {
   signals: Signals;
   /** Whether appends are reactions, which the log may answer as done before. */
   reacts: boolean;
-  read(options: ReadOptions): Read;
   version(source: string): Promise<bigint>;
   checkShare(caller: Caller, source: string): Promise<ShareCheck>;
   append(events: readonly NewEvent[], options: AppendOptions): Promise<Appended>;
   getAppend(id: AppendId): Promise<Appended | undefined>;
 }
 
-class Attempt implements Decision {
+/** The attempt whose decider has started the current code. */
+const deciding = new AsyncLocalStorage<Attempt | undefined>();
+
+/**
+ * Returns the decision whose decider is running and has made the current call, if any.
+ *
+ * @internal
+ */
+export function currentDecision(): (CommandDecision & { readonly log: StateLog }) | undefined {
+  const attempt = deciding.getStore();
+  return attempt?.isDeciding ? attempt : undefined;
+}
+
+class Attempt implements CommandDecision {
   readonly conditions: Condition[] = [];
+  readonly loads: Loaded<unknown>[] = [];
   unfinished = 0;
+  isDeciding = true;
 
   constructor(
     readonly attempt: number,
-    private readonly log: DecisionLog,
+    readonly log: DecisionLog,
     private readonly options: DecideOptions,
   ) {}
+
+  /** Bound, so that a command can destructure it. */
+  readonly load: CommandDecision['load'] = (aggregate, what) =>
+    this.track(async () => {
+      const loaded = await loadState(this.log, aggregate, what);
+      const { selected, reached } = loaded;
+      if (selected.filter) this.scope(selected.filter, reached);
+      else this.expect(selected.source, reached);
+      this.loads.push(loaded as Loaded<unknown>);
+      return loaded.state;
+    });
 
   read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
     return this.track(async () => {
@@ -68,13 +111,13 @@ class Attempt implements Decision {
       atMostOne(what as Selection, 'source', 'filter');
       const selection = 'filter' in what ? { filter: copyFilter(what.filter) } : { source: what.source };
       if (!selection.filter && !selection.source) throw invalid('source', 'a decision reads a source or a filter');
-      const { signal, timeoutMs, includeGone } = this.options;
-      const read = this.log.read({ ...selection, signal, timeoutMs, tellMissing: true });
+      this.log.cluster.warnIfUnrestricted(what);
+      const read = this.log.read({ ...selection, tellMissing: true });
       const events = [];
       for await (const event of read.events()) events.push(event);
       if (selection.filter) this.scope(selection.filter, read.head ?? 0n);
       else this.expect(selection.source, events.at(-1)?.version ?? 0n);
-      const gone = includeGone
+      const gone = this.options.includeGone
         ? undefined
         : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
       if (gone) {
@@ -134,7 +177,8 @@ class Attempt implements Decision {
   private async track<T>(reading: () => Promise<T>): Promise<T> {
     this.unfinished++;
     try {
-      return await reading();
+      // The decision's own calls of the client are not the decider's.
+      return await deciding.run(undefined, reading);
     } finally {
       this.unfinished--;
     }
@@ -144,7 +188,7 @@ class Attempt implements Decision {
 /** @internal */
 export async function decide(
   log: DecisionLog,
-  decider: Decider,
+  decider: Command,
   options: DecideOptions,
 ): Promise<Appended | undefined> {
   const attempts = integer('attempts', options.attempts ?? 20, 1, 1_000_000);
@@ -166,7 +210,7 @@ export async function decide(
 
 async function decideOnce(
   log: DecisionLog,
-  decider: Decider,
+  decider: Command,
   attempt: Attempt,
   options: DecideOptions,
 ): Promise<Appended | undefined> {
@@ -182,14 +226,18 @@ async function decideOnce(
 
   let decided;
   try {
-    decided = await decider(attempt);
+    decided = await deciding.run(attempt, decider, attempt);
+    if (decided instanceof Rejection) throw decided;
   } catch (refusal) {
     const done = refusal instanceof VarveError && refusal.code !== 'EVENTS_GONE' ? undefined : await checkReads();
     if (done) return done;
     throw refusal;
+  } finally {
+    attempt.isDeciding = false;
   }
   if (attempt.unfinished > 0)
     throw invalid('decider', `returned while ${attempt.unfinished} of its reads were under way; await them`);
   const events = [decided].flat();
+  checkLoadable(attempt.loads, events);
   return events.length === 0 ? checkReads() : log.append(events, { ...call, appendId: options.appendId });
 }

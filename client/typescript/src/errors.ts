@@ -1,4 +1,5 @@
 import type { AppendId, FailedCondition } from './append/types.js';
+import { recognizeCopies } from './package-copies.js';
 
 /** What went wrong. An append that fails with any code but `OUTCOME_UNKNOWN` and `FATE_UNKNOWN` has appended nothing. */
 export type ErrorCode =
@@ -104,6 +105,43 @@ export class LogMovedError extends VarveError {
     super('LOG_MOVED', message, { field: 'log' });
   }
 }
+
+/**
+ * An event has a type or a generation that this program does not declare. Consumers and read models leave such an event
+ * to a newer instance.
+ */
+export class NewerEventError extends VarveError {
+  override readonly name = 'NewerEventError';
+
+  /** @param fromDevice whether a gateway's client wrote the event; those can invent types that no release will know */
+  constructor(
+    message: string,
+    readonly type: string,
+    readonly generation: number,
+    readonly fromDevice: boolean,
+  ) {
+    super('FAILED_PRECONDITION', message);
+  }
+}
+
+/**
+ * Thrown by a command that breaks a business rule; nothing is appended. Extend it for rejections with data. A consumer
+ * whose handler throws it acknowledges the event, and an intent is refused with its message and details.
+ */
+export class Rejection extends Error {
+  override readonly name: string = 'Rejection';
+
+  constructor(
+    reason: string,
+    readonly details?: unknown,
+  ) {
+    super(reason);
+  }
+}
+
+// The names are literals, because a minifier renames classes.
+const CLASSES = { VarveError, ConflictError, OutcomeUnknownError, LogMovedError, NewerEventError, Rejection };
+for (const [name, type] of Object.entries(CLASSES)) recognizeCopies(type, name);
 
 /** Whether something that was thrown is a {@link VarveError} with this code. */
 export function hasCode(error: unknown, code: ErrorCode): boolean {

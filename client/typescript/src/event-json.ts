@@ -1,5 +1,6 @@
-// Reads an intent's payload and metadata by the rules of the Java client, so that both give the same verdicts.
+// Reads payloads and metadata by the rules of the Java client, so that both give the same states and verdicts.
 import type { RecordedEvent } from './events.js';
+import { parseObject } from './metadata.js';
 
 export const MAX_GENERATION = 2 ** 31 - 1;
 
@@ -28,13 +29,19 @@ export function readMetadata({ metadata }: RecordedEvent): IntentMetadata {
   };
 }
 
+/** Returns 1 if the metadata has no generation or is not a JSON object, and undefined if the generation is malformed. */
+export function readGeneration({ metadata }: RecordedEvent): number | undefined {
+  const { eventGeneration = 1 } = parseObject(metadata) ?? {};
+  return isGeneration(eventGeneration) ? eventGeneration : undefined;
+}
+
 /** Returns undefined unless the payload is unambiguous JSON. A missing payload is read as an empty object. */
-export function readData({ contentType, data }: RecordedEvent): unknown {
+export function readData({ contentType, data }: RecordedEvent, parse: (json: string) => unknown = JSON.parse): unknown {
   if (contentType !== '' && !JSON_MEDIA_TYPE.test(contentType)) return undefined;
   if (data.length === 0) return {};
   try {
     const json = UTF8.decode(data);
-    const value: unknown = JSON.parse(json);
+    const value = parse(json);
     return repeatsProperty(json) ? undefined : value;
   } catch {
     return undefined;

@@ -64,7 +64,7 @@ export interface RecordedEvent extends Readonly<EventFields> {
   /** Parses the payload as a `T` without rounding: `parseNumber` gets the digits of each number. */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters, @typescript-eslint/unified-signatures -- the released signatures stay
   json<T>(options: JsonOptions): T;
-  /** Parses the payload, rounding numbers to doubles. Throws a `SyntaxError` if it is not JSON. */
+  /** Parses the payload, rounding numbers to doubles; `null` if there is none. Throws a `SyntaxError` if it is not JSON. */
   json(): unknown;
   /** Parses the payload as a `T`. The type is not checked at run time: a schema can enforce it. */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows the type
@@ -80,6 +80,13 @@ export const OwnType = {
   /** Stands for expired events. */
   MISSING: '_varve/Missing',
 } as const;
+
+/**
+ * The sources of the log's own records and of projections' leases.
+ *
+ * @internal
+ */
+export const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
 
 /** The payload of an erasure notice. Delete your copies of the events that it covers. */
 export interface ErasureNoticeData {
@@ -176,7 +183,8 @@ function toJSON(this: RecordedEvent): object {
 }
 
 function json(this: RecordedEvent, options?: JsonOptions): unknown {
-  return options ? parseExactly(this.data.toString(), options) : JSON.parse(this.data.toString());
+  const payload = this.data.toString() || 'null';
+  return options ? parseExactly(payload, options) : JSON.parse(payload);
 }
 
 /** @internal */

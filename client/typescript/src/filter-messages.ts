@@ -21,6 +21,18 @@ export function toFilter(field: string, filter: Filter): pb.Filter {
   return indexNames(filter).length > 0 ? { anyOf: [], withFields: message } : message;
 }
 
+const ITEM_LABELS = ['source', 'sourceType', 'streamType', 'streamId', 'types', 'tags', 'fields'] as const;
+
+/** The first restriction that is named without a value, such as `filter.anyOf[0].source`, and so restricts nothing. */
+export function unsetRestriction({ filter, ...selection }: Selection): string | undefined {
+  if (!filter) return 'source' in selection && selection.source === undefined ? 'source' : undefined;
+  for (const [index, item] of (filter.anyOf ?? []).entries()) {
+    const unset = ITEM_LABELS.find((label) => label in item && !item[label]);
+    if (unset) return `filter.anyOf[${index}].${unset}`;
+  }
+  return undefined;
+}
+
 /** The field indexes that a valid filter names. */
 export function indexNames(filter: Filter): string[] {
   return [...new Set(filter.anyOf?.flatMap((item) => Object.keys(item.fields ?? {})))];
@@ -53,6 +65,9 @@ export function copyFilter(filter: Filter): Filter {
 
 function toItem(field: string, item: FilterItem): pb.FilterItem {
   checkShape(field, item, SHAPES.filterItem);
+  const source: unknown = item.source;
+  // On the wire, an empty label matches every event.
+  if (source === '' || source === null) throw invalid(`${field}.source`, 'is empty, and would select all sources');
   const label = (name: keyof FilterItem) => text(`${field}.${name}`, item[name] ?? '');
   return {
     source: label('source'),
@@ -100,9 +115,10 @@ export function alternatives<T, R>(
 export function fromFilter(filter: pb.Filter): Filter {
   if (filter.withFields) return fromFilter(filter.withFields);
   const broad = filter.prefixed?.of ?? filter.broad;
-  const items = (broad ?? filter).anyOf.map(({ fields, ...item }) => ({
-    ...item,
-    types: item.types.length ? item.types : undefined,
+  const items = (broad ?? filter).anyOf.map(({ fields, types, tags, ...labels }) => ({
+    ...Object.fromEntries(Object.entries(labels).filter(([, label]) => label !== '')),
+    ...(types.length > 0 && { types }),
+    tags,
     ...(fields.length > 0 && { fields: Object.fromEntries(fields.map(({ index, value }) => [index, value])) }),
   }));
   return {

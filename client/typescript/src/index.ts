@@ -7,8 +7,17 @@ export type { Rule, Rules } from './admin/rules.js';
 export type { EventSchema, RegisteredSchema, SchemaCheck, SchemaMode, Schemas } from './admin/schemas.js';
 export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';
 export { type ClusterClient, VarveClient } from './client.js';
-export type { DecideOptions, Decider, Decision } from './decide.js';
-export { ConflictError, type ErrorCode, hasCode, LogMovedError, OutcomeUnknownError, VarveError } from './errors.js';
+export type { Command, CommandDecision, DecideOptions, Decider, Decision } from './decide.js';
+export {
+  ConflictError,
+  type ErrorCode,
+  hasCode,
+  LogMovedError,
+  NewerEventError,
+  OutcomeUnknownError,
+  Rejection,
+  VarveError,
+} from './errors.js';
 export {
   type ErasureNotice,
   type ErasureNoticeData,
@@ -25,10 +34,33 @@ export { JsonNumber, type JsonOptions } from './json-numbers.js';
 export type { Log, SourceState } from './log.js';
 export type { LogChanges, LogDescription, Logs } from './logs.js';
 export type { ClientOptions, ClusterOptions, TlsOptions } from './client-options.js';
+export {
+  type Aggregate,
+  aggregate,
+  type AggregateOptions,
+  type EventOf,
+  type StateSelection,
+  type TagsOf,
+} from './model/aggregate.js';
+export {
+  type EventExtras,
+  type EventType,
+  eventType,
+  type EventTypeOptions,
+  type ReadableEventType,
+  type TagDeclarations,
+  type TagValue,
+} from './model/event-type.js';
+export type { EventSelection } from './model/known-events.js';
+export { type Schema, typeOnly } from './model/schema.js';
+export type { TypedEvent, TypedHandlerOptions } from './model/typed-handlers.js';
 export type { CallOptions, DryRunOptions, FreshnessOptions } from './options.js';
 export { CHECKPOINT_DDL } from './projection/checkpoints.js';
 export type { Projection } from './projection/projection.js';
-export type { ProjectionOptions } from './projection/types.js';
+export { pgTransaction } from './projection/pg-transaction.js';
+export type { ReadModel } from './projection/read-model.js';
+export { READ_MODEL_DDL } from './projection/read-model-tables.js';
+export type { ParkedReadModelSource, ProjectionOptions, ReadModelOptions } from './projection/types.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';
 export { type Caller, Share, type ShareAccess, type ShareCheck, type ShareHolder } from './shares.js';

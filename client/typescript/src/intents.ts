@@ -1,14 +1,13 @@
 import { integer, invalid, record } from './checks.js';
 import type { ClientContext } from './client-context.js';
 import type { Decider, Decision } from './decide.js';
-import { hasCode, VarveError } from './errors.js';
+import { Rejection, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent, SHARE, TIMER, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';
 import type { ConsumeOptions, GroupName, HandlerContext } from './groups/types.js';
-import { MAX_GENERATION, readData, readMetadata } from './intent-json.js';
+import { MAX_GENERATION, readData, readMetadata } from './event-json.js';
 import type { Log } from './log.js';
-import { isRetriable } from './transport/failure.js';
-import { Backoff } from './waiting.js';
+import { recognizeCopies } from './package-copies.js';
 
 const INTENTS = '_varve/intents/';
 const VERDICTS = '_varve/verdicts/';
@@ -47,6 +46,8 @@ export class Refusal extends Error {
     super(reason);
   }
 }
+
+recognizeCopies(Refusal, 'Refusal');
 
 /** Reads, and returns the events that fulfil an intent, or throws a `Refusal`. It runs again after a conflict. */
 export type IntentDecider = (
@@ -109,31 +110,8 @@ export class Intents {
     const handler = new IntentHandler(this.client, deciders, options);
     // An intent expires only after its verdict, so gaps can be ignored.
     const { signal, onErased = () => undefined, onMissing = () => undefined } = options;
-    try {
-      await this.createIfMissing(group, signal);
-    } catch (error) {
-      if (hasCode(error, 'ABORTED')) return;
-      throw error;
-    }
-    await this.groups.consume(group, handler.handle, { ...options, onErased, onMissing });
-  }
-
-  /** Outlasts any outage, as the consumer does. */
-  private async createIfMissing(group: GroupName, signal: AbortSignal | undefined): Promise<void> {
-    const { cluster } = this.client;
-    const backoff = new Backoff();
-    for (;;) {
-      try {
-        await this.groups.describe(group, { signal }).catch((error: unknown) => {
-          if (!hasCode(error, 'GROUP_NOT_FOUND')) throw error;
-          return this.groups.create(group, { filter: { sourcePrefixes: [INTENTS] }, signal });
-        });
-        return;
-      } catch (error) {
-        if (!isRetriable(error)) throw error;
-        await cluster.pauseEndless('a consumer of intents', backoff, error as VarveError, cluster.signals({ signal }));
-      }
-    }
+    if (await this.groups.createIfMissing(group, { filter: { sourcePrefixes: [INTENTS] }, signal }))
+      await this.groups.consume(group, handler.handle, { ...options, onErased, onMissing });
   }
 }
 
@@ -228,13 +206,14 @@ class Verdicts {
       const decided = [await decider(decision)].flat().map((event, index) => this.tagged(event, index));
       return [...decided, this.verdict(ACCEPTED, id, { events: decided.filter(isEvent).length })];
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      return [this.verdict(REFUSED, id, { reason: error.reason, details: error.details })];
+      if (!(error instanceof Refusal || error instanceof Rejection)) throw error;
+      const reason = error instanceof Refusal ? error.reason : error.message;
+      return [this.verdict(REFUSED, id, { reason, details: error.details })];
     }
   }
 
   private tagged(event: NewEvent | undefined, index: number): NewEvent {
-    if (event instanceof Refusal) throw event;
+    if (event instanceof Refusal || event instanceof Rejection) throw event;
     if (!event) throw invalid('decider', `returned ${String(event)}; return [] to accept without events`);
     if (!isEvent(event)) return event;
     // Validate first: the added tag would hide a misspelled or malformed `tags`.

@@ -1,6 +1,7 @@
 // JSON numbers with more digits than a double holds. Node.js 20 has neither JSON.rawJSON nor a reviver's source text.
 import { randomUUID } from 'node:crypto';
 import { invalid, text } from './checks.js';
+import { recognizeCopies } from './package-copies.js';
 
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -22,6 +23,8 @@ export class JsonNumber {
     return this.digits;
   }
 }
+
+recognizeCopies(JsonNumber, 'JsonNumber');
 
 function toDigits(this: JsonNumber): string {
   return this.digits;
@@ -53,6 +56,28 @@ function exactNumber(holder: object, key: string, value: unknown): bigint | Json
     if (typeof original === 'bigint') return original;
   }
   return undefined;
+}
+
+/**
+ * Parses like `JSON.parse`, except for the numbers that it would round: integers become bigints, fractions `JsonNumber`s.
+ *
+ * @internal
+ */
+export function parseWithoutRounding(json: string): unknown {
+  // A double holds any 15 digits.
+  return /[\d.]{16}/.test(json) ? parseExactly(json, { parseNumber: toExactValue }) : JSON.parse(json);
+}
+
+function toExactValue(digits: string): number | bigint | JsonNumber {
+  const number = Number(digits);
+  if (/^-?\d+$/.test(digits)) return Number.isSafeInteger(number) ? number : BigInt(digits);
+  const given = significantDigits(digits);
+  const fits = given.length <= 17 && significantDigits(number.toPrecision(given.length || 1)) === given;
+  return fits || significantDigits(String(number)) === given ? number : new JsonNumber(digits);
+}
+
+function significantDigits(number: string): string {
+  return number.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '');
 }
 
 /** @internal */

@@ -33,6 +33,20 @@ export function integerToJson(value: bigint): number | string {
   return value <= Number.MAX_SAFE_INTEGER ? Number(value) : String(value);
 }
 
+/** Lets `JSON.stringify` write a result whose properties are bigints, or maps of them. */
+export function withToJSON<T extends object>(result: T): T {
+  return Object.defineProperty(result, 'toJSON', { value: resultToJson, writable: true });
+}
+
+function resultToJson(this: object): object {
+  // An application that has defined BigInt.prototype.toJSON keeps its format.
+  const convert = (value: unknown): unknown => {
+    if (value instanceof Map) return resultToJson.call(Object.fromEntries(value) as object);
+    return typeof value === 'bigint' && !('toJSON' in Object(value)) ? integerToJson(value) : value;
+  };
+  return Object.fromEntries(Object.entries(this).map(([name, value]) => [name, convert(value)]));
+}
+
 /** The property `name` if parsing and writing the bytes gives them back, and otherwise `nameBase64`. */
 export function bytesToJson(name: string, bytes: Buffer): object {
   if (bytes.length === 0) return {};

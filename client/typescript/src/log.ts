@@ -10,7 +10,7 @@ import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
 import { text } from './checks.js';
 import { clock } from './clock.js';
-import { decide, type DecideOptions, type Decider, type DecisionLog } from './decide.js';
+import { type Command, currentDecision, decide, type DecideOptions, type Decider, type DecisionLog } from './decide.js';
 import { hasCode, OutcomeUnknownError, VarveError } from './errors.js';
 import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
 import { warnIfPendingAtExit } from './exit-warning.js';
@@ -20,6 +20,10 @@ import {
   type CheckRevocationRequest,
   LogServiceService as Service,
 } from './generated/varve/v1/log_service.js';
+import { withToJSON } from './json.js';
+import type { Aggregate, StateSelection } from './model/aggregate.js';
+import type { ReadableEventType } from './model/event-type.js';
+import { loadState, type StateLog } from './model/state-loader.js';
 import type { CallOptions, FreshnessOptions } from './options.js';
 import { Read, type ReadOptions, toConsistency } from './read/read.js';
 import { subscribe, type SubscribeOptions } from './read/subscribe.js';
@@ -43,6 +47,9 @@ import { formatUuid, toTimestamp } from './wire.js';
 
 /** More looks through a wide scope never help: what comes between two is not what makes it wide. */
 const MAX_LOOKS = 3;
+const READS_PAST_DECISION =
+  'which adds no condition to its append, so two deciders can act on the same state: load and read through its decision';
+const APPENDS_APART = 'which appends at every attempt, whatever the decision: return the events instead';
 
 /** A source and how far it has come. Both numbers are `0n` if it has no event. */
 export interface SourceState {
@@ -102,16 +109,40 @@ export class Log {
    */
   async append(events: NewEvent | readonly NewEvent[], options: AppendOptions = {}): Promise<Appended> {
     checkShape('options', options, SHAPES.append, { log: this.name });
+    this.warnIfDeciding('append', APPENDS_APART);
     return this.appendFor(undefined, events, options);
   }
 
   /**
-   * Runs the decider, and appends its events under the conditions of all that it has read. After a conflict it runs the
-   * decider again. Returns undefined if the decider returns no event, and throws what the decider throws.
+   * Runs the command, and appends its events under the conditions of all that it has loaded or read through its
+   * decision. After a conflict it runs the command again. Returns undefined if the command returns no event, and throws
+   * what the command throws.
    */
-  async decide(decider: Decider, options: DecideOptions = {}): Promise<Appended | undefined> {
+  decide(command: Command, options?: DecideOptions): Promise<Appended | undefined>;
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
+  decide(decider: Decider, options?: DecideOptions): Promise<Appended | undefined>;
+  async decide(decider: Command, options: DecideOptions = {}): Promise<Appended | undefined> {
     checkShape('options', options, SHAPES.decide, { log: this.name });
+    this.warnIfDeciding('decide', APPENDS_APART);
     return this.decideFor(undefined, decider, options);
+  }
+
+  /**
+   * Returns the current state of a source, or of the events with declared tags or of a filter, as the caller's own copy.
+   * It reads only the events that the client's cache lacks. In a command of this log, it is `decision.load`.
+   *
+   * @throws NewerEventError at a type or generation that the aggregate does not know
+   */
+  async load<S, E extends ReadableEventType>(
+    aggregate: Aggregate<S, E>,
+    what: StateSelection<E>,
+    options: CallOptions = {},
+  ): Promise<S> {
+    checkShape('options', options, SHAPES.logCall, { log: this.name });
+    const decision = currentDecision();
+    if (decision?.log.state === this.state) return decision.load(aggregate, what);
+    this.warnIfDeciding('load');
+    return (await loadState(this.stateLog(options), aggregate, what)).state;
   }
 
   /** An id for an append that the caller may repeat itself, for example after a restart. */
@@ -129,7 +160,10 @@ export class Log {
   /** The events that exist when the iteration begins. If a node is lost, the read goes on with another. */
   async *read(options: ReadOptions = {}): AsyncGenerator<RecordedEvent, void> {
     checkShape('options', options, SHAPES.read, { log: this.name });
-    yield* new Read(this.route, this.state, options).events();
+    const read = new Read(this.route, this.state, options);
+    this.cluster.warnIfUnrestricted(options);
+    this.warnIfDeciding('read');
+    yield* read.events();
   }
 
   /**
@@ -161,14 +195,16 @@ export class Log {
   /** How far a source has come. */
   async source(source: string, options: FreshnessOptions = {}): Promise<SourceState> {
     checkShape('options', options, SHAPES.fresh, { log: this.name });
+    this.warnIfDeciding('source');
     const request = { ...this.fresh(options), source: text('source', source) };
     const { version, lastPosition } = await this.call(Service.getSource, request, options);
-    return { source, version, lastPosition };
+    return withToJSON({ source, version, lastPosition });
   }
 
   /** The sources whose names begin with `prefix`, by name. */
   async *listSources(options: FreshnessOptions & { prefix?: string } = {}): AsyncGenerator<SourceState, void> {
     checkShape('options', options, SHAPES.listSources, { log: this.name });
+    this.warnIfDeciding('listSources');
     const prefix = text('prefix', options.prefix ?? '');
     for (let afterSource = '', more = true; more;) {
       const page = await this.call(
@@ -178,13 +214,14 @@ export class Log {
       );
       afterSource = page.sources.at(-1)?.source ?? afterSource;
       more = page.more;
-      yield* page.sources;
+      yield* page.sources.map(withToJSON);
     }
   }
 
   /** The pending timers of the log, or of one `source`, soonest first. */
   async *listTimers(options: FreshnessOptions & { source?: string } = {}): AsyncGenerator<PendingTimer, void> {
     checkShape('options', options, SHAPES.listTimers, { log: this.name });
+    this.warnIfDeciding('listTimers');
     const asked = { source: text('source', options.source ?? ''), limit: 0 };
     let last;
     for (let more = true; more;) {
@@ -204,6 +241,7 @@ export class Log {
     options: FreshnessOptions & { holder?: ShareHolder; under?: string } = {},
   ): AsyncGenerator<Share, void> {
     checkShape('options', options, SHAPES.listShares, { log: this.name });
+    this.warnIfDeciding('listShares');
     const holder = options.holder === undefined ? undefined : toHolder(options.holder);
     const under = text('under', options.under ?? '');
     let after = '';
@@ -218,6 +256,7 @@ export class Log {
   /** What a caller's shares allow for a source, or for all sources under a prefix. It ignores other grants. */
   async checkShare(caller: Caller, source: string, options: CallOptions = {}): Promise<ShareCheck> {
     checkShape('options', options, SHAPES.logCall, { log: this.name });
+    this.warnIfDeciding('checkShare');
     const request = { ...this.state.named, holders: toHolders('caller', caller), source: text('source', source) };
     const check = toShareCheck(await this.call(Service.checkShare, request, options).catch(explainMissingShares));
     const revoked = check.access !== 'none' && (await isRevokedInFirstCluster(this.route, request, options));
@@ -233,6 +272,7 @@ export class Log {
     options: FreshnessOptions & { keyPrefix?: string } = {},
   ): AsyncGenerator<RecordedEvent, void> {
     checkShape('options', options, SHAPES.readLatest, { log: this.name });
+    this.warnIfDeciding('readLatest');
     const asked = {
       source: text('source', source),
       keyPrefix: text('keyPrefix', options.keyPrefix ?? ''),
@@ -282,18 +322,31 @@ export class Log {
   }
 
   /** @internal */
-  decideFor(reaction: Reaction | undefined, decider: Decider, options: DecideOptions): Promise<Appended | undefined> {
+  decideFor(reaction: Reaction | undefined, decider: Command, options: DecideOptions): Promise<Appended | undefined> {
     const call = { signal: options.signal, timeoutMs: options.timeoutMs };
     const log: DecisionLog = {
+      ...this.stateLog(call),
       signals: this.cluster.signals(options),
       reacts: reaction !== undefined,
-      read: (what) => new Read(this.route, this.state, what),
       version: async (source) => (await this.source(source, call)).version,
       checkShare: (caller, source) => this.checkShare(caller, source, call),
       append: (events, how) => this.appendFor(reaction, events, how),
       getAppend: (id) => this.getAppend(id, call),
     };
     return this.cluster.tracing.decide(() => decide(log, decider, options));
+  }
+
+  private stateLog({ signal, timeoutMs }: CallOptions): StateLog {
+    const { cluster, route, state } = this;
+    return { cluster, state, read: (what) => new Read(route, state, { ...what, signal, timeoutMs }) };
+  }
+
+  /** @internal */
+  warnIfDeciding(method: string, problem = READS_PAST_DECISION): void {
+    const decision = currentDecision();
+    if (!decision) return;
+    const where = decision.log.state === this.state ? 'on the client' : 'on another log or client';
+    this.cluster.warnOnce(new VarveError('FAILED_PRECONDITION', `a decider calls ${method}() ${where}, ${problem}`));
   }
 
   private fresh(options: FreshnessOptions) {

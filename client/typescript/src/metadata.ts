@@ -31,7 +31,7 @@ export function readMember(metadata: Buffer, name: string): string {
   return typeof value === 'string' ? value : '';
 }
 
-function parseObject(bytes: Buffer): Record<string, unknown> | undefined {
+export function parseObject(bytes: Buffer): Record<string, unknown> | undefined {
   const text = bytes.toString();
   try {
     return isUtf8(bytes) && /^\s*\{/.test(text) ? (JSON.parse(text) as Record<string, unknown>) : undefined;

@@ -39,6 +39,13 @@ const OF_GROUP = { 'log logPrefix': 'name the group as { name, log } or { name, 
 const IN_FILTER = { [`source prefix ${LABELS} ${FILTER}`]: 'use filter' };
 const IN_LOOP = { 'limit maxCount to until toPosition toVersion key': 'select or break in the loop' };
 const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ackTimeoutMs: 'use timeToAnswerMs' };
+const TYPED = 'sources events ignore on onErased onMissing';
+const IN_SOURCES = {
+  [`filter prefix ${LABELS} ${FILTER}`]: 'use sources',
+  'handler handlers': 'use on',
+  'ignoredTypes ignoring': 'use ignore',
+  onErasure: 'use onErased',
+};
 
 export const SHAPES = {
   client: shape(
@@ -178,19 +185,48 @@ export const SHAPES = {
   }),
   schemaCall: call('', OF_SCHEMAS),
   checkSchemas: call('schema', { ...OF_SCHEMAS, 'type definition': 'use schema' }),
-  projection: shape('transaction handler onErased onMissing filter log logPrefix query', {
+  projection: shape('transaction handler onErased onMissing filter log logPrefix query idempotent', {
     ...IN_FILTER,
     prefix: 'use logPrefix, or filter.sourcePrefixes',
     onErasure: 'use onErased',
     signal: 'pass it to run()',
     [STARTS]: 'a projection continues from its checkpoint',
   }),
+  readModel: shape(`${TYPED} transaction query log logPrefix generation onReset idempotent`, {
+    ...IN_SOURCES,
+    'pool database': 'use transaction: pgTransaction(pool)',
+    version: 'use generation',
+    signal: 'pass it to run()',
+  }),
+  handle: shape(`${TYPED} concurrency batchEvents consumer untilIdle onConfirmed signal start ${SETTINGS}`, {
+    ...IN_SOURCES,
+    ...OF_GROUP,
+    ...SETTING_SYNONYMS,
+  }),
+  eventType: shape('tags formerly generation', { version: 'use generation', 'upcast upcaster': 'use next()' }),
+  nextGeneration: shape('tags formerly', { 'generation version': 'it is one more than the previous one' }),
+  eventExtras: shape('sourceType streamType streamId tags key tombstone occurred id metadata', {
+    'conditions expectedVersion expectedRevision appendId': 'pass conditions and appendId to append()',
+    'source type data json contentType': "the event type's declaration and arguments give it",
+    meta: 'use metadata',
+    occurredAt: 'use occurred',
+  }),
+  aggregate: shape('events ignore initial evolve onErased onMissing copy cacheSize', {
+    initialState: 'use initial',
+    'fold apply reduce': 'use evolve',
+    'ignoredTypes ignoring': 'use ignore',
+  }),
+  stateSelection: shape('tags filter', {
+    ...IN_FILTER,
+    source: 'pass the source as a string',
+    'fromPosition fromVersion asOf limit': 'a load folds all matching events',
+  }),
   run: shape('signal', { abortSignal: 'use signal', untilIdle: 'use waitFor(), then abort the signal' }),
   waitFor: call('log'),
 } as const;
 
 const FLAGS = new Set(
-  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase'.split(
+  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase idempotent'.split(
     ' ',
   ),
 );
@@ -230,7 +266,7 @@ function wrongType(name: string, value: unknown): string | undefined {
   // An empty string, or the 0 of `list.length && list`, would pass for an absent restriction.
   if (name === 'filter' && !value) return 'must be an object';
   if ((name === 'sourcePrefixes' || name === 'exceptTypes') && !value && value !== false) return 'must be an array';
-  if (name.startsWith('on') && typeof value !== 'function') return 'must be a function';
+  if (/^on[A-Z]/.test(name) && typeof value !== 'function') return 'must be a function';
   if (FLAGS.has(name) && typeof value === 'string' && /^(false|no|off|0)$/i.test(value))
     return `must be a boolean, but is the string "${value}"`;
   return undefined;

@@ -12,7 +12,7 @@ import type {
   NewEvent,
   RecordedEvent,
 } from '../src/index.js';
-import { readData } from '../src/intent-json.js';
+import { readData } from '../src/event-json.js';
 import { type IntentDecider, type IntentOptions, Intents, Refusal } from '../src/intents.js';
 import { Share } from '../src/shares.js';
 import { Timer } from '../src/timers.js';
@@ -38,7 +38,7 @@ async function decide(Wish: () => unknown, events = [intent()], options: IntentO
   };
   const client = { log: () => log, cluster: { warn: ({ message }: Error) => warnings.push(message) } };
   const groups = {
-    describe: () => Promise.resolve(),
+    createIfMissing: () => Promise.resolve({}),
     async consume(_group: unknown, handler: Handler) {
       for (const event of events) await handler(event, context);
     },

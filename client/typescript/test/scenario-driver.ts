@@ -8,6 +8,7 @@ import {
   VarveClient,
   VarveError,
 } from '../src/index.js';
+import { loadOrSpend } from './scenario-model.js';
 import { ScenarioWorker, type WorkerCall } from './scenario-worker.js';
 
 interface Call extends WorkerCall {
@@ -20,12 +21,16 @@ interface Call extends WorkerCall {
     | 'take'
     | 'consume'
     | 'decide'
+    | 'load'
+    | 'spend'
+    | 'handle'
     | 'finish'
     | 'stop'
     | 'reports';
   targets: string;
   data: string[];
   count: number;
+  amount?: number;
   expectVersion?: number;
   sameId?: boolean;
   timeoutMs?: number;
@@ -64,6 +69,7 @@ async function perform(call: Call, results: string[]): Promise<void> {
   if (call.call === 'append') results.push(...(await Promise.all(call.data.map((data) => append(log, data, call)))));
   if (call.call === 'head') results.push(String(await log.head()));
   if (call.call === 'subscribe') subscription = log.subscribe(selectionOf(call));
+  if (call.call === 'load' || call.call === 'spend') results.push(await loadOrSpend(log, call.amount));
   worker.perform(log, call, results);
   if (call.call === 'read') {
     const events = log.read({ ...selectionOf(call), backward: call.backward, limit: call.limit, local: call.local });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type ConsumeOptions, type Handler, Refusal, type VarveClient } from '../src/index.js';
 import { typedDecider } from '../src/intents.js';
+import { handle } from './scenario-model.js';
 
 export interface WorkerCall {
   call: string;
@@ -48,6 +49,7 @@ export class ScenarioWorker {
       this.watch(client.groups.consume('g', this.handle, { ...this.optionsOf(call), signal }));
     if (call.call === 'decide')
       this.watch(client.intents.decide('g', { Wish, Ping }, { generations: { Wish: 1 }, signal }));
+    if (call.call === 'handle') this.watch(handle(client, (text) => this.reports.push(text), signal));
     if (call.call === 'finish') this.waiting.get(call.handler)?.(call.by);
     if (call.call === 'stop') this.stopping.abort();
     if (call.call === 'reports') results.push(...this.reports.splice(0));

@@ -1,7 +1,7 @@
 import { integer, invalid, text } from '../checks.js';
 import { VarveError } from '../errors.js';
 import * as pb from '../generated/varve/v1/schema_service.js';
-import { MAX_GENERATION } from '../intent-json.js';
+import { MAX_GENERATION } from '../event-json.js';
 import { toJson } from '../json.js';
 import type { CallOptions } from '../options.js';
 import { callVia, type Route } from '../routing/route.js';

@@ -5,6 +5,7 @@ import { type NewEvent, toNewEvent } from '../events.js';
 import { toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/append.js';
 import { type Condition as WireCondition, Existence } from '../generated/varve/v1/event.js';
+import { withToJSON } from '../json.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import { toMillis } from '../wire.js';
 import type { Appended, AppendId, AppendOptions, Condition } from './types.js';
@@ -60,7 +61,7 @@ export function sizeOf(value: unknown): number {
 }
 
 export function toAppended(appended: pb.Appended): Appended {
-  return {
+  return withToJSON({
     firstPosition: appended.firstPosition,
     lastPosition: appended.lastPosition,
     versions: new Map(appended.versions.map(({ source, version }) => [source, version])),
@@ -68,8 +69,8 @@ export function toAppended(appended: pb.Appended): Appended {
     replayed: appended.replayed,
     uncompared: appended.uncompared,
     doneBefore: appended.doneBefore,
-    ...(appended.causeErased && { causeErased: true }),
-  };
+    ...(appended.causeErased && { causeErased: true as const }),
+  });
 }
 
 /** Undefined if the conflict names a condition that the append does not have. */

@@ -27,7 +27,7 @@ export interface AppendOptions extends CallOptions {
   appendId?: AppendId;
 }
 
-/** An append has landed. */
+/** An append has landed. `JSON.stringify` writes its bigints as numbers, and `versions` as an object. */
 export interface Appended {
   /** The position of its first event; `0n` if it appended none. */
   readonly firstPosition: bigint;

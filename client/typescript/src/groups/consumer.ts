@@ -17,6 +17,7 @@ import { HandlerPool, MAX_DELAY_MS, TIME_SLICE_MS } from './handler-pool.js';
 import { unappliedSettings } from './messages.js';
 import { OpenDeliveries } from './open-deliveries.js';
 import type { OpenDelivery } from './open-delivery.js';
+import { warnOfParkedSources } from './parked-check.js';
 import type { ConsumeOptions, Handler } from './types.js';
 
 /** How long the leader holds the deliveries of a disconnected consumer. */
@@ -43,6 +44,8 @@ export class Consumer {
   /** Thrown after a graceful stop. */
   private failure: VarveError | undefined;
   private timer: NodeJS.Timeout | undefined;
+  private parkedCheck: Promise<void> | undefined;
+  private readonly over = new AbortController();
   private readonly backoff = new Backoff(MAX_RETRY_AFTER_MS);
   private readonly bell = new Bell();
 
@@ -72,7 +75,8 @@ export class Consumer {
   async run(): Promise<void> {
     const signals = this.route.home.signals();
     const what = `a consumer of the group ${this.group.name}`;
-    if (this.options.signal?.aborted) return;
+    const isStopped = () => this.options.signal?.aborted;
+    if (isStopped()) return;
     const unlisten = onAbort([this.options.signal], () => this.stop());
     const cancelExitWarning = warnIfRunningAtExit(what, [...signals, this.options.signal]);
     try {
@@ -83,12 +87,20 @@ export class Consumer {
         throwIfAborted(signals);
         if (!stream.failure) break;
         const failure = this.route.failed(cluster, stream.failure);
+        if (failure instanceof VarveError && failure.field.endsWith('.verdict'))
+          throw new VarveError(
+            'UNIMPLEMENTED',
+            'the nodes are too old to leave an event to a newer consumer: upgrade them',
+          );
         if (!isRetriable(failure)) throw failure;
         cluster.blame(stream.address, failure);
         await cluster.pauseEndless(what, this.backoff, failure, signals);
       }
       if (this.failure) throw this.failure;
+      // A group whose only events are parked is idle at once.
+      if (!isStopped()) await this.parkedCheck;
     } finally {
+      this.over.abort();
       unlisten();
       cancelExitWarning();
       this.pool.cancelRunning('the consumer has ended');
@@ -156,6 +168,7 @@ export class Consumer {
     if (group) {
       this.timeoutMs = toMillis(group.timeToAnswer);
       this.graceDeadline = Infinity;
+      this.parkedCheck ??= warnOfParkedSources(this.route, this.group, this.over.signal);
       this.deliveries.rejoined(new Set(kept));
       clock.clearInterval(this.timer);
       this.timer = clock.setInterval(() => this.checkDeadlines(), Math.min(100, this.timeoutMs / 10));
@@ -170,7 +183,9 @@ export class Consumer {
         );
       for (const delivery of deliveries) {
         // Reactions to the events of a replaced log would all fail, and park every source.
-        this.client.log(delivery.log).state.learn(delivery.logIdentity, delivery.events.at(-1)?.position ?? 0n);
+        this.client
+          .log(delivery.log || 'default')
+          .state.learn(delivery.logIdentity, delivery.events.at(-1)?.position ?? 0n);
         this.pool.add(this.deliveries.add(delivery));
       }
     } catch (mismatch) {

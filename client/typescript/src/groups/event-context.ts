@@ -1,14 +1,14 @@
 import type { Reaction } from '../append/causation.js';
 import type { ClientContext } from '../client-context.js';
-import { hasCode, VarveError } from '../errors.js';
+import { hasCode, Rejection, VarveError } from '../errors.js';
 import type { RecordedEvent } from '../events.js';
 import type { Log } from '../log.js';
 import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import type { OpenDelivery } from './open-delivery.js';
-import type { HandlerContext, ReactionOptions } from './types.js';
+import type { CommandContext, ReactionOptions } from './types.js';
 
 /** The context of one call of a handler. Its functions are bound, so that handlers can destructure it. */
-export class EventContext implements HandlerContext {
+export class EventContext implements CommandContext {
   readonly log: string;
   readonly delivery: bigint;
   /** The logs in which a reaction is under way, has landed, or may have. */
@@ -34,17 +34,17 @@ export class EventContext implements HandlerContext {
     if (!this.over) this.open.moreTime();
   };
 
-  readonly append: HandlerContext['append'] = (events, options = {}) =>
+  readonly append: CommandContext['append'] = (events, options = {}) =>
     this.react(options, SHAPES.append, (log, reaction) => log.appendFor(reaction, events, options));
 
-  readonly decide: HandlerContext['decide'] = (decider, options = {}) =>
+  readonly decide: CommandContext['decide'] = (decider, options = {}) =>
     this.react(options, SHAPES.decide, (log, reaction) => log.decideFor(reaction, decider, options));
 
   /** Waits for reactions that the handler has not awaited, and throws if one fails: the event must come again then. */
   async finish(): Promise<void> {
     this.over = true;
     for (const outcome of await Promise.allSettled(this.underWay))
-      if (outcome.status === 'rejected') throw outcome.reason;
+      if (outcome.status === 'rejected' && !(outcome.reason instanceof Rejection)) throw outcome.reason;
   }
 
   private async react<T>(

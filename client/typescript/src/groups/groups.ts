@@ -1,16 +1,20 @@
 import { integer, invalid, MAX_UINT32, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
-import { VarveError } from '../errors.js';
+import { hasCode, VarveError } from '../errors.js';
 import { ClusterServiceService } from '../generated/varve/v1/cluster_service.js';
 import { type GroupName as WireName, GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
+import type { ReadableEventType } from '../model/event-type.js';
 import type { CallOptions } from '../options.js';
 import { callVia, fixedRoute, type Route } from '../routing/route.js';
 import type { Clusters } from '../routing/router.js';
 import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import type { Method } from '../transport/cluster.js';
+import { isRetriable } from '../transport/failure.js';
+import { Backoff } from '../waiting.js';
 import { toDate } from '../wire.js';
 import { Consumer } from './consumer.js';
 import { fromGroup, toGroup, toGroupName, toGroupStart } from './messages.js';
+import { TypedConsumer } from './typed-consumer.js';
 import type {
   ConsumeOptions,
   CreateGroupOptions,
@@ -18,6 +22,7 @@ import type {
   GroupDescription,
   GroupName,
   GroupStart,
+  HandleOptions,
   Handler,
   UpdateGroupOptions,
 } from './types.js';
@@ -40,6 +45,7 @@ export class Groups {
       start: toGroupStart(options.start ?? 'first'),
       update: options.update ?? false,
     };
+    this.client.cluster.warnIfUnrestricted({ filter: options.filter });
     const remaining = this.client.cluster.startTimeout(options);
     await this.checkFormatLevel(name, options);
     const response = await callVia(this.route(name), Service.createGroup, request, remaining());
@@ -66,6 +72,65 @@ export class Groups {
   async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
     const name = this.named(group, options, SHAPES.consume);
     await new Consumer(this.client, this.route(name), name, handler, options).run();
+  }
+
+  /**
+   * Consumes a group with typed handlers, as `consume` does, and creates it if it is missing. An event of an unknown type
+   * or generation is left to a newer instance, and holds up only its source.
+   *
+   * @throws VarveError `INVALID_ARGUMENT` if the group exists with a filter that omits some of the handlers' events
+   */
+  async handle<E extends ReadableEventType>(group: GroupName, options: HandleOptions<E>): Promise<void> {
+    const name = this.named(group, options, SHAPES.handle);
+    const consumer = new TypedConsumer(this.client, name.name, options);
+    const { start, signal, timeToAnswerMs, attempts, backoffMs, maxBackoffMs, maxBehind, retryParkedMs } = options;
+    const settings = { timeToAnswerMs, attempts, backoffMs, maxBackoffMs, maxBehind, retryParkedMs };
+    const existing = await this.createIfMissing(group, {
+      ...settings,
+      filter: consumer.handlers.filter,
+      start,
+      signal,
+    });
+    if (!existing) return;
+    consumer.checkFilter(existing);
+    const over = new AbortController();
+    if (name.log) void consumer.handlers.checkSources(this.client.log(name.log), `the group ${name.name}`, over.signal);
+    await new Consumer(this.client, this.route(name), name, consumer.handle, consumer.consumeOptions())
+      .run()
+      .finally(() => over.abort());
+  }
+
+  /**
+   * Outlasts any outage, as a consumer does. Returns undefined if the signal aborts.
+   *
+   * @internal
+   */
+  async createIfMissing(group: GroupName, options: CreateGroupOptions): Promise<Group | undefined> {
+    const { cluster } = this.client;
+    const { signal } = options;
+    const backoff = new Backoff();
+    const attempt = () =>
+      this.describe(group, { signal }).then(
+        (description) => description.group,
+        (error: unknown) => {
+          if (!hasCode(error, 'GROUP_NOT_FOUND')) throw error;
+          return this.create(group, options);
+        },
+      );
+    const pause = async (error: unknown) => {
+      if (!isRetriable(error)) throw error;
+      await cluster.pauseEndless('a consumer', backoff, error as VarveError, cluster.signals({ signal }));
+      return undefined;
+    };
+    try {
+      for (;;) {
+        const existing = await attempt().catch(pause);
+        if (existing) return existing;
+      }
+    } catch (error) {
+      if (hasCode(error, 'ABORTED')) return undefined;
+      throw error;
+    }
   }
 
   /** The groups that deliver the events of `log`, or without it all that the caller may use. */

@@ -1,7 +1,7 @@
 import { types } from 'node:util';
-import { withCauses } from '../causes.js';
+import { deferralIn, withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
-import { VarveError } from '../errors.js';
+import { Rejection, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
 import { EventContext } from './event-context.js';
 import type { OpenDelivery } from './open-delivery.js';
@@ -31,23 +31,36 @@ export class HandlerDispatch {
           // Calling a generator function runs none of its code, which must not count as success.
           if (types.isGeneratorObject(await this.call(event, context)))
             throw new TypeError('a handler must not be a generator');
+        } catch (error) {
+          // A retry would only be rejected again.
+          if (!(error instanceof Rejection)) throw error;
         } finally {
           await context.finish();
         }
       });
       if (!delivery.isCancelled()) delivery.handled++;
     } catch (cause) {
-      if (delivery.isCancelled()) return;
-      const reason = withCauses(cause);
-      delivery.refuse(reason.slice(0, MAX_ERROR_LENGTH).toWellFormed());
-      const error = cause instanceof Error ? cause : undefined;
-      if (error?.name === 'Refusal') return;
-      const message = `${this.describe(delivery)} failed in attempt ${attempt}: ${reason}`;
-      // process.emitWarning prints `detail`, but no cause.
-      this.client.cluster.warn(
-        Object.assign(new VarveError('HANDLER_FAILED', message, { cause }), { detail: error?.stack }),
-      );
+      if (!delivery.isCancelled()) this.failed(delivery, attempt, cause);
     }
+  }
+
+  private failed(delivery: OpenDelivery, attempt: number, cause: unknown): void {
+    const { cluster } = this.client;
+    const newer = deferralIn(cause);
+    if (newer) {
+      const needed = `a consumer that knows generation ${newer.generation} of ${newer.type}`;
+      delivery.defer(`needs ${needed}`.slice(0, MAX_ERROR_LENGTH).toWellFormed());
+      const message = `the group ${this.group} leaves events to ${needed}; if none is coming, add the type to events or ignore`;
+      cluster.warnOnce(new VarveError('FAILED_PRECONDITION', message, { cause }));
+      return;
+    }
+    const reason = withCauses(cause);
+    delivery.refuse(reason.slice(0, MAX_ERROR_LENGTH).toWellFormed());
+    const error = cause instanceof Error ? cause : undefined;
+    if (error?.name === 'Refusal') return;
+    const message = `${this.describe(delivery)} failed in attempt ${attempt}: ${reason}`;
+    // process.emitWarning prints `detail`, but no cause.
+    cluster.warn(Object.assign(new VarveError('HANDLER_FAILED', message, { cause }), { detail: error?.stack }));
   }
 
   reportTimeout(delivery: OpenDelivery, timeoutMs: number): void {

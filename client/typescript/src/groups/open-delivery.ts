@@ -72,6 +72,11 @@ export class OpenDelivery {
     else this.answer(Verdict.VERDICT_REFUSE, this.handled, error);
   }
 
+  /** Leaves the current event to a consumer that knows it. */
+  defer(reason: string): void {
+    this.answer(Verdict.VERDICT_DEFER, this.handled, reason);
+  }
+
   /** Continues on a new stream, whose node has kept the delivery. */
   resume(): void {
     this.renewedAt = clock.now();

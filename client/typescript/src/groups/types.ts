@@ -1,7 +1,9 @@
 import type { Appended, AppendOptions } from '../append/types.js';
-import type { DecideOptions, Decider } from '../decide.js';
+import type { Command, DecideOptions, Decider } from '../decide.js';
 import type { ErasureNotice, NewEvent, RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
+import type { ReadableEventType } from '../model/event-type.js';
+import type { TypedHandlerOptions } from '../model/typed-handlers.js';
 import type { CallOptions } from '../options.js';
 
 /** Names a group. A string alone names a group of the client's own log. */
@@ -138,6 +140,28 @@ export interface HandlerContext {
     decider: Decider,
     options?: Omit<DecideOptions, 'appendId'> & ReactionOptions,
   ) => Promise<Appended | undefined>;
+}
+
+/** The context of a typed handler, whose `decide` takes a command. */
+export interface CommandContext extends HandlerContext {
+  readonly decide: (
+    command: Command,
+    options?: Omit<DecideOptions, 'appendId'> & ReactionOptions,
+  ) => Promise<Appended | undefined>;
+}
+
+/** A typed consumer. The group's settings and `start` apply only if the group is missing. */
+export interface HandleOptions<E extends ReadableEventType>
+  extends
+    TypedHandlerOptions<E, [context: CommandContext]>,
+    Omit<ConsumeOptions, 'onErased' | 'onMissing'>,
+    Partial<Omit<GroupSettings, 'filter'>> {
+  /** Default: `'first'`. */
+  start?: GroupStart;
+  /** Handles the erasure notices of its sources. Default: they are acknowledged. */
+  onErased?: (notice: ErasureNotice, context: CommandContext) => unknown;
+  /** Handles gap markers for events that expired unacknowledged. Default: they are acknowledged with a warning. */
+  onMissing?: (marker: RecordedEvent, context: CommandContext) => unknown;
 }
 
 export interface ConsumeOptions {

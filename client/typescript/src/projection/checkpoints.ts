@@ -11,6 +11,8 @@ export const CHECKPOINT_DDL = `CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
   log_position BIGINT       NOT NULL,
   PRIMARY KEY (projection, log)
 )`;
+/** The projection of the rows whose `log` is a projection's name, and whose identity is the digest of its filter. */
+export const FILTER_ROWS = '$filter';
 const SELECT = 'SELECT log, log_identity, log_position FROM varve_log_checkpoint';
 
 /** @internal */
@@ -22,7 +24,7 @@ export interface Checkpoint {
 /** @internal */
 export function positionIn(log: string, identity: string, stored: Checkpoint | undefined): bigint {
   if (stored && stored.identity !== identity) {
-    const message = `the log ${log} was restored or replaced since its checkpoint; delete its rows and its checkpoint`;
+    const message = `the log ${log} was restored or replaced since its checkpoint; delete its rows and its checkpoint, or raise a read model's generation`;
     throw new VarveError('LOG_IDENTITY_MISMATCH', message);
   }
   if (stored && stored.position < 0n) {
@@ -39,7 +41,8 @@ export function positionIn(log: string, identity: string, stored: Checkpoint | u
  * @internal
  */
 export class Checkpoints<T> {
-  private readonly projection: string;
+  /** The projection's name, as a literal. */
+  readonly projection: string;
 
   constructor(
     name: string,
@@ -77,19 +80,36 @@ export class Checkpoints<T> {
     return byLog(await this.transactions.poll(`${SELECT} ${this.where(log)}`, deadline)).get(log);
   }
 
-  /** Applies the events after `after` and up to `to` that the stored checkpoint has not passed, and returns it. */
+  /** Records the digest of a filter, and returns false if the checkpoints were made with another. */
+  recordFilter(digest: string): Promise<boolean> {
+    return this.transactions.run(async (transaction) => {
+      const [row] = await transaction.rows(
+        `INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)
+         VALUES ('${FILTER_ROWS}', ${this.projection}, '${digest}', 0)
+         ON CONFLICT (projection, log) DO UPDATE SET log_identity = CASE
+           WHEN EXISTS (${SELECT} WHERE projection = ${this.projection}) THEN varve_log_checkpoint.log_identity
+           ELSE '${digest}' END
+         RETURNING log_identity`,
+      );
+      return row?.[0] === digest;
+    });
+  }
+
+  /**
+   * Runs work while it has locked a log's checkpoint, and stores the position that the work returns.
+   *
+   * @param first runs in the same transaction, before the lock
+   */
   async advance(
     log: string,
     identity: string,
-    [after, to]: [bigint, bigint],
-    apply: (transaction: Transaction<T>, stored: bigint) => Promise<void>,
+    work: (transaction: Transaction<T>, stored: bigint) => Promise<bigint>,
+    first?: (transaction: Transaction<T>) => Promise<unknown>,
   ): Promise<bigint> {
     const { position, receipt } = await this.transactions.run(async (transaction) => {
+      await first?.(transaction);
       const stored = await this.lock(transaction, log, identity);
-      // Otherwise the database has lost transactions, or another instance is ahead.
-      const applies = after <= stored && stored < to;
-      if (applies) await apply(transaction, stored);
-      const position = applies ? to : stored;
+      const position = await work(transaction, stored);
       // Last, so that it fails if a handler has swallowed an error that aborted the transaction.
       const sql = `UPDATE varve_log_checkpoint SET log_position = ${position} ${this.where(log)} AND log_position = ${~stored}`;
       const receipt = await this.transactions.write(transaction, sql);

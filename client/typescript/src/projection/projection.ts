@@ -1,12 +1,9 @@
-import { isGeneratorObject } from 'node:util/types';
-import { atMostOne, invalid, position, text } from '../checks.js';
+import { invalid, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
-import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
+import type { RecordedEvent } from '../events.js';
 import { warnIfRunningAtExit } from '../exit-warning.js';
-import { copyFilter, indexNames } from '../filter-messages.js';
-import type { Filter } from '../filters.js';
 import type { LogInfo } from '../generated/varve/v1/log_service.js';
 import type { CallOptions } from '../options.js';
 import { Read } from '../read/read.js';
@@ -17,26 +14,26 @@ import { isRetriable } from '../transport/failure.js';
 import { LogState } from '../transport/log-state.js';
 import { onAbort, throwIfAborted } from '../waiting.js';
 import { asBuffer, formatUuid } from '../wire.js';
-import { type Checkpoint, Checkpoints, positionIn } from './checkpoints.js';
+import { type Applier, MAX_BATCH, type ProjectedLog, type Watched } from './applier.js';
+import { type Checkpoint, positionIn } from './checkpoints.js';
 import { ALL_LOGS, Health } from './health.js';
-import { Transactions } from './transactions.js';
-import type { ProjectionOptions } from './types.js';
 
-const MAX_BATCH = 500;
 /** How soon a database that has lost transactions is noticed. */
 const RELOAD_MS = 5_000;
-const POLL_MS = 50;
+/** @internal */
+export const POLL_MS = 50;
 const IDENTITY_TIMEOUT_MS = 2_000;
-const SYSTEM_SOURCE = /^(_varve|\$projection)\//;
-/** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
-const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled', '_varve/TimerFired'] };
+const STUCK_IN_LOG =
+  'a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint';
+
+/** The projections that are running, by client. */
+const runningIn = new WeakMap<ClientContext, Set<Applier<unknown>>>();
 
 /** Applies each event exactly once to a SQL database, in one transaction at a time. Any number of instances may run. */
 export class Projection<T> {
+  /** @internal */
+  running = false;
   private readonly description: string;
-  private readonly filter: Filter | undefined;
-  private readonly transactions: Transactions<T>;
-  private readonly checkpoints: Checkpoints<T>;
   private readonly health: Health;
   private readonly logs = new Map<string, LogInfo>();
   private stored = new Map<string, Checkpoint>();
@@ -44,29 +41,14 @@ export class Projection<T> {
   private readonly due = new Set<string>();
   private readonly batchSizes = new Map<string, number>();
   private readonly waiters = new Set<() => void>();
-  private running = false;
-  private warned = false;
 
   /** @internal */
   constructor(
     private readonly client: ClientContext,
     private readonly clusters: readonly Cluster[],
-    private readonly name: string,
-    private readonly options: ProjectionOptions<T>,
+    private readonly applier: Applier<T>,
   ) {
-    checkShape('options', options, SHAPES.projection);
-    atMostOne(options, 'log', 'logPrefix');
-    this.filter = options.filter && copyFilter(options.filter);
-    if (this.filter && indexNames(this.filter).length > 0)
-      throw invalid(
-        'filter',
-        'a projection cannot filter by a field index: select the event types, and test the value in the handler',
-      );
-    for (const field of ['transaction', 'handler'] as const)
-      if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');
-    this.description = `the projection ${name}`;
-    this.transactions = new Transactions(options);
-    this.checkpoints = new Checkpoints(name, this.transactions);
+    this.description = applier.description;
     this.health = new Health(this.description, client.cluster.warn);
   }
 
@@ -95,6 +77,7 @@ export class Projection<T> {
   async run(options: { signal?: AbortSignal } = {}): Promise<void> {
     checkShape('options', options, SHAPES.run);
     if (this.running) throw new VarveError('FAILED_PRECONDITION', `${this.description} is already running`);
+    const release = this.claimName();
     this.running = true;
     this.health.fatal = undefined;
     const over = new AbortController();
@@ -103,7 +86,9 @@ export class Projection<T> {
     const tasks = [
       this.work(signal),
       ...this.clusters.map((cluster) => this.watch(cluster, signal)),
-      ...this.clusters.map((cluster) => this.health.probe(cluster, this.options.logPrefix ?? this.logName, signal)),
+      ...this.clusters.map((cluster) =>
+        this.health.probe(cluster, this.applier.options.logPrefix ?? this.applier.logName, signal),
+      ),
     ];
     try {
       await Promise.race(tasks);
@@ -117,7 +102,18 @@ export class Projection<T> {
       await Promise.allSettled(tasks);
       this.stored.clear();
       this.running = false;
+      release();
     }
+  }
+
+  /** Returns the function that releases the name. */
+  private claimName(): () => unknown {
+    const applier = this.applier as Applier<unknown>;
+    const others = runningIn.get(this.client) ?? new Set();
+    const key = ({ name, options, logName }: Applier<unknown>) => `${name} ${options.logPrefix ?? logName}`;
+    for (const other of others) if (key(other) === key(applier)) applier.shareNameWith(other);
+    runningIn.set(this.client, others.add(applier));
+    return () => others.delete(applier);
   }
 
   /**
@@ -127,7 +123,7 @@ export class Projection<T> {
    */
   async waitFor(upTo: bigint, options: CallOptions & { log?: string } = {}): Promise<void> {
     checkShape('options', options, SHAPES.waitFor);
-    const log = options.log === undefined ? this.logName : text('log', options.log);
+    const log = options.log === undefined ? this.applier.logName : text('log', options.log);
     if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
     const deadline = clock.now() + this.client.cluster.timeout(options);
     position('position', upTo);
@@ -148,7 +144,7 @@ export class Projection<T> {
   }
 
   private async poll(log: string, wanted: bigint, deadline: number, { signal }: CallOptions): Promise<bigint> {
-    const stored = await this.checkpoints.poll(log, deadline).catch((cause: unknown) => {
+    const stored = await this.applier.checkpoints.poll(log, deadline).catch((cause: unknown) => {
       if (cause instanceof VarveError || clock.now() < deadline) throw cause;
       throw new VarveError('DEADLINE_EXCEEDED', `${this.description} cannot read its checkpoint in time`, { cause });
     });
@@ -166,12 +162,10 @@ export class Projection<T> {
     return positionIn(log, handle.identity ?? stored.identity, stored);
   }
 
-  private get logName(): string {
-    return this.options.log || this.client.name;
-  }
-
   private covers(log: string): boolean {
-    return this.options.logPrefix === undefined ? log === this.logName : log.startsWith(this.options.logPrefix);
+    return this.applier.options.logPrefix === undefined
+      ? log === this.applier.logName
+      : log.startsWith(this.applier.options.logPrefix);
   }
 
   private applied(log: string): bigint {
@@ -200,12 +194,12 @@ export class Projection<T> {
   }
 
   private async watch(cluster: Cluster, signal: AbortSignal): Promise<void> {
-    const { logPrefix } = this.options;
+    const { logPrefix } = this.applier.options;
     // A watch would report nothing for a missing log or right.
-    if (logPrefix === undefined) await this.client.log(this.logName).head({ signal }).catch(ignoreRetriable);
+    if (logPrefix === undefined) await this.client.log(this.applier.logName).head({ signal }).catch(ignoreRetriable);
     for await (const { changed, dropped } of watchLogs(
       cluster,
-      logPrefix ?? this.logName,
+      logPrefix ?? this.applier.logName,
       cluster.signals({ signal }),
     )) {
       if (changed.length + dropped.length === 0 && logPrefix !== undefined && this.clusters.length === 1)
@@ -238,31 +232,46 @@ export class Projection<T> {
     };
     for (let reloadAt = 0; ;) {
       throwIfAborted(this.client.cluster.signals({ signal }));
-      if (this.transactions.refusal) throw this.transactions.refusal;
+      if (this.applier.transactions.refusal) throw this.applier.transactions.refusal;
       const log = this.health.retries.has(ALL_LOGS) ? undefined : nextDue();
       if (clock.now() >= reloadAt && this.health.mayTry(ALL_LOGS)) {
-        if (await this.reload(reloadAt === 0)) reloadAt = clock.now() + RELOAD_MS;
-      } else if (log) {
-        await this.takeTurn(log, signal);
+        if (await this.reload(reloadAt === 0, signal)) reloadAt = clock.now() + RELOAD_MS;
       } else {
-        await this.changed(this.health.retries.size > 0 ? 100 : 1_000, signal);
+        const hasRetried = await this.retryParked(signal);
+        if (log) await this.takeTurn(log, signal);
+        else if (!hasRetried) await this.changed(this.health.retries.size > 0 ? 100 : 1_000, signal);
       }
       this.notify();
     }
   }
 
-  private async reload(first: boolean): Promise<boolean> {
-    const watchdog = this.health.watchdog(ALL_LOGS, 'reading its checkpoints', 'the database does not respond');
+  private async retryParked(signal: AbortSignal): Promise<boolean> {
+    if (!this.applier.retry || this.health.retries.has(ALL_LOGS)) return false;
+    const watchdog = this.health.watchdog(ALL_LOGS, 'retrying a parked source', STUCK_IN_LOG);
+    const logs = (name: string) => {
+      const info = this.logs.get(name);
+      return info && this.projected(info);
+    };
+    return this.applier.retry(logs, signal).finally(() => clock.clearTimeout(watchdog));
+  }
+
+  private async reload(first: boolean, signal: AbortSignal): Promise<boolean> {
+    const watched: Watched = (work) => {
+      const watchdog = this.health.watchdog(ALL_LOGS, 'reading its checkpoints', 'the database does not respond');
+      return work().finally(() => clock.clearTimeout(watchdog));
+    };
     try {
-      if (first) await this.checkpoints.checkTransactions();
-      this.stored = await this.checkpoints.load();
+      if (first) await this.applier.open(watched, signal);
+      this.stored = await watched(() => this.applier.load());
     } catch (error) {
-      if (hasCode(error, 'INVALID_ARGUMENT')) throw error;
+      if (error instanceof VarveError && !isRetriable(error)) throw error;
       this.stored.clear();
-      this.health.failed(ALL_LOGS, 'cannot use the table of CHECKPOINT_DDL', error);
+      this.health.failed(
+        ALL_LOGS,
+        `cannot use ${error instanceof VarveError ? 'its log' : this.applier.tables}`,
+        error,
+      );
       return false;
-    } finally {
-      clock.clearTimeout(watchdog);
     }
     this.health.retries.delete(ALL_LOGS);
     for (const info of this.logs.values()) this.checkDue(info);
@@ -272,20 +281,19 @@ export class Projection<T> {
   private async takeTurn(info: LogInfo, signal: AbortSignal): Promise<void> {
     const { name } = info;
     this.due.delete(name);
-    const why = 'a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint';
-    const watchdog = this.health.watchdog(name, `in the log ${name}`, why);
+    const watchdog = this.health.watchdog(name, `in the log ${name}`, STUCK_IN_LOG);
     try {
       if (await this.applyBatch(info, signal)) this.due.add(name);
       this.health.retries.delete(name);
     } catch (error) {
       throwIfAborted(this.client.cluster.signals({ signal }));
-      if (this.transactions.refusal) throw this.transactions.refusal;
+      if (this.applier.transactions.refusal) throw this.applier.transactions.refusal;
       if (this.logs.has(name)) {
         this.due.add(name);
         // Single events, so that all before the failing one are applied.
         this.batchSizes.set(name, 1);
         this.health.failed(name, `has failed in the log ${name} after position ${this.applied(name)}`, error);
-      } else if (this.options.logPrefix === undefined) throw error;
+      } else if (this.applier.options.logPrefix === undefined) throw error;
       else if (hasCode(error, 'LOG_MOVED')) this.client.cluster.warn(error as VarveError);
     } finally {
       clock.clearTimeout(watchdog);
@@ -294,14 +302,11 @@ export class Projection<T> {
 
   /** Returns whether more events may be waiting. */
   private async applyBatch(info: LogInfo, signal: AbortSignal): Promise<boolean> {
-    const { name, logIdentity } = info;
-    const { onMissing } = this.options;
-    const filter = this.filter ?? ALL_BUT_TIMERS;
-    const identity = formatUuid(logIdentity);
+    const log = this.projected(info);
+    const { name, identity } = log;
     const after = positionIn(name, identity, this.stored.get(name));
     const limit = this.batchSizes.get(name) ?? MAX_BATCH;
-    const options = { filter, fromPosition: after + 1n, limit, tellErasures: true, tellMissing: !!onMissing, signal };
-    const read = new Read(this.client.log(name).route, new LogState(name, asBuffer(logIdentity)), options);
+    const read = log.read({ ...this.applier.selection, fromPosition: after + 1n, limit, signal });
     const events: RecordedEvent[] = [];
     try {
       for await (const event of read.events()) events.push(event);
@@ -314,40 +319,19 @@ export class Projection<T> {
     const head = read.head ?? 0n;
     const to = events[limit - 1]?.position ?? head;
     if (to <= after) return false;
-    const position = await this.checkpoints.advance(name, identity, [after, to], async (transaction, stored) => {
-      for (const event of events) {
-        if (event.position <= stored) continue;
-        const result = await this.handle(event, transaction.connection(), name);
-        // Calling a generator function runs none of its code.
-        if (isGeneratorObject(result)) throw new TypeError('a handler must not be a generator');
-      }
-    });
+    const position = await this.applier.apply({ log, events, after, to });
     this.stored.set(name, { identity, position });
     if (2 * limit < MAX_BATCH) this.batchSizes.set(name, 2 * limit);
     else this.batchSizes.delete(name);
     return position < head;
   }
 
-  private handle(event: RecordedEvent, connection: T, log: string): unknown {
-    const { handler, onErased, onMissing } = this.options;
-    if (event.type === OwnType.MISSING) return onMissing?.(event, connection, log);
-    if (event.type === OwnType.ERASED || !this.selects(event.source)) return undefined;
-    if (event.type !== OwnType.ERASURE_NOTICE)
-      return this.client.cluster.tracing.project(this.name, event, () => handler(event, connection, log));
-    if (!onErased && !this.warned) {
-      this.warned = true;
-      const message = `${this.description} has no onErased, so its tables may keep erased data`;
-      this.client.cluster.warn(new VarveError('EVENTS_GONE', message));
-    }
-    return onErased?.(toErasureNotice(event), connection, log);
-  }
-
-  /** As in groups, system sources are selected only by name: a device chooses its intents' types. */
-  private selects(source: string): boolean {
-    if (!SYSTEM_SOURCE.test(source)) return true;
-    const { anyOf = [], sourcePrefixes = [] } = this.filter ?? {};
-    const named = [...anyOf.map((item) => item.source ?? ''), ...sourcePrefixes];
-    return named.some((name) => SYSTEM_SOURCE.test(name) && source.startsWith(name));
+  private projected({ name, logIdentity }: LogInfo): ProjectedLog {
+    return {
+      name,
+      identity: formatUuid(logIdentity),
+      read: (options) => new Read(this.client.log(name).route, new LogState(name, asBuffer(logIdentity)), options),
+    };
   }
 }
 

@@ -25,7 +25,7 @@ export class Transactions<T> {
   refusal?: VarveError;
   private readonly database: Database;
 
-  constructor(private readonly options: ProjectionOptions<T>) {
+  constructor(private readonly options: Pick<ProjectionOptions<T>, 'transaction' | 'query'>) {
     this.database = { transaction: options.transaction };
   }
 

@@ -1,5 +1,7 @@
 import type { ErasureNotice, RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
+import type { ReadableEventType } from '../model/event-type.js';
+import type { TypedHandlerOptions } from '../model/typed-handlers.js';
 
 /** What a projection reads and writes. `T` is the connection or transaction object of your database library. */
 export interface ProjectionOptions<T> {
@@ -19,4 +21,35 @@ export interface ProjectionOptions<T> {
   logPrefix?: string;
   /** Runs a statement, and returns its rows as objects. Default: `(await connection.query(sql)).rows`, as with `pg`. */
   query?: (connection: T, sql: string) => Promise<readonly object[]> | readonly object[];
+  /** Declares that the handler may repeat its effects, and so need not use the connection. Default: false. */
+  idempotent?: boolean;
+}
+
+/**
+ * What a read model reads and writes. Its handlers must write on the connection that they get, and await each statement.
+ * They must not commit or roll back.
+ */
+export interface ReadModelOptions<T, E extends ReadableEventType>
+  extends
+    TypedHandlerOptions<E, [connection: NoInfer<T>, log: string]>,
+    Omit<ProjectionOptions<T>, 'handler' | 'filter'> {
+  /**
+   * Raise it to rebuild: `onReset` runs, and all events are applied again. Other `sources`, or another choice of the
+   * `events` that have a handler, need that. Default: 1.
+   */
+  generation?: number;
+  /** Empties the tables, for a new generation and at the first start under this name. */
+  onReset?: (connection: T) => unknown;
+}
+
+/** A source whose events a read model holds back, because one keeps failing. */
+export interface ParkedReadModelSource {
+  readonly log: string;
+  readonly source: string;
+  /** The version of its first event that is not applied. */
+  readonly version: bigint;
+  /** All of its events before this position are applied. */
+  readonly position: bigint;
+  /** Why it failed the last time. */
+  readonly error: string;
 }

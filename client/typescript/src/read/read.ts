@@ -3,7 +3,12 @@ import { clock } from '../clock.js';
 import { OwnType, type RecordedEvent, toRecordedEvent } from '../events.js';
 import { toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
-import { LogServiceService, ReadRequest, type ReadResponse } from '../generated/varve/v1/log_service.js';
+import {
+  LogServiceService,
+  ReadRequest,
+  type ReadResponse,
+  type RemovalCounts,
+} from '../generated/varve/v1/log_service.js';
 import type { FreshnessOptions } from '../options.js';
 import type { Route } from '../routing/route.js';
 import { FIRST_ATTEMPT_MS } from '../transport/cluster.js';
@@ -36,6 +41,8 @@ export function toConsistency({ local = false, atLeast }: FreshnessOptions): { l
 export class Read {
   /** The head that the read answers from, once a node has answered. */
   head: bigint | undefined;
+  /** The log's counts of erased and expired events, if the first answer has them. */
+  removals: RemovalCounts | undefined;
   /** The request for what has not been received yet. */
   private readonly rest: ReadRequest;
   private readonly step: bigint;
@@ -110,6 +117,7 @@ export class Read {
   private accept(answer: ReadResponse): RecordedEvent[] {
     const { rest, step } = this;
     this.log.learn(answer.logIdentity, answer.head);
+    if (this.head === undefined) this.removals = answer.removals;
     const head = (this.head ??= this.pin(answer.head));
     const events = [];
     for (const event of answer.events) {

@@ -48,6 +48,7 @@ export async function* subscribe(
   checkShape('options', options, SHAPES.subscribe, { log: log.name });
   atMostOne(options, 'afterPosition', 'afterVersion');
   const selection = toSelection(options);
+  route.home.warnIfUnrestricted(options);
   if (options.onErased) selection.tellErasures = true;
   if (options.onMissing) selection.tellMissing = true;
   let afterVersion = optionalPosition('afterVersion', options.afterVersion);

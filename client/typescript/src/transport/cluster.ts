@@ -1,5 +1,7 @@
 import { type ClientDuplexStream, Metadata, type StatusObject } from '@grpc/grpc-js';
 import { DAY_MS, integer, invalid } from '../checks.js';
+import { unsetRestriction } from '../filter-messages.js';
+import type { Selection } from '../filters.js';
 import { clock, warnIfFakesStallGrpc } from '../clock.js';
 import { VarveError } from '../errors.js';
 import type { ClientOptions } from '../client-options.js';
@@ -30,6 +32,8 @@ const MIN_FAILOVER_MS = 250;
 const DEADLINE_GRACE_MS = 10;
 /** After so many failures in a row, a call that never gives up warns. */
 const LOUD_FAILURES = 10;
+/** Messages can name event types, of which devices can invent any number. */
+const MAX_WARNINGS = 1_000;
 
 /** What all logs of one cluster share: the nodes, the connections and the settings. */
 export class Cluster {
@@ -43,6 +47,7 @@ export class Cluster {
   private readonly timeoutMs: number;
   private readonly connections: Connections;
   private readonly headers = new Metadata();
+  private readonly warned = new Set<string>();
   private readonly closing = new AbortController();
 
   constructor(options: ClientOptions) {
@@ -68,6 +73,20 @@ export class Cluster {
       if (!/^[!-~]+$/.test(options.token)) throw invalid('token', 'must be printable ASCII without blanks');
       this.headers.set('authorization', `Bearer ${options.token}`);
     }
+  }
+
+  /** Reports a mistake in the program, unless this client has reported the same message. */
+  warnOnce(warning: VarveError): void {
+    if (this.warned.has(warning.message) || this.warned.size === MAX_WARNINGS) return;
+    this.warned.add(warning.message);
+    this.warn(warning);
+  }
+
+  /** Call it after the selection has been validated. */
+  warnIfUnrestricted(selection: Selection): void {
+    const field = unsetRestriction(selection);
+    if (field)
+      this.warnOnce(invalid(field, 'has no value, and so selects all events; if that is intended, leave it out'));
   }
 
   signals({ signal }: CallOptions = {}): Signals {

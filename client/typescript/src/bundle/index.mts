@@ -1,0 +1,6 @@
+// The entry point for bundlers.
+import { removeRequire } from './require.mjs';
+
+export * from '../index.js';
+
+removeRequire();

@@ -1,0 +1,58 @@
+import { invalid } from '../checks.js';
+import type { ClientContext } from '../client-context.js';
+import { VarveError } from '../errors.js';
+import { OwnType, SYSTEM_SOURCE } from '../events.js';
+import type { Filter } from '../filters.js';
+import type { ReadableEventType } from '../model/event-type.js';
+import { TypedHandlers } from '../model/typed-handlers.js';
+import type { CommandContext, ConsumeOptions, Group, HandleOptions, Handler } from './types.js';
+
+/** Runs typed handlers on a group's raw events. */
+export class TypedConsumer<E extends ReadableEventType> {
+  readonly handlers: TypedHandlers<[CommandContext]>;
+
+  constructor(
+    private readonly client: ClientContext,
+    private readonly group: string,
+    private readonly options: HandleOptions<E>,
+  ) {
+    this.handlers = new TypedHandlers(options);
+  }
+
+  readonly handle: Handler = (event, context) => {
+    if (event.type === OwnType.ERASED || SYSTEM_SOURCE.test(event.source)) return undefined;
+    return this.handlers.callFor(event)?.(context as CommandContext);
+  };
+
+  /** The options of the raw consumer, whose contexts take commands too. */
+  consumeOptions(): ConsumeOptions {
+    const onMissing: Handler = ({ position }, { log }) => {
+      const message = `events up to position ${position} of the log ${log} expired before the group ${this.group} handled them`;
+      this.client.cluster.warn(new VarveError('EVENTS_GONE', message));
+    };
+    const own = this.options as ConsumeOptions;
+    return { ...own, onErased: own.onErased ?? (() => undefined), onMissing: own.onMissing ?? onMissing };
+  }
+
+  /** Refuses an existing group that would not deliver all events of the handlers. */
+  checkFilter({ filter }: Group): void {
+    if (!filter || this.isCoveredBy(filter)) return;
+    throw invalid(
+      'sources',
+      `the group ${this.group} exists with the filter ${JSON.stringify(filter)}, which omits events that this consumer handles: widen it first, with 'varve group update --filter'`,
+    );
+  }
+
+  private isCoveredBy({ sourcePrefixes, exceptTypes = [], anyOf }: Filter): boolean {
+    const { sources } = this.handlers;
+    const hasSource = (source: string) => sourcePrefixes?.some((prefix) => source.startsWith(prefix)) ?? true;
+    const hasType = (name: string) =>
+      !exceptTypes.includes(name) &&
+      (anyOf?.some(({ types, tags, ...labels }) => types?.includes(name) && !tags?.length && isEmpty(labels)) ?? true);
+    return (sources.length > 0 ? sources : ['']).every(hasSource) && this.handlers.names(true).every(hasType);
+  }
+}
+
+function isEmpty(labels: object): boolean {
+  return Object.keys(labels).length === 0;
+}

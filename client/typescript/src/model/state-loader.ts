@@ -1,0 +1,155 @@
+import { isDeepStrictEqual } from 'node:util';
+import { atMostOne, invalid, record, required } from '../checks.js';
+import { VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
+import { copyFilter, unsetRestriction } from '../filter-messages.js';
+import type { Filter } from '../filters.js';
+import type { Read, ReadOptions } from '../read/read.js';
+import { checkShape, SHAPES } from '../shapes.js';
+import type { Cluster } from '../transport/cluster.js';
+import type { LogState } from '../transport/log-state.js';
+import type { Aggregate } from './aggregate.js';
+import { toTag } from './event-type.js';
+
+/** @internal */
+export type Selected = { source: string; filter?: undefined } | { source?: undefined; filter: Filter };
+
+/**
+ * What a load needs of a log.
+ *
+ * @internal
+ */
+export interface StateLog {
+  readonly cluster: Cluster;
+  readonly state: LogState;
+  read(options: ReadOptions): Pick<Read, 'events' | 'head' | 'removals'>;
+}
+
+/** A state that only the loader refers to, and never changes. */
+interface Entry<S> {
+  readonly state: S;
+  /** A source's version, or the head of a filter's read. */
+  readonly reached: bigint;
+  readonly removals?: Read['removals'];
+}
+
+/** @internal */
+export interface Loaded<S> {
+  readonly aggregate: Aggregate<S>;
+  readonly selected: Selected;
+  /** The caller's own. */
+  readonly state: S;
+  readonly reached: bigint;
+  /** The same state, to be copied before use; undefined if states cannot be copied. */
+  readonly original: { readonly state: S } | undefined;
+}
+
+/** By client and aggregate, the entries in the order of their last use. */
+const caches = new WeakMap<Cluster, WeakMap<object, Map<string, Entry<unknown>>>>();
+
+function cacheOf<S>(cluster: Cluster, aggregate: Aggregate<S>): Map<string, Entry<S>> {
+  const ofClient = caches.get(cluster) ?? new WeakMap<object, Map<string, Entry<unknown>>>();
+  const cache = ofClient.get(aggregate) ?? new Map<string, Entry<unknown>>();
+  caches.set(cluster, ofClient.set(aggregate, cache));
+  return cache as Map<string, Entry<S>>;
+}
+
+/**
+ * Loads the current state by a linearizable read, of only the new events if it is cached.
+ *
+ * @internal
+ */
+export async function loadState<S>(log: StateLog, aggregate: Aggregate<S>, what: unknown): Promise<Loaded<S>> {
+  if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
+  const selected = select(aggregate, what);
+  const cache = cacheOf(log.cluster, aggregate);
+  const keyIn = (identity: Buffer) => `${identity.toString('hex')} ${log.state.name} ${JSON.stringify(selected)}`;
+  // If the client accepts a restored log meanwhile, the result stays under the old identity, and is not used again.
+  const { identity } = log.state;
+  const cached = cache.get(keyIn(identity));
+  let entry = cached && (await catchUp(log, aggregate, selected, cached));
+  // The cached state may hold erased data, and the next read may fail.
+  cache.delete(keyIn(identity));
+  entry ??= (await catchUp(log, aggregate, selected, undefined)) as Entry<S>;
+
+  const own = aggregate.tryCopy(entry.state);
+  if ('obstacle' in own) {
+    const names = aggregate.events.map(({ type }) => type).join(', ');
+    log.cluster.warnOnce(
+      invalid(
+        'copy',
+        `is needed to cache the aggregate of ${names}, whose state has ${own.obstacle}; each load reads all events`,
+      ),
+    );
+    return { aggregate, selected, state: entry.state, reached: entry.reached, original: undefined };
+  }
+  const readIn = identity.length > 0 ? identity : log.state.identity;
+  if (readIn.length > 0 && (selected.filter ? entry.removals : entry.reached > 0n)) cache.set(keyIn(readIn), entry);
+  if (cache.size > aggregate.cacheSize) cache.delete(cache.keys().next().value as string);
+  return { aggregate, selected, state: own.state, reached: entry.reached, original: entry };
+}
+
+function select<S>(aggregate: Aggregate<S>, what: unknown): Selected {
+  if (typeof what !== 'object' || what === null) return { source: required('source', what) };
+  checkShape('selection', what, SHAPES.stateSelection);
+  const { tags, filter } = what as { tags?: Record<string, unknown>; filter?: Filter };
+  atMostOne({ tags, filter }, 'tags', 'filter');
+  if (filter) {
+    const copy = copyFilter(filter);
+    const unset = unsetRestriction({ filter });
+    if (unset) throw invalid(unset, 'has no value, and so would select all events');
+    return { filter: aggregate.known.complete(copy) };
+  }
+  const declared = aggregate.known.tagNames();
+  const all = [...record('tags', tags ?? {})].map(([name, value]) => {
+    if (!declared.includes(name)) throw invalid(`tags.${name}`, "is not declared by the aggregate's event types");
+    return toTag(name, value);
+  });
+  if (all.length === 0) throw invalid('selection', 'must be a source, or have tags or a filter');
+  return { filter: aggregate.known.complete({ anyOf: [{ tags: all }] }) };
+}
+
+/** Continues a cached state, or folds all events. Returns undefined if events in the cached state may be gone. */
+async function catchUp<S>(
+  log: StateLog,
+  aggregate: Aggregate<S>,
+  selected: Selected,
+  cached: Entry<S> | undefined,
+): Promise<Entry<S> | undefined> {
+  const from = (cached?.reached ?? 0n) + 1n;
+  const read = log.read({ ...selected, [selected.filter ? 'fromPosition' : 'fromVersion']: from, tellMissing: true });
+  // Neither an erasure nor an expiry adds an event that a filter matches, but both change the log's counts.
+  const isRecounted = () => selected.filter && !isDeepStrictEqual(cached?.removals, read.removals);
+  let state = cached ? cached.state : aggregate.initial();
+  let isShared = cached !== undefined;
+  let version = from - 1n;
+  for await (const event of read.events()) {
+    if (cached && (isRemoval(event) || (isShared && isRecounted()))) return undefined;
+    // Only a state that can be copied is cached.
+    if (isShared) ({ state } = aggregate.tryCopy(state) as { state: S });
+    isShared = false;
+    state = fold(aggregate, selected, state, event);
+    version = event.version;
+  }
+  if (cached && isRecounted()) return undefined;
+  return { state, reached: selected.filter ? (read.head ?? 0n) : version, removals: read.removals };
+}
+
+/** A stub counts too, because its notice may have expired. */
+function isRemoval({ type }: RecordedEvent): boolean {
+  return type === OwnType.ERASED || type === OwnType.ERASURE_NOTICE || type === OwnType.MISSING;
+}
+
+function fold<S>(aggregate: Aggregate<S>, selected: Selected, state: S, event: RecordedEvent): S {
+  // System records are not the application's events, and can expire uncounted.
+  const isSystemRecord = selected.filter && event.type !== OwnType.MISSING && SYSTEM_SOURCE.test(event.source);
+  if (isSystemRecord || event.type === OwnType.ERASURE_NOTICE) return state;
+  if (!isRemoval(event)) return aggregate.apply(state, event);
+  const foldOfGone = aggregate.foldOfGone(event);
+  if (foldOfGone) return foldOfGone(state);
+  const why =
+    event.type === OwnType.ERASED
+      ? `the event at position ${event.position} is erased; set the aggregate's onErased`
+      : `events up to position ${event.position} have expired; set the aggregate's onMissing`;
+  throw new VarveError('EVENTS_GONE', `cannot load ${selected.source ?? 'a filter'}: ${why}`);
+}

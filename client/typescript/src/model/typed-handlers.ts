@@ -1,0 +1,110 @@
+import { invalid, list, record, required } from '../checks.js';
+import { VarveError } from '../errors.js';
+import type { RecordedEvent } from '../events.js';
+import type { Filter } from '../filters.js';
+import { withToJSON } from '../json.js';
+import type { Log } from '../log.js';
+import { sleep } from '../waiting.js';
+import { checkGeneration, type ReadableEventType } from './event-type.js';
+import { type EventSelection, KnownEvents } from './known-events.js';
+
+const MAX_FILTER_TYPES = 64;
+const MAX_CHECK_INTERVAL_MS = 60_000;
+
+/** A recorded event whose `data` is validated, and in the newest generation of its type. */
+export interface TypedEvent<Name extends string = string, Data = unknown> extends Omit<
+  RecordedEvent,
+  'type' | 'data' | 'json'
+> {
+  readonly type: Name;
+  readonly data: Data;
+}
+
+/** What a consumer or a read model gets, and does with it. `Arguments` follow the event in each call of a handler. */
+export interface TypedHandlerOptions<
+  E extends ReadableEventType,
+  Arguments extends unknown[],
+> extends EventSelection<E> {
+  /** The prefixes of its sources, 1 to 16, such as `['account/']`; or `'all'`. */
+  sources: readonly string[] | 'all';
+  /** The handlers, by the names of their types. Those `events` that have none are skipped. */
+  on: {
+    readonly [Name in E['type']]?: (
+      event: TypedEvent<Name, ReturnType<Extract<E, { type: Name }>['decode']>>,
+      ...rest: Arguments
+    ) => unknown;
+  };
+}
+
+type AnyHandler<Arguments extends unknown[]> = (event: TypedEvent, ...rest: Arguments) => unknown;
+
+/**
+ * Decodes events, and passes each to the handler of its type.
+ *
+ * @internal
+ */
+export class TypedHandlers<Arguments extends unknown[]> {
+  /** Sorted; empty for all sources. */
+  readonly sources: readonly string[];
+  readonly known: KnownEvents;
+  private readonly handlers: Map<string, AnyHandler<Arguments>>;
+
+  constructor(options: EventSelection<ReadableEventType> & { sources: readonly string[] | 'all'; on: object }) {
+    const { sources } = options;
+    if (sources !== 'all' && !(Array.isArray(sources) && sources.length > 0))
+      throw invalid('sources', "must be a list of source prefixes, such as ['account/'], or 'all'");
+    this.sources = sources === 'all' ? [] : [...new Set(list('sources', sources, required))].sort();
+    this.known = new KnownEvents(options);
+    this.handlers = record('on', options.on as Record<string, AnyHandler<Arguments>>);
+    if (this.handlers.size === 0) throw invalid('on', 'must have a function for at least one type');
+    for (const [name, handler] of this.handlers) {
+      if (this.known.byName.get(name)?.type !== name)
+        throw invalid(`on.${name}`, 'is not the name of one of the events');
+      if (typeof handler !== 'function') throw invalid(`on.${name}`, 'must be a function');
+    }
+  }
+
+  /** It names no types, because a reader can leave to a newer instance only the events that it gets. */
+  get filter(): Filter | undefined {
+    return this.sources.length > 0 ? { sourcePrefixes: this.sources } : undefined;
+  }
+
+  /** The current and former names of the known types that have a handler, or that have none. */
+  names(handled: boolean): string[] {
+    return [...this.known.byName].filter(([, { type }]) => this.handlers.has(type) === handled).map(([name]) => name);
+  }
+
+  /** Returns the call of the event's handler, if it has one. Throws `NewerEventError` for an unknown event. */
+  callFor(event: RecordedEvent): ((...rest: Arguments) => unknown) | undefined {
+    const type = this.known.typeOf(event);
+    if (!type) return undefined;
+    const handler = this.handlers.get(type.type);
+    // A newer release may have a handler for a newer generation.
+    if (!handler) return void checkGeneration(event, type.generation);
+    const typed = withToJSON({ ...event, type: type.type, data: type.decode(event), json: undefined });
+    return (...rest) => handler(typed, ...rest);
+  }
+
+  /** Warns if the sources have no events, although others have the handled types. Ends silently at any error. */
+  async checkSources(log: Log, reader: string, signal: AbortSignal): Promise<void> {
+    const first = async (filter: Filter) => {
+      let found;
+      for await (const event of log.read({ filter, limit: 1, signal })) found = event;
+      return found;
+    };
+    const ofTypes = { anyOf: [{ types: this.names(true).slice(0, MAX_FILTER_TYPES) }] };
+    try {
+      for (let delayMs = 1_000; this.filter; delayMs = Math.min(delayMs + 1_000, MAX_CHECK_INTERVAL_MS)) {
+        const found = await first(ofTypes);
+        if (found && !(await first(this.filter))) {
+          const message = `the sources of ${reader} (${this.sources.join(', ')}) have no events so far, although ${found.source} has a ${found.type}`;
+          log.cluster.warn(new VarveError('FAILED_PRECONDITION', message, { field: 'sources' }));
+        }
+        if (found) return;
+        await sleep(delayMs, log.cluster.signals({ signal }));
+      }
+    } catch {
+      // The reader has ended, its token may not read that much, or events have expired.
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import { deferralIn } from '../causes.js';
+import { integer } from '../checks.js';
+import type { ClientContext } from '../client-context.js';
+import { type ErrorCode, hasCode, NewerEventError, VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
+import { checkGeneration } from '../model/event-type.js';
+import type { KnownEvents } from '../model/known-events.js';
+import { MAX_GENERATION } from '../event-json.js';
+import type { TypedHandlers } from '../model/typed-handlers.js';
+import type { Applier } from './applier.js';
+import type { ReadModelTables, Registration } from './read-model-tables.js';
+import type { Transaction } from './transactions.js';
+
+/**
+ * The events that a read model's generation applies. All releases that share its checkpoints must agree on them, or one
+ * would pass the events of another. They may differ in types that one does not know, because it leaves those to others.
+ *
+ * @internal
+ */
+export class Generation {
+  readonly number: number;
+
+  constructor(
+    private readonly description: string,
+    number: number,
+    private readonly handlers: Pick<TypedHandlers<[]>, 'sources' | 'names' | 'known'>,
+  ) {
+    this.number = integer('generation', number, 1, MAX_GENERATION);
+  }
+
+  /** Records this release's selection. If its generation is new, it first empties the tables and the checkpoints. */
+  async register<T>(
+    tables: ReadModelTables,
+    transaction: Transaction<T>,
+    onReset: ((transaction: Transaction<T>) => Promise<unknown>) | undefined,
+  ): Promise<void> {
+    let stored = await tables.lock(transaction);
+    if (stored.generation < this.number) {
+      if ((await tables.reset(transaction)) && stored.generation === 0)
+        throw this.refusal('has the name of a projection, whose checkpoints it cannot continue: choose another name');
+      if (!onReset && stored.generation > 0)
+        throw this.refusal(
+          `would apply all events again to the tables of generation ${stored.generation}: empty them in onReset`,
+        );
+      await onReset?.(transaction);
+      stored = { generation: this.number, selection: this.handlers.sources.map((prefix) => `@${prefix}`) };
+    }
+    await tables.register(transaction, this.merged(stored));
+  }
+
+  /** Adds this release's types to a registration, and throws if they contradict it. */
+  merged({ generation, selection }: Registration): Registration {
+    if (generation !== this.number) {
+      const remedy = generation > this.number ? 'run the newer release' : 'restart it to rebuild';
+      throw this.refusal(`has generation ${this.number}, but its tables have ${generation}: ${remedy}`);
+    }
+    const { sources, known } = this.handlers;
+    const stored = selection.filter((word) => word.startsWith('@')).map((word) => word.slice(1));
+    if (stored.length !== sources.length || !stored.every((prefix) => sources.includes(prefix)))
+      throw this.changed(
+        `has run with the sources ${stored.join(', ') || 'all'}, and now has ${sources.join(', ') || 'all'}`,
+      );
+    const words = new Set(selection);
+    for (const name of this.handlers.names(true)) {
+      if (words.has(`-${name}`)) throw this.changed(`has run without a handler for '${name}', and now has one`);
+      words.add(`+${name}`);
+    }
+    for (const name of this.handlers.names(false)) {
+      if (words.has(`+${name}`)) throw this.changed(`has run with a handler for '${name}', and now has none`);
+      words.add(`-${name}`);
+    }
+    // Ignoring a handled type discards its events on purpose, and can be rolled back.
+    for (const name of known.ignored) if (!words.has(`+${name}`)) words.add(`-${name}`);
+    return { generation, selection: [...words] };
+  }
+
+  private changed(how: string): VarveError {
+    return this.refusal(`${how}, so its tables would be wrong for that selection: raise its generation to rebuild`);
+  }
+
+  private refusal(problem: string): VarveError {
+    return new VarveError('FAILED_PRECONDITION', `${this.description} ${problem}`);
+  }
+}
+
+/**
+ * Refuses to empty tables that a rebuild could not fill again. They may hold the only trace of expired events.
+ *
+ * @internal
+ */
+export async function checkReplay<T>(
+  applier: Applier<T>,
+  known: KnownEvents,
+  client: ClientContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const { logPrefix: prefix } = applier.options;
+  const logs = prefix === undefined ? [{ name: applier.logName, movedTo: '' }] : client.logs.list({ prefix, signal });
+  const refusal = (code: ErrorCode, why: string, cause: unknown) =>
+    new VarveError(code, `${applier.description} was not emptied, because ${why}`, { cause });
+  for await (const { name, movedTo } of logs) {
+    if (movedTo) continue;
+    try {
+      for await (const event of client.log(name).read({ ...applier.selection, signal })) requireKnown(known, event);
+    } catch (cause) {
+      if (cause instanceof NewerEventError) throw refusal(cause.code, cause.message, cause);
+      if (!hasCode(cause, 'EVENTS_GONE')) throw cause;
+      throw refusal(
+        'EVENTS_GONE',
+        `events of the log ${name} have expired; to build it without them, set onMissing`,
+        cause,
+      );
+    }
+  }
+}
+
+function requireKnown(known: KnownEvents, event: RecordedEvent): void {
+  if (SYSTEM_SOURCE.test(event.source) || Object.values<string>(OwnType).includes(event.type)) return;
+  try {
+    const type = known.typeOf(event);
+    if (type) checkGeneration(event, type.generation);
+  } catch (error) {
+    // Any other error parks only its source.
+    if (deferralIn(error)) throw error;
+  }
+}

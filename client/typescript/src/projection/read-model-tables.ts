@@ -1,0 +1,133 @@
+import { CHECKPOINT_DDL } from './checkpoints.js';
+import type { Transaction, Transactions } from './transactions.js';
+import type { ParkedReadModelSource } from './types.js';
+
+/**
+ * The statements that create the tables of all read models' progress, in PostgreSQL or SQLite. A read model runs them
+ * if the tables are missing.
+ */
+export const READ_MODEL_DDL: readonly string[] = [
+  CHECKPOINT_DDL,
+  `CREATE TABLE IF NOT EXISTS varve_read_model (
+  projection VARCHAR(100) NOT NULL PRIMARY KEY,
+  generation INTEGER      NOT NULL,
+  selection  TEXT         NOT NULL
+)`,
+  `CREATE TABLE IF NOT EXISTS varve_parked_source (
+  projection     VARCHAR(100) NOT NULL,
+  log            VARCHAR(128) NOT NULL,
+  source         TEXT         NOT NULL,
+  first_version  BIGINT       NOT NULL,
+  first_position BIGINT       NOT NULL,
+  error          TEXT         NOT NULL,
+  PRIMARY KEY (projection, log, source)
+)`,
+];
+
+const SELECT_PARKED = 'SELECT log, source, first_version, first_position, error FROM varve_parked_source';
+
+/** A read model's row. Generation 0 stands for none. */
+export interface Registration {
+  generation: number;
+  /** Words: `@` and each source prefix, `+` and each handled type, `-` and each skipped type. */
+  selection: readonly string[];
+}
+
+/** @internal */
+export type Sql = Pick<Transaction<unknown>, 'rows'>;
+
+/**
+ * The statements for one read model's registration and parked sources. Each returns rows, as some libraries require.
+ *
+ * @internal
+ */
+export class ReadModelTables {
+  private readonly own: string;
+
+  /** @param projection the read model's name, as a literal */
+  constructor(private readonly projection: string) {
+    this.own = `WHERE projection = ${projection}`;
+  }
+
+  /** Looks first, because the application may lack the privilege to create tables. */
+  async createIfMissing<T>(transactions: Transactions<T>): Promise<Registration> {
+    const read = (sql: Sql) => this.parked(sql).then(() => this.registration(sql));
+    return transactions.run(read).catch(() =>
+      transactions.run(async (sql) => {
+        for (const statement of READ_MODEL_DDL) await sql.rows(statement);
+        return read(sql);
+      }),
+    );
+  }
+
+  async registration(sql: Sql): Promise<Registration> {
+    return toRegistration(await sql.rows(`SELECT generation, selection FROM varve_read_model ${this.own}`));
+  }
+
+  /** Every writing transaction begins with this, so that none overlaps a rebuild. */
+  async lock(sql: Sql): Promise<Registration> {
+    return toRegistration(
+      await sql.rows(
+        `INSERT INTO varve_read_model (projection, generation, selection) VALUES (${this.projection}, 0, '')
+         ON CONFLICT (projection) DO UPDATE SET generation = varve_read_model.generation
+         RETURNING generation, selection`,
+      ),
+    );
+  }
+
+  async register(sql: Sql, { generation, selection }: Registration): Promise<void> {
+    const words = selection.map((word) => escape(word).replaceAll(' ', '~20')).join(' ');
+    await sql.rows(
+      `UPDATE varve_read_model SET generation = ${generation}, selection = '${words}' ${this.own} RETURNING 1`,
+    );
+  }
+
+  /** Deletes the parked sources and checkpoints, and returns whether there was a checkpoint. */
+  async reset(sql: Sql): Promise<boolean> {
+    await sql.rows(`DELETE FROM varve_parked_source ${this.own} RETURNING 1`);
+    return (await sql.rows(`DELETE FROM varve_log_checkpoint ${this.own} RETURNING 1`)).length > 0;
+  }
+
+  async parked(sql: Sql, only?: string): Promise<ParkedReadModelSource[]> {
+    const rows = await sql.rows(`${SELECT_PARKED} ${this.own}${only ? ` AND log = '${escape(only)}'` : ''}`);
+    return (rows as [string, string, string, string, string][]).map(([log, source, version, position, error]) => ({
+      log,
+      source: unescape(source),
+      version: BigInt(version),
+      position: BigInt(position),
+      error: unescape(error),
+    }));
+  }
+
+  async park(sql: Sql, { log, source, version, position, error }: ParkedReadModelSource): Promise<void> {
+    await sql.rows(
+      `INSERT INTO varve_parked_source (projection, log, source, first_version, first_position, error)
+       VALUES (${this.projection}, '${escape(log)}', '${escape(source)}', ${version}, ${position}, '${escape(error)}')
+       ON CONFLICT (projection, log, source) DO UPDATE
+       SET first_version = excluded.first_version, first_position = excluded.first_position, error = excluded.error
+       RETURNING 1`,
+    );
+  }
+
+  async unpark(sql: Sql, { log, source }: ParkedReadModelSource): Promise<void> {
+    await sql.rows(
+      `DELETE FROM varve_parked_source ${this.own} AND log = '${escape(log)}' AND source = '${escape(source)}' RETURNING 1`,
+    );
+  }
+}
+
+function toRegistration([row]: string[][]): Registration {
+  const [generation = '0', words = ''] = row ?? [];
+  return { generation: Number(generation), selection: words.split(' ').filter(Boolean).map(unescape) };
+}
+
+/** Writes as `~` and hexadecimal UTF-8 all that a database or a library's placeholders could misread. */
+function escape(text: string): string {
+  return text
+    .toWellFormed()
+    .replace(/[^\w .,/@+=()-]/gu, (character) => Buffer.from(character).toString('hex').replace(/../g, '~$&'));
+}
+
+function unescape(text: string): string {
+  return text.replace(/(~[\da-f]{2})+/g, (bytes) => Buffer.from(bytes.replaceAll('~', ''), 'hex').toString());
+}

@@ -1,0 +1,114 @@
+import type { Appended } from '../append/types.js';
+import { invalid } from '../checks.js';
+import type { ClientContext } from '../client-context.js';
+import { clock } from '../clock.js';
+import { VarveError } from '../errors.js';
+import type { CallOptions } from '../options.js';
+import { checkShape, SHAPES } from '../shapes.js';
+import type { Cluster } from '../transport/cluster.js';
+import { sleep } from '../waiting.js';
+import { ALL_LOGS } from './health.js';
+import { ParkingApplier } from './parking-applier.js';
+import { POLL_MS, Projection } from './projection.js';
+import type { Sql } from './read-model-tables.js';
+import type { ParkedReadModelSource, ReadModelOptions } from './types.js';
+
+/** Applies each event exactly once to SQL tables, through typed handlers. Any number of instances may run. */
+export class ReadModel<T> {
+  private readonly applier: ParkingApplier<T>;
+  private readonly runner: Projection<T>;
+
+  /** @internal */
+  constructor(
+    private readonly client: ClientContext,
+    clusters: readonly Cluster[],
+    name: string,
+    options: ReadModelOptions<T, never>,
+  ) {
+    this.applier = ParkingApplier.of(client, name, options);
+    this.runner = new Projection(client, clusters, this.applier);
+  }
+
+  /**
+   * The errors that hold up a whole log, by its name; empty when healthy. The key `''` is for all logs. A
+   * `NewerEventError` lasts until a newer instance has passed its event.
+   */
+  get failures(): ReadonlyMap<string, unknown> {
+    return this.runner.failures;
+  }
+
+  /** By log, how many positions its checkpoint is behind the last known head. Empty unless this object runs. */
+  get lag(): ReadonlyMap<string, bigint> {
+    return this.runner.lag;
+  }
+
+  /** The sources whose rows are incomplete. Each is retried at the start, and then at least every five minutes. */
+  get parked(): readonly ParkedReadModelSource[] {
+    return this.applier.parked.all();
+  }
+
+  /**
+   * Runs until the signal aborts, as `Projection.run` does. At its start, it also rejects if the tables were built from
+   * another selection of events, or by a higher generation.
+   */
+  async run(options: { signal?: AbortSignal } = {}): Promise<void> {
+    const { applier } = this;
+    const over = new AbortController();
+    if (applier.options.logPrefix === undefined)
+      void applier.handlers.checkSources(this.client.log(applier.logName), applier.description, over.signal);
+    await this.runner.run(options).finally(() => over.abort());
+  }
+
+  /**
+   * Waits until the tables show the result of `decide` or `append`, or all events up to a position. For a result without
+   * events, it waits for the log's head. A read model of a prefix needs the `log`. If this object is not running, it polls
+   * the database.
+   *
+   * @throws VarveError `DEADLINE_EXCEEDED` after the timeout, or `HANDLER_FAILED` if a source of the result is parked
+   */
+  async waitFor(result: Appended | bigint | undefined, options: CallOptions & { log?: string } = {}): Promise<void> {
+    checkShape('options', options, SHAPES.waitFor);
+    if (result instanceof Promise) throw invalid('result', 'is a promise: await it');
+    const { cluster } = this.client;
+    const remaining = cluster.startTimeout(options);
+    const deadline = clock.now() + cluster.timeout(options);
+    const log = options.log ?? this.applier.logName;
+    const position =
+      typeof result === 'bigint' ? result : result?.lastPosition || (await this.client.log(log).head(remaining()));
+    await this.waitForGeneration(deadline, options);
+    await this.runner.waitFor(position, { ...remaining(), log });
+    // The run may have been refused meanwhile.
+    await this.waitForGeneration(deadline, options);
+    if (typeof result !== 'object') return;
+    const parked = this.runner.running ? this.parked : await this.applier.sql.parked(this.polled(deadline), log);
+    const hidden = parked.find((one) => one.log === log && result.versions.has(one.source) && one.position <= position);
+    if (!hidden) return;
+    const message = `the append has committed, but ${this.applier.description} has parked ${hidden.source}: ${hidden.error}`;
+    throw new VarveError('HANDLER_FAILED', message);
+  }
+
+  /** The checkpoints of an older generation, or of another selection, say nothing about this one's tables. */
+  private async waitForGeneration(deadline: number, options: CallOptions): Promise<void> {
+    const { sql, generation, description } = this.applier;
+    while (!this.runner.running) {
+      let cause = this.failures.get(ALL_LOGS);
+      const stored = await sql.registration(this.polled(deadline)).catch((error: unknown) => {
+        if (error instanceof VarveError) throw error;
+        // The process that runs it may be about to create the tables.
+        cause = error;
+        return { generation: 0, selection: [] };
+      });
+      if (stored.generation === generation.number) generation.merged(stored);
+      if (stored.generation >= generation.number) return;
+      if (clock.now() >= deadline) {
+        const message = `generation ${generation.number} of ${description} has not started: call run() in one process`;
+        throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
+      }
+      await sleep(POLL_MS, this.client.cluster.signals(options));
+    }
+  }
+
+  private polled(deadline: number): Sql {
+    return { rows: (statement) => this.applier.transactions.poll(statement, deadline) };
+  }
+}

@@ -1,0 +1,160 @@
+// Mistakes of a first service, which the released calls accepted in silence.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+import * as varve from '../src/index.js';
+import { Account, Withdrawn } from './bank.js';
+import { all, MockNode } from './mock-node.js';
+
+const EVENT = { source: 's', type: 'T' };
+const PACKAGE = fileURLToPath(new URL('../..', import.meta.url));
+
+test('a decider that reads or appends through the client is warned of, and other requests are not', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  let resume!: () => void;
+  const paused = new Promise<void>((resolve) => (resume = resolve));
+  let later: Promise<unknown> | undefined;
+  const deciding = client.decide(async (decision) => {
+    await decision.read({ source: 's' });
+    later = deciding.then(() => all(client.read({ source: 's' })));
+    await paused;
+    return EVENT;
+  });
+  await all(client.read({ source: 's' }));
+  resume();
+  await deciding;
+  await later;
+  assert.equal(node.warnings.length, 0);
+
+  for (const _ of [1, 2])
+    await client.decide(
+      async () => [await all(client.read({ source: 's' })), await client.append(EVENT), _].slice(3) as [],
+    );
+  await client.decide(async () => (await client.log('other').load(Account, 's'), []));
+  assert.deepEqual(
+    node.warnings.map(({ message }) => message.split(',')[0]),
+    ['read() on the client', 'append() on the client', 'load() on another log or client'].map(
+      (call) => `a decider calls ${call}`,
+    ),
+  );
+});
+
+test("the client's load joins a decision of its log", async (t) => {
+  const [node, client] = await MockNode.start(t);
+  await client.decide(async () => Withdrawn('a', { amount: (await client.load(Account, 'a')).balance }));
+  assert.equal(node.appends[0]?.conditions[0]?.expectedVersion?.source, 'a');
+  assert.deepEqual(node.warnings, []);
+});
+
+test('an event that would stop later loads is not appended', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const unknown = { source: 'a', type: 'Closed' };
+  const invalid = { source: 'a', type: 'Withdrawn', json: { amount: '1' } };
+  for (const event of [unknown, invalid, varve.Timer.after(1, 't', unknown)]) {
+    const deciding = client.decide(async ({ load }) => (await load(Account, 'a'), event));
+    await assert.rejects(deciding, { code: 'INVALID_ARGUMENT', message: /would stop later loads/ });
+  }
+  assert.deepEqual(node.appends, []);
+  await client.decide(async ({ load }) => (await load(Account, 'b'), [unknown, { source: 'b', type: 'Viewed' }]));
+});
+
+test('an empty source is refused, and an undefined one is warned of once', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const ofSource = (source: unknown) => ({ filter: { anyOf: [{ source: source as string, types: ['T'] }] } });
+  for (const source of ['', null])
+    for (const events of [client.read(ofSource(source)), client.subscribe(ofSource(source))])
+      await assert.rejects(events.next(), { field: 'filter.anyOf[0].source' });
+  for (const what of ['', undefined, null, ofSource(undefined), {}, { tags: {} }, { tags: { voucher: undefined } }])
+    await assert.rejects(client.load(Account, what as string), { code: 'INVALID_ARGUMENT' });
+  await all(client.read({ source: undefined, filter: { anyOf: [{ types: ['T'] }] } }));
+  assert.deepEqual([node.reads.length, node.warnings], [1, []]);
+
+  for (const selection of [{ source: undefined }, { source: undefined }, ofSource(undefined)])
+    await all(client.read(selection));
+  client.log('');
+  assert.deepEqual(
+    node.warnings.map(({ field }) => field),
+    ['source', 'filter.anyOf[0].source', 'name'],
+  );
+});
+
+test("a load by a tag is refused if it would miss some of the aggregate's events", async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const Tagged = varve.eventType('T', varve.typeOnly<string>(), { tags: { id: (id) => id }, formerly: ['Old'] });
+  const count = (type: varve.ReadableEventType) =>
+    varve.aggregate({ events: [type], initial: () => 0, evolve: (n) => n + 1 });
+  const byTag = (tag: string) => ({ filter: { anyOf: [{ tags: [tag] }] } });
+  await assert.rejects(client.load(Account, byTag('voucher:x')), /'Deposited' does not declare the tag 'voucher'/);
+  await assert.rejects(
+    client.load(count(Tagged.next(varve.typeOnly<string>(), String)), byTag('id:x')),
+    /generation 2/,
+  );
+
+  await client.load(count(Tagged), { filter: { anyOf: [{ types: ['T'] }] } });
+  assert.deepEqual(node.reads[0]?.filter?.anyOf[0]?.types, ['T', 'Old']);
+});
+
+test('a result can be written as JSON, and an event without a payload has null', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  node.onAppend = () => ({ appended: { lastPosition: 7n, versions: [{ source: 's', version: 2n }] } });
+  assert.match(JSON.stringify(await client.append(EVENT)), /"lastPosition":7,"versions":{"s":2}/);
+  node.head = 1n;
+  node.onRead = () => [{ position: 1n }];
+  assert.equal((await all(client.read()))[0]?.json(), null);
+});
+
+test('another copy of the package recognizes errors, numbers and declarations', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const require = createRequire(import.meta.url);
+  for (const file of Object.keys(require.cache))
+    if (file.includes('/target/src/')) Reflect.deleteProperty(require.cache, file);
+  const copy = require('../src/index.js') as typeof varve;
+  assert.notEqual(copy.VarveError, varve.VarveError);
+
+  const Priced = copy.eventType('Priced', copy.typeOnly<{ price: varve.JsonNumber }>());
+  const Count = copy.aggregate({ events: [Priced], initial: () => 0, evolve: (count) => count + 1 });
+  const price = new copy.JsonNumber('19.90');
+  node.onAppend = () => ({ conflict: { failed: [{ index: 0 }] } });
+  const command: varve.Command = async ({ load }) => (
+    await load(Count, 's'),
+    [Priced('s', { price }), { ...EVENT, source: 't', json: price }]
+  );
+  const error = await client.decide(command, { attempts: 1 }).catch((conflict: unknown) => conflict);
+
+  assert.ok(error instanceof copy.ConflictError && error instanceof copy.VarveError && copy.hasCode(error, 'CONFLICT'));
+  assert.ok(!(error instanceof copy.OutcomeUnknownError || error instanceof class extends copy.VarveError {}));
+  assert.ok(new (class extends copy.Rejection {})('no') instanceof varve.Rejection);
+  assert.deepEqual(
+    node.appends[0]?.events.map(({ data }) => String(data)),
+    ['{"price":19.90}', '19.90'],
+  );
+});
+
+for (const format of ['esm', 'cjs'] as const)
+  test(`an esbuild bundle in the format ${format} runs`, (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'varve-bundle-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    mkdirSync(join(directory, 'node_modules'));
+    symlinkSync(PACKAGE, join(directory, 'node_modules/varve-client'));
+    const contents = `
+      import { openTelemetry } from 'varve-client/opentelemetry';
+      import { VarveClient } from 'varve-client';
+      const client = new VarveClient({ targets: '127.0.0.1:1', timeoutMs: 50, tracing: openTelemetry() });
+      client.head().catch((error) => (console.log(error.name, 'require' in globalThis), client.close()));`;
+    const outfile = join(directory, format === 'esm' ? 'main.mjs' : 'main.cjs');
+    const built = buildSync({
+      stdin: { contents, resolveDir: directory },
+      bundle: true,
+      platform: 'node',
+      format,
+      outfile,
+    });
+    assert.deepEqual(built.warnings, []);
+    assert.equal(execFileSync(process.execPath, [outfile], { encoding: 'utf8' }), 'VarveError false\n');
+  });

@@ -1,0 +1,360 @@
+// Read models, typed consumers and specifications, on a fresh cluster and PostgreSQL: node real-read-models.js TARGETS
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { test, type TestContext } from 'node:test';
+import pg from 'pg';
+import {
+  CHECKPOINT_DDL,
+  eventType,
+  NewerEventError,
+  pgTransaction,
+  type ReadModelOptions,
+  VarveClient,
+} from '../src/index.js';
+import { given } from '../src/testing/index.js';
+import { Account, Deposited, events, NotEnoughMoney, redeem, Redeemed, withdraw, Withdrawn } from './bank.js';
+import { until } from './mock-node.js';
+import { withSqlite } from './sqlite.js';
+
+const targets = (process.env.VARVE_TARGET = process.argv[2] ?? '');
+const Frozen = eventType('Frozen');
+type Options = Partial<ReadModelOptions<pg.PoolClient, (typeof events)[number] | typeof Frozen>>;
+
+/** A log and a schema of its own. */
+async function shop(t: TestContext) {
+  const log = `t${randomUUID().replaceAll('-', '')}`;
+  const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, options: `-c search_path=${log}` });
+  const warnings: string[] = [];
+  const cleanups: (() => unknown)[] = [() => pool.end()];
+  t.after(async () => {
+    for (const cleanup of cleanups.reverse()) await cleanup();
+  });
+  function connect() {
+    const client = new VarveClient({
+      targets,
+      log,
+      timeoutMs: 60_000,
+      onWarning: ({ message }) => warnings.push(message),
+    });
+    cleanups.push(() => client.close());
+    return client;
+  }
+  const client = connect();
+  await client.logs.create(log);
+  await pool.query(
+    `CREATE SCHEMA ${log}; CREATE TABLE entry (source text, amount int CHECK (amount <> 13), id serial)`,
+  );
+
+  const insert = (sql: pg.PoolClient, source: string, amount: number) =>
+    sql.query('INSERT INTO entry VALUES ($1, $2)', [source, amount]);
+  const define = (options: Options = {}, on = connect()) =>
+    on.readModel('entries', {
+      transaction: pgTransaction(pool),
+      sources: ['account/'],
+      events,
+      on: { Deposited: ({ source, data }, sql) => insert(sql, source, data.amount) },
+      onErased: ({ source }, sql) => sql.query('DELETE FROM entry WHERE source = $1', [source]),
+      ...options,
+    });
+  function run<R extends { run(options: { signal: AbortSignal }): Promise<void> }>(runner: R) {
+    const stopping = new AbortController();
+    const running = runner.run(stopping);
+    const stop = () => (stopping.abort(), running);
+    cleanups.push(stop);
+    return Object.assign(runner, { stop });
+  }
+  return {
+    ...{ client, pool, warnings, insert, define, run },
+    start: (options?: Options) => run(define(options)),
+    deposit: (name: string, amount: number) => client.append(Deposited(`account/${name}`, { amount })),
+    warned: (pattern: RegExp) => until(() => warnings.some((warning) => pattern.test(warning))),
+    table: async () => {
+      const sql =
+        "SELECT substr(source, 9) || '=' || string_agg(amount::text, '+' ORDER BY id) AS line FROM entry GROUP BY source ORDER BY 1";
+      return (await pool.query<{ line: string }>(sql)).rows.map(({ line }) => line).join(' ');
+    },
+  };
+}
+
+test('a failing source is parked while others and erasures continue, and a fixed release applies it in order', async (t) => {
+  const { client, pool, start, deposit, table, define, warned } = await shop(t);
+  const awkward = "o'?:x %s $1 \\ ~2e é";
+  for (const [name, amount] of [
+    ['ada', 1],
+    [awkward, 2],
+    [awkward, 13],
+    ['bob', 3],
+    [awkward, 4],
+    ['cy', 5],
+    ['cy', 13],
+  ] as const)
+    await deposit(name, amount);
+  const model = start();
+  await model.waitFor(await deposit('bob', 6));
+  assert.equal(await table(), `ada=1 bob=3+6 cy=5 ${awkward}=2`);
+  assert.deepEqual(model.parked.map(({ source, version }) => `${source} ${version}`).sort(), [
+    'account/cy 2',
+    `account/${awkward} 2`,
+  ]);
+  assert.equal(model.failures.size, 0);
+  await warned(/has parked account.cy .*violates check/);
+  const hidden = await deposit(awkward, 7);
+  for (const waiting of [model, define()])
+    await assert.rejects(waiting.waitFor(hidden), /has parked account.o'.*violates/);
+
+  for (const source of ['account/ada', 'account/cy']) await client.erasures.erase({ source }, { reason: 'asked' });
+  await model.waitFor(await client.head());
+  await until(() => model.parked.length === 1);
+  assert.equal(await table(), `bob=3+6 ${awkward}=2`);
+
+  await model.stop();
+  await pool.query('ALTER TABLE entry DROP CONSTRAINT entry_amount_check');
+  const fixed = start();
+  await fixed.waitFor(await deposit('bob', 8));
+  await until(() => fixed.parked.length === 0);
+  assert.equal(await table(), `bob=3+6+8 ${awkward}=2+13+4+7`);
+});
+
+test('two instances apply each event once, although handlers and commits fail at random', async (t) => {
+  const { client, pool, start, insert } = await shop(t);
+  await pool.query('CREATE TABLE single (id int UNIQUE DEFERRABLE INITIALLY DEFERRED)');
+  let bits = 7;
+  let failing = true;
+  const on: Options['on'] = {
+    async Deposited({ source, data }, sql) {
+      await insert(sql, source, data.amount);
+      // One source fails often enough to be parked.
+      const fate = failing ? (bits = (bits * 48_271) % 2_147_483_647) % (source === 'account/0' ? 4 : 200) : 9;
+      if (fate === 0) throw new Error('as seeded');
+      if (fate === 1) await sql.query('INSERT INTO single VALUES (1), (1)');
+      if (fate === 2) await sql.query('SELECT 1 / 0').catch(() => undefined);
+    },
+  };
+  const models = [start({ on }), start({ on })];
+  const amounts = Array.from({ length: 1_500 }, (_, index) => 100 + index);
+  await client.append(amounts.map((amount) => Deposited(`account/${amount % 50}`, { amount })));
+  await models[0]?.waitFor(await client.head());
+  assert.equal(models[0]?.parked[0]?.source, 'account/0');
+  failing = false;
+  await until(() => models.every(({ parked }) => parked.length === 0));
+  const { rows } = await pool.query<{ amount: number }>('SELECT amount FROM entry ORDER BY amount');
+  assert.deepEqual(
+    rows.map(({ amount }) => amount),
+    amounts,
+  );
+});
+
+test('an unknown type waits for a newer instance, unless a device has sent it', async (t) => {
+  const { client, start, deposit, table, insert } = await shop(t);
+  await client.append({ source: 'account/eve', type: 'Invented', tags: ['_varve/user:eve'] });
+  await deposit('ada', 1);
+  await client.append(Frozen('account/ada'));
+  const last = await deposit('bob', 2);
+  const old = start();
+  await until(() => old.failures.get(client.name) instanceof NewerEventError);
+  assert.deepEqual([await table(), old.parked.map(({ source }) => source)], ['ada=1', ['account/eve']]);
+
+  start({
+    events: [...events, Frozen],
+    on: {
+      Deposited: ({ source, data }, sql) => insert(sql, source, data.amount),
+      Frozen: ({ source }, sql) => insert(sql, source, 0),
+    },
+  });
+  await old.waitFor(last);
+  assert.equal(await table(), 'ada=1+0 bob=2');
+  await until(() => old.failures.size === 0);
+});
+
+test('another selection is refused, until a higher generation rebuilds the table', async (t) => {
+  const { client, start, define, deposit, table, insert } = await shop(t);
+  await deposit('ada', 9);
+  const last = await client.decide(withdraw('account/ada', 9));
+  const old = start();
+  await old.waitFor(last);
+  const on: Options['on'] = {
+    Deposited: ({ source, data }, sql) => insert(sql, source, data.amount),
+    Withdrawn: ({ source, data }, sql) => insert(sql, source, -data.amount),
+  };
+  const onReset = (sql: pg.PoolClient) => sql.query('DELETE FROM entry');
+
+  await assert.rejects(define({ on }).run(), /has run without a handler for 'Withdrawn'/);
+  await assert.rejects(define({ on }).waitFor(last), /has run without a handler for 'Withdrawn'/);
+  await assert.rejects(define({ on: { Withdrawn: on.Withdrawn } }).run(), /handler for 'Withdrawn'/);
+  await assert.rejects(define({ sources: 'all' }).run(), /has run with the sources account., and now has all/);
+  await assert.rejects(define({ on, generation: 2 }).run(), /empty them in onReset/);
+  await assert.rejects(define({ on, generation: 2 }).waitFor(last, { timeoutMs: 100 }), /has not started/);
+  assert.equal(await table(), 'ada=9');
+
+  await start({ on, onReset, generation: 2 }).waitFor(last);
+  await old.waitFor(await deposit('ada', 1));
+  assert.equal(await table(), 'ada=9+-9+1');
+  await assert.rejects(define().run(), /run the newer release/);
+
+  await assert.rejects(
+    define({ on: { Deposited: on.Deposited }, events: [Deposited], onReset, generation: 3 }).run(),
+    /was not emptied.*'Withdrawn'/,
+  );
+  await client.rules.trim('account/ada', 1n);
+  await assert.rejects(define({ on, onReset, generation: 3 }).run(), /was not emptied/);
+  assert.equal(await table(), 'ada=9+-9+1');
+});
+
+test('a name belongs to one read model, and a misspelled prefix is reported', async (t) => {
+  const { client, pool, define, run, deposit, warned } = await shop(t);
+  await pool.query(CHECKPOINT_DDL);
+  await pool.query("INSERT INTO varve_log_checkpoint VALUES ('entries', 'x', gen_random_uuid(), 1)");
+  await assert.rejects(define().run(), /has the name of a projection/);
+  await pool.query('DELETE FROM varve_log_checkpoint');
+
+  await deposit('ada', 1);
+  run(define({ sources: ['accounts/'] }, client));
+  await assert.rejects(define({}, client).run(), /has the name of another/);
+  await warned(/sources of the read model entries .accounts.. have no events .* account.ada has a Deposited/);
+});
+
+for (const [mistake, handler] of [
+  [
+    'before its statement has finished',
+    (sql: pg.PoolClient) => void sql.query('SELECT 1').then(() => sql.query('SELECT 2')),
+  ],
+  ['commits or rolls back', (sql: pg.PoolClient) => sql.query({ text: 'commit' })],
+  ['calls release', (sql: pg.PoolClient) => sql.release()],
+] as const)
+  test(`a handler that ${mistake.replace(/^before/, 'returns before')} fails its event`, async (t) => {
+    const { start, deposit, table, insert } = await shop(t);
+    const model = start({
+      on: { Deposited: ({ source }, sql) => insert(sql, source, 1).then((): unknown => handler(sql)) },
+    });
+    await assert.rejects(model.waitFor(await deposit('ada', 1)), new RegExp(mistake));
+    assert.equal(await table(), '');
+  });
+
+test('a raw projection warns of a changed filter, a shared name, a missing await and an unused connection', async (t) => {
+  const { client, pool, run, warnings, warned } = await shop(t);
+  await pool.query(CHECKPOINT_DDL);
+  const { lastPosition } = await client.append(Array.from({ length: 20 }, () => Deposited('a', { amount: 1 })));
+  const start = (name: string, types: string[], handler: (event: unknown, sql: pg.PoolClient) => unknown) =>
+    run(client.projection(name, { transaction: pgTransaction(pool), filter: { anyOf: [{ types }] }, handler }));
+  for (const types of [
+    ['Deposited', 'B'],
+    ['B', 'Deposited'],
+  ]) {
+    const projection = start('p', types, (_event, sql) => sql.query('SAVEPOINT s; ROLLBACK TO s'));
+    await projection.waitFor(lastPosition);
+    await projection.stop();
+  }
+  assert.deepEqual(warnings, []);
+
+  start('p', ['Deposited'], () => undefined);
+  await warned(/the projection p has run with another filter/);
+  start('p', ['Deposited'], () => 'other');
+  await warned(/two projections are named p/);
+  start('q', ['Deposited'], (_event, sql) => void sql.query('SELECT 1'));
+  await warned(/projection q has returned before its statement/);
+  start('r', ['Deposited'], () => pool.query('SELECT 1'));
+  await warned(/projection r never uses its connection/);
+});
+
+test('a read model parks and retries on SQLite', async (t) => {
+  const { client, deposit, run } = await shop(t);
+  await withSqlite(async (database) => {
+    await database.query('CREATE TABLE entry (amount int CHECK (amount <> 13))');
+    let offset = 0;
+    const model = client.readModel('entries', {
+      async transaction(work: (connection: typeof database) => Promise<void>) {
+        await database.query('BEGIN');
+        await work(database).catch((error: unknown) =>
+          database.query('ROLLBACK').then(() => Promise.reject(error as Error)),
+        );
+        await database.query('COMMIT');
+      },
+      sources: 'all',
+      events,
+      on: { Deposited: ({ data }, sql) => sql.query(`INSERT INTO entry VALUES (${data.amount + offset})`) },
+    });
+    const running = run(model);
+    await deposit('ada', 13);
+    await model.waitFor(await deposit('bob', 1));
+    assert.equal(model.parked.length, 1);
+    offset = 100;
+    await until(() => model.parked.length === 0);
+    await running.stop();
+    assert.deepEqual((await database.query('SELECT amount FROM entry')).rows, [{ amount: 1 }, { amount: 113 }]);
+  });
+});
+
+test('a typed consumer reacts once, acknowledges rejections, and defers only the sources with unknown types', async (t) => {
+  const { client, deposit, warnings } = await shop(t);
+  const handle = (known: readonly (typeof Frozen)[], sources = ['account/']) =>
+    client.groups.handle('welcome', {
+      sources,
+      events: [...events, ...known],
+      on: { Deposited: ({ source }, { decide }) => decide(redeem(source, source)) },
+      untilIdle: true,
+    });
+  const balances = () =>
+    Promise.all(['ada', 'bob'].map(async (name) => (await client.load(Account, `account/${name}`)).balance));
+  await client.append(Frozen('account/cy'));
+  for (const name of ['ada', 'ada', 'cy', 'bob']) await deposit(name, 10);
+
+  await handle([]);
+  assert.deepEqual(await balances(), [25, 15]);
+  assert.match((await client.groups.describe('welcome')).failing[0]?.error ?? '', /knows generation 1 of Frozen/);
+  assert.equal(warnings.length, 1);
+  await handle([Frozen]);
+  assert.equal((await client.source('account/cy')).version, 3n);
+  await assert.rejects(handle([], ['account/', 'card/']), /widen it first/);
+});
+
+test('a consumer reports parked sources when it starts', async (t) => {
+  const { client, deposit, warnings } = await shop(t);
+  await deposit('ada', 1);
+  await client.groups.create('mail', { attempts: 1 });
+  await client.groups.consume('mail', () => Promise.reject(new Error('a typo')), { untilIdle: true });
+  warnings.length = 0;
+  await client.groups.consume('mail', () => undefined, { untilIdle: true });
+  assert.match(warnings.join(), /has parked sources .1.* 'varve group resume mail'; account.ada failed with: a typo/);
+});
+
+test('concurrent commands cannot overdraw, and an erasure drops the cached state', async (t) => {
+  const { client, deposit } = await shop(t);
+  await deposit('ada', 100);
+  const outcomes = await Promise.allSettled(
+    Array.from({ length: 8 }, () => client.decide(withdraw('account/ada', 30))),
+  );
+  assert.equal(outcomes.filter(({ status }) => status === 'fulfilled').length, 3);
+  await client.decide(redeem('account/ada', 'x'));
+  await assert.rejects(client.decide(redeem('account/bob', 'x')), { message: 'used' });
+
+  await client.erasures.erase({ source: 'account/ada' }, { reason: 'asked' });
+  await assert.rejects(client.load(Account, 'account/ada'), { code: 'EVENTS_GONE', message: /onErased/ });
+  assert.ok(await client.decide(redeem('account/bob', 'x')));
+});
+
+test('a specification passes only for the actual outcome', async () => {
+  const rich = given(Deposited('a', { amount: 100 }));
+  const [allowed, refused] = [rich.when(withdraw('a', 60)), rich.when(withdraw('a', 130))];
+  const raced = given().meanwhile(redeem('b', 'x')).when(redeem('a', 'x'));
+  await allowed.thenEvents(Withdrawn('a', { amount: 60 }));
+  for (const expected of [undefined, 'not enough money', NotEnoughMoney, new NotEnoughMoney(30)])
+    await refused.thenRejected(expected);
+  await raced.thenConflict();
+  await given()
+    .meanwhile(redeem('b', 'y'))
+    .when(redeem('a', 'x'))
+    .thenEvents(Redeemed('a', { code: 'x', amount: 5 }));
+
+  for (const wrong of [
+    () => allowed.thenEvents(Withdrawn('b', { amount: 60 })),
+    () => allowed.thenEvents(),
+    () => allowed.thenRejected(),
+    () => allowed.thenConflict(),
+    () => refused.thenRejected(new NotEnoughMoney(31)),
+    () => refused.thenRejected('other'),
+    () => refused.thenEvents(),
+    () => raced.thenRejected(),
+    () => given(redeem('b', 'x')).meanwhile(redeem('c', 'x')).when(withdraw('a', 0)).thenRejected(),
+  ])
+    await assert.rejects(wrong, Error, wrong.toString());
+});

@@ -1,0 +1,215 @@
+// Loads with a cache, in a model of logs that change in every way, against a fold of all their events.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OwnType, type RecordedEvent, toRecordedEvent } from '../src/events.js';
+import { RecordedEvent as WireEvent } from '../src/generated/varve/v1/event.js';
+import { aggregate, eventType, typeOnly } from '../src/index.js';
+import { plainCopy } from '../src/model/plain-copy.js';
+import { loadState, type StateLog } from '../src/model/state-loader.js';
+import type { ReadOptions } from '../src/read/read.js';
+import { Cluster } from '../src/transport/cluster.js';
+import { LogState } from '../src/transport/log-state.js';
+
+/** Each is something that the cache relies on. */
+type Bug = 'no erasure notices' | 'constant counts' | 'constant identity' | 'shared states';
+
+const Added = eventType('Added', typeOnly<number>(), { tags: { parity: (value) => value % 2 } });
+
+interface Row {
+  source: string;
+  version: bigint;
+  value: number;
+  fate?: 'erased' | 'expired' | 'notice';
+}
+
+class ModelLog implements StateLog {
+  readonly state: LogState;
+  rows: Row[] = [];
+  eventsRead = 0;
+  omitsCounts = false;
+  private restores = 0;
+
+  constructor(
+    readonly cluster: Cluster,
+    name: string,
+    private readonly bug?: Bug,
+  ) {
+    this.state = new LogState(name);
+  }
+
+  add(source: string, value: number, fate?: Row['fate']): void {
+    this.rows.push({ source, value, fate, version: BigInt(this.of(source).length + 1) });
+  }
+
+  of(source: string): Row[] {
+    return this.rows.filter((row) => row.source === source);
+  }
+
+  erase(source: string): void {
+    const row = this.of(source).find(({ fate }) => !fate);
+    if (row) row.fate = 'erased';
+    if (row && this.bug !== 'no erasure notices') this.add(source, 0, 'notice');
+  }
+
+  expire(source: string): void {
+    const row = this.of(source).find(({ fate }) => fate !== 'expired');
+    if (row) row.fate = 'expired';
+  }
+
+  restore(): void {
+    this.rows = this.rows.slice(0, this.rows.length >> 1);
+    if (this.bug !== 'constant identity') this.restores++;
+    this.state.forget();
+  }
+
+  /** What a reader sees. As in a node, a filter does not match erased events. */
+  events({ source, filter, fromVersion = 1n, fromPosition = 1n }: ReadOptions): RecordedEvent[] {
+    const types = { erased: OwnType.ERASED, expired: OwnType.MISSING, notice: OwnType.ERASURE_NOTICE };
+    return this.rows.flatMap(({ fate, value, ...row }, index) => {
+      const tags = [`parity:${value % 2}`];
+      const matches = filter
+        ? filter.anyOf?.[0]?.tags?.[0] === tags[0] && (!fate || fate === 'expired')
+        : row.source === source;
+      const position = BigInt(index + 1);
+      if (!matches || row.version < fromVersion || position < fromPosition) return [];
+      const type = fate ? types[fate] : 'Added';
+      return toRecordedEvent(WireEvent.create({ ...row, position, type, tags, data: Buffer.from(String(value)) }));
+    });
+  }
+
+  read(options: ReadOptions) {
+    this.state.learn(Buffer.alloc(16, this.restores + 1), 0n);
+    const count = (fate: string) =>
+      BigInt(this.bug === 'constant counts' ? 0 : this.rows.filter((row) => row.fate === fate).length);
+    const removals = { erased: count('erased'), expired: count('expired'), droppedIndexes: 0n };
+    const events = this.events(options);
+    this.eventsRead += events.length;
+    return {
+      head: BigInt(this.rows.length),
+      removals: options.filter && !this.omitsCounts ? removals : undefined,
+      async *events() {
+        for (const event of events) yield await Promise.resolve(event);
+      },
+    };
+  }
+}
+
+/** Its fold changes the state in place, and all loads begin with one object. */
+function history(bug?: Bug) {
+  const empty = { seen: [] as unknown[] };
+  const note = (state: typeof empty, what: unknown) => (state.seen.push(what), state);
+  return aggregate({
+    events: [Added],
+    initial: () => empty,
+    evolve: (state, { data }) => note(state, data),
+    onErased: (state) => note(state, 'erased'),
+    onMissing: (state) => note(state, 'expired'),
+    copy: bug === 'shared states' ? (state) => (state === empty ? plainCopy(state) : state) : undefined,
+    cacheSize: 5,
+  });
+}
+
+const newCluster = () => new Cluster({ targets: '127.0.0.1:1' });
+
+async function play(seed: number, bug?: Bug): Promise<void> {
+  let bits = seed;
+  const below = (bound: number) => (bits = (bits * 48_271) % 2_147_483_647) % bound;
+  const cluster = newCluster();
+  const logs = ['a', 'b'].map((name) => new ModelLog(cluster, name, bug));
+  const History = history(bug);
+
+  async function load(log: ModelLog, what: string | { tags: { parity: number } }): Promise<void> {
+    const rows =
+      typeof what === 'string' ? log.of(what) : log.rows.filter(({ value }) => value % 2 === what.tags.parity);
+    const visible = rows.filter(({ fate }) => fate !== 'notice' && (typeof what === 'string' || fate !== 'erased'));
+    const { state } = await loadState(log, History, what);
+    // A source's cached state keeps the events that expired after it had folded them.
+    const kept = typeof what === 'string' ? visible.filter(({ fate }) => fate === 'expired').length : 0;
+    const expected = (kept > 0 ? rows : visible).filter(({ fate }) => fate !== 'expired' && fate !== 'notice');
+    const actual = state.seen.filter((value) => value !== 'expired');
+    const recent = kept > 0 ? actual.slice(actual.length - expected.length) : actual;
+    assert.deepEqual(
+      recent,
+      expected.map(({ fate, value }) => fate ?? value),
+      `seed ${seed}`,
+    );
+    if (kept === 0) assert.equal(state.seen.length, visible.length, `seed ${seed}`);
+    assert.ok(!actual.some((value) => erased.has(value)), `seed ${seed}: an erased value`);
+    state.seen.push("the caller's change");
+  }
+
+  const erased = new Set<unknown>();
+  for (let step = 1; step <= 200; step++) {
+    const log = logs[below(2)] as ModelLog;
+    const source = `s${below(3)}`;
+    const action = below(40);
+    if (action < 14) log.add(source, step);
+    else if (action < 16) log.erase(source);
+    else if (action < 17) log.expire(source);
+    else if (action < 18) log.restore();
+    else if (action < 19) log.omitsCounts = !log.omitsCounts;
+    else
+      await Promise.all(
+        [0, 1].slice(below(2)).map(() => load(log, action < 30 ? source : { tags: { parity: below(2) } })),
+      );
+    for (const { fate, value } of log.rows) if (fate === 'erased') erased.add(value);
+  }
+}
+
+async function playAll(bug?: Bug): Promise<void> {
+  for (let seed = 1; seed <= 100; seed++) await play(seed, bug);
+}
+
+test('a load equals a fold of the log, through erasures, expiry, restores and changes of its result', () => playAll());
+
+for (const bug of ['no erasure notices', 'constant counts', 'constant identity', 'shared states'] as const)
+  test(`the model finds a cache with ${bug}`, () => assert.rejects(playAll(bug), { code: 'ERR_ASSERTION' }));
+
+test('a warm load reads only new events, while its state is among the most recently used', async () => {
+  const log = new ModelLog(newCluster(), 'a');
+  const History = history();
+  const read = async (what: string | { tags: { parity: number } }) => {
+    log.eventsRead = 0;
+    await loadState(log, History, what);
+    return log.eventsRead;
+  };
+  for (const source of ['a', 'a', 'a', 'b', 'c', 'd', 'e']) log.add(source, 2);
+  const even = { tags: { parity: 0 } };
+  assert.deepEqual([await read('a'), await read(even)], [3, 7]);
+  log.add('a', 4);
+  assert.deepEqual([await read('a'), await read(even), await read('a')], [1, 1, 0]);
+  for (const source of ['b', 'c', 'd', 'e']) await read(source);
+  assert.deepEqual([await read('a'), await read(even)], [0, 8]);
+});
+
+test('a state that cannot be copied is folded for each load, with one warning', async () => {
+  const warnings: string[] = [];
+  const log = new ModelLog(
+    new Cluster({ targets: '127.0.0.1:1', onWarning: ({ message }) => warnings.push(message) }),
+    'a',
+  );
+  class Total {
+    #sum = 0;
+    add = (value: number) => ((this.#sum += value), this);
+    toString = () => String(this.#sum);
+  }
+  const fold = { events: [Added], evolve: (total: Total, { data }: { data: number }) => total.add(data) };
+  const Sum = aggregate({ ...fold, initial: () => new Total() });
+  log.add('a', 2);
+  for (const _ of [1, 2]) assert.equal(String((await loadState(log, Sum, 'a')).state.add(10)), '12', String(_));
+  assert.equal(warnings.length, 1);
+  assert.match(warnings.join(), /copy: is needed .* class Total/);
+
+  const shared = new Total();
+  await assert.rejects(loadState(log, aggregate({ ...fold, initial: () => shared }), 'a'), { field: 'initial' });
+});
+
+test('a copy keeps what the original shares, and refuses getters', () => {
+  const line = { count: 1 };
+  const original = { list: [line], byId: new Map([['x', line]]), at: new Date(5), set: new Set([1]), ['__proto__']: 7 };
+  const copy = plainCopy(original);
+  assert.deepEqual(copy, original);
+  assert.equal(copy.list[0], copy.byId.get('x'));
+  assert.notEqual(copy.list[0], line);
+  assert.throws(() => plainCopy(Object.defineProperty({}, 'total', { get: () => 1 })), /getter total/);
+});
