@@ -9,7 +9,7 @@ import varve_client
 def members(kind):
     own = [base for base in kind.__mro__ if base.__module__.startswith("varve_client")]
     names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base)) if name[0] != "_"}
-    if kind.__name__.endswith("Client") or dataclasses.is_dataclass(kind):
+    if kind.__name__.endswith(("Client", "Aggregate", "EventTag")) or dataclasses.is_dataclass(kind):
         names.add("__init__")
     return {name: getattr(kind, name, None) for name in names}
 

@@ -6,6 +6,7 @@ import os
 import re
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 
 import asyncpg
@@ -16,7 +17,7 @@ import pytest
 import sqlalchemy.orm
 from conftest import TIMEOUT, eventually, running
 
-from varve_client import CHECKPOINT_DDL, AsyncClient, DeadlineExceededError, InvalidArgumentError, NewEvent
+from varve_client import CHECKPOINT_DDL, AsyncClient, DeadlineExceededError, InvalidArgumentError, NewEvent, event_type
 
 URL = os.environ["DATABASE_URL"]
 PAGE = Path(__file__).parents[3] / "docs/python-databases.md"
@@ -40,17 +41,23 @@ def drop_connections():
     assert execute(f"SELECT pg_terminate_backend(pid, {TIMEOUT * 1000}) FROM pg_stat_activity WHERE {others}")
 
 
+@event_type("Opened")
+@dataclass
+class Opened:
+    owner: str
+
+
 def opened(name):
-    return NewEvent(name, "Opened", {"owner": name})
+    return NewEvent(f"account/{name}", "Opened", {"owner": name})
 
 
 def insert(event, connection, log):
-    connection.execute("INSERT INTO owner VALUES (%s, %s)", (event.source, event.source))
+    connection.execute("INSERT INTO owner VALUES (%s, %s)", (event.source, event.json()["owner"]))
 
 
 def recipe(heading, client=None):
     section = PAGE.read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    names = {"client": client, "__name__": __name__}
+    names = {"client": client, "Opened": Opened, "__name__": __name__}
     exec("\n".join(re.findall(r"```python\n(.*?)```", section, re.DOTALL)), names)
     return names
 
@@ -137,7 +144,7 @@ def test_shared_connection_is_refused_without_splitting_a_batch(client, connecti
     def handle(*arguments):
         insert(*arguments)
         handling.set()
-        eventually(lambda: first._core._transactions._refusal)
+        eventually(lambda: first._core._applier.transactions._refusal)
 
     client.append([opened("a"), opened("b")])
     runs = [start(first := client.projection("first", transaction, handle))]
@@ -254,7 +261,7 @@ def test_sqlalchemy_sessions_on_one_sqlite_connection_are_refused(client, start)
 
     def handle(*_):
         start(project("second", insert))
-        eventually(lambda: first._core._transactions._refusal)
+        eventually(lambda: first._core._applier.transactions._refusal)
 
     client.append(opened("a"))
     with pytest.raises(InvalidArgumentError, match="shares its connection"):
@@ -268,11 +275,11 @@ def test_django_projection_and_consumer_reconnect(client):
     django.setup()
     names = recipe("Django", client)
 
-    assert_reconnects(client, names["projection"])
+    assert_reconnects(client, names["owners"])
     with django.db.transaction.atomic():
         others = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()"
         before = set(execute(others))
-        names["projection"].wait_for(2)
+        names["owners"].wait_for(2)
         eventually(lambda: set(execute(others)) <= before)
         assert names["Owner"].objects.all().delete()[0] == 2
 
@@ -286,7 +293,7 @@ def test_django_projection_and_consumer_reconnect(client):
 def test_sqlalchemy_projection_reconnects(client):
     names = recipe("SQLAlchemy", client)
 
-    assert_reconnects(client, names["projection"])
+    assert_reconnects(client, names["owners"])
 
     names["engine"].dispose()
 

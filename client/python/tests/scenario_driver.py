@@ -7,6 +7,8 @@ import queue
 import sys
 import threading
 
+import scenario_model as model
+
 from varve_client import AsyncClient, Client, Filter, NewEvent, OutcomeUnknownError, Refusal, VarveError
 
 
@@ -97,6 +99,17 @@ class BlockingDriver(Driver):
                 yield from (next(self.subscription).position for _ in range(call["count"]))
             case "consume":
                 threading.Thread(target=self.run, args=[self.new_consumer(call)]).start()
+            case "handle":
+                consumer = model.consumer(self.client, model.blocking_spend, self.report)
+                threading.Thread(target=self.run, args=[consumer]).start()
+            case "load" | "spend":
+                with model.outcome(results := []):
+                    if "amount" in call:
+                        appended = self.client.decide(model.blocking_spend(call["amount"]))
+                        results.append(f"appended {appended.last_position}")
+                    else:
+                        results.append(self.client.load(model.SUM, "s"))
+                yield from results
             case _:
                 yield from self.perform_common(call)
 
@@ -157,6 +170,17 @@ class AsyncDriver(Driver):
             case "consume":
                 consumer = self.new_consumer(call)
                 consumer.task = asyncio.create_task(self.run(consumer))
+            case "handle":
+                self.typed = asyncio.create_task(
+                    self.run(model.consumer(self.client, model.asyncio_spend, self.report))
+                )
+            case "load" | "spend":
+                with model.outcome(results):
+                    if "amount" in call:
+                        appended = await self.client.decide(model.asyncio_spend(call["amount"]))
+                        results.append(f"appended {appended.last_position}")
+                    else:
+                        results.append(await self.client.load(model.SUM, "s"))
             case _:
                 results.extend(self.perform_common(call))
 

@@ -9,10 +9,12 @@ from collections import deque
 from uuid import UUID
 
 import pytest
+from bank import Deposited, Frozen, Withdrawn, balance_after
 from print_api import members
 
 import varve_client
 from varve_client import (
+    Aggregate,
     AsyncClient,
     ConflictError,
     Filter,
@@ -59,12 +61,38 @@ def filter_field(name):
     return lambda _, values: getattr(Filter(**{name: values}), name)
 
 
+def deposited(event: Deposited, recorded, last): ...
+
+
+def withdrawn(event: Withdrawn, recorded, last): ...
+
+
+def typed_parameters(owner, define):
+    """`define` returns the typed handlers of a consumer or read model."""
+
+    def of(name, effect):
+        defaults = {"handlers": [deposited], "sources": "all"}
+        return lambda client, values: effect(define(client, defaults | {name: values}))
+
+    return {
+        f"{owner}.handlers": ([deposited, withdrawn], of("handlers", lambda typed: typed.names(handled=True))),
+        f"{owner}.sources": (NAMES, of("sources", lambda typed: typed.sources)),
+        f"{owner}.ignore": ([*NAMES, Frozen], of("ignore", lambda typed: typed.known.ignored)),
+    }
+
+
 #: For each parameter, values to choose from, and a function that returns their effect.
 PARAMETERS = {
     **{f"Filter.{name}": (NAMES, filter_field(name)) for name in ("types", "tags", "except_types", "source_prefixes")},
     "Filter.any_of": ([Filter(source=name) for name in NAMES], filter_field("any_of")),
     "Index.fields": ([IndexField(data=name) for name in NAMES], lambda _, values: Index("i", values).fields),
     "IndexField.types": (NAMES, lambda _, values: IndexField(data="", types=values).types),
+    **typed_parameters("handle", lambda client, given: client.group("g").handle(**given)._core._typed.handlers),
+    **typed_parameters(
+        "read_model", lambda client, given: client.read_model("m", str, **given)._core._applier.handlers
+    ),
+    "Aggregate.ignore": (NAMES, lambda _, values: Aggregate(int, balance_after, ignore=values)._known.ignored),
+    "of.tags": (NAMES, lambda _, values: NewEvent.of("a", Frozen(), tags=values).tags),
     "NewEvent.tags": (NAMES, stored_tags),
     "Client.targets": (["127.0.0.1:1", "127.0.0.1:2"], lambda _, values: AsyncClient(values)._cluster.nodes.addresses),
     "append.conditions": ([SourceExists(f"no-{name}") for name in NAMES], failed_conditions),

@@ -14,7 +14,7 @@ ROOT = Path(__file__).parents[3]
 CLASSES = {name: kind for name, kind in vars(varve_client).items() if inspect.isclass(kind)}
 # Only the client constructs these, so their fields are not arguments.
 RESULTS = """Appended ErasureNotice ErasureReport Event FailedCondition FailedSource GroupStatus IndexStatus LogChanges
-    LogInfo PendingTimer SchemaViolation ShareCheck""".split()
+    LogInfo ParkedSource PendingTimer SchemaViolation ShareCheck""".split()
 
 
 def described(documented):

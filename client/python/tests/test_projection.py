@@ -273,7 +273,7 @@ def test_poll_on_the_connection_of_a_running_projection_is_refused(client, datab
     def handle(*arguments):
         insert(*arguments)
         threads.submit(other.wait_for, 1)
-        eventually(lambda: projection._core._transactions._refusal)
+        eventually(lambda: projection._core._applier.transactions._refusal)
 
     client.append(NewEvent("a", "T"))
     with contextlib.closing(sqlite3.connect(database.path, check_same_thread=False)) as connection:

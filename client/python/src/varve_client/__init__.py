@@ -2,7 +2,7 @@
 
 from ._append.types import Appended, ShareCheck
 from ._append_id import AppendId
-from ._blocking.api import Client, Consumer, Context, Decision, Group, Indexes, Log, Logs, Projection
+from ._blocking.api import Client, Consumer, Context, Decision, Group, Indexes, Log, Logs, Projection, ReadModel
 from ._blocking.wrappers import ReadStream, Stream
 from ._client import AsyncClient
 from ._conditions import Condition, ConflictError, ExpectedVersion, FailedCondition, Scope, SourceExists
@@ -20,10 +20,12 @@ from ._errors import (
     LogIdentityMismatchError,
     LogMovedError,
     LogNotFoundError,
+    NewerEventError,
     OutcomeUnknownError,
     OutOfRangeError,
     OverloadedError,
     PermissionDeniedError,
+    Rejection,
     SchemaViolation,
     ScopeTooWideError,
     StorageFullError,
@@ -32,6 +34,7 @@ from ._errors import (
     UnimplementedError,
     VarveError,
 )
+from ._event_types import event_type
 from ._events import ErasureNotice, Event, NewEvent, PendingTimer, Timer
 from ._filters import Filter
 from ._groups.consumer import AsyncConsumer
@@ -40,8 +43,12 @@ from ._groups.groups import AsyncGroup, FailedSource, GroupStatus
 from ._indexes import AsyncIndexes, Index, IndexField, IndexStatus
 from ._log import AsyncLog
 from ._logs import AsyncLogs, LogChanges, LogInfo
+from ._model.aggregate import Aggregate
+from ._model.tags import EventTag
 from ._projection.checkpoints import CHECKPOINT_DDL
 from ._projection.projection import AsyncProjection
+from ._projection.read_model import AsyncReadModel
+from ._projection.tables import READ_MODEL_DDL, ParkedSource
 from ._read.read import AsyncReadStream
 from ._shares import Share, ShareAccess
 from ._streams import AsyncStream
@@ -49,6 +56,7 @@ from ._tracing import Tracing
 from ._transport.channels import Tls
 
 __all__ = [
+    "Aggregate",
     "AppendId",
     "AppendIdReusedError",
     "Appended",
@@ -61,6 +69,7 @@ __all__ = [
     "AsyncLog",
     "AsyncLogs",
     "AsyncProjection",
+    "AsyncReadModel",
     "AsyncReadStream",
     "AsyncStream",
     "CHECKPOINT_DDL",
@@ -75,6 +84,7 @@ __all__ = [
     "ErasureNotice",
     "ErasureReport",
     "Event",
+    "EventTag",
     "EventsGoneError",
     "ExpectedVersion",
     "FailedCondition",
@@ -98,14 +108,19 @@ __all__ = [
     "LogNotFoundError",
     "Logs",
     "NewEvent",
+    "NewerEventError",
     "OutOfRangeError",
     "OutcomeUnknownError",
     "OverloadedError",
+    "ParkedSource",
     "PendingTimer",
     "PermissionDeniedError",
     "Projection",
+    "READ_MODEL_DDL",
+    "ReadModel",
     "ReadStream",
     "Refusal",
+    "Rejection",
     "SchemaViolation",
     "Scope",
     "ScopeTooWideError",
@@ -122,4 +137,5 @@ __all__ = [
     "UnavailableError",
     "UnimplementedError",
     "VarveError",
+    "event_type",
 ]

@@ -1,18 +1,25 @@
 """The asyncio client, which is also the core of the blocking one."""
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractAsyncContextManager
+from dataclasses import replace
 from typing import Any, TypeVar
 from uuid import UUID
 
 from ._errors import invalid
 from ._events import ErasureNotice, Event
-from ._filters import Filter, to_filter
+from ._filters import Filter, unset_restriction
 from ._groups.groups import AsyncGroup
 from ._log import AsyncLog
 from ._logs import AsyncLogs
-from ._projection.projection import AsyncProjection, Handlers
+from ._model.states import States
+from ._model.typed_handlers import Sources, TypedHandlers, with_optional_log
+from ._projection.applier import Options
+from ._projection.parking_applier import ParkingApplier
+from ._projection.projection import AsyncProjection
+from ._projection.raw_applier import RawApplier
+from ._projection.read_model import AsyncReadModel
 from ._projection.transactions import Executor, Transactions
 from ._protocol import pb
 from ._read.batches import ReadBatches
@@ -52,14 +59,15 @@ class AsyncClient(AsyncLog):
         if log_identity is not None and not isinstance(log_identity, UUID):
             raise invalid("log_identity", f"must be a UUID, but is {type(log_identity).__name__}")
         cluster = Cluster(targets, tls, token, timeout, learn_addresses, tracing, causation)
-        super().__init__(cluster, ReadBatches(cluster), LogState(non_empty("log", log), log_identity))
+        super().__init__(cluster, ReadBatches(cluster), LogState(non_empty("log", log), log_identity), States())
         self.logs = AsyncLogs(cluster)
         self._handles: dict[str, AsyncLog] = {self.name: self}
+        self._running_projections: list[AsyncProjection] = []
 
     def log(self, name: str) -> AsyncLog:
         """Returns the handle of the log `name`, on this client's connections. A missing log shows when it is used."""
         return self._handles.get(name) or self._handles.setdefault(
-            name, AsyncLog(self._cluster, self._batches, LogState(non_empty("log", name)))
+            name, AsyncLog(self._cluster, self._batches, LogState(non_empty("log", name)), self._states)
         )
 
     def group(self, name: str, *, log: str | None = None, log_prefix: str | None = None) -> AsyncGroup:
@@ -88,6 +96,7 @@ class AsyncClient(AsyncLog):
         log: str | None = None,
         log_prefix: str | None = None,
         query: Callable[[C, str], Any] | None = None,
+        idempotent: bool = False,
     ) -> AsyncProjection:
         """Returns a projection to `run`, which applies each event exactly once to PostgreSQL or SQLite.
 
@@ -99,32 +108,86 @@ class AsyncClient(AsyncLog):
         It applies the events that match `filter` (by default, all) in the client's log, in another `log`, or in all
         with a `log_prefix`. A failing event is retried until it succeeds, and holds up
         only its log; so do expired events without `on_missing`. For a connection without DB-API cursors,
-        `query(connection, sql)` returns a statement's rows.
+        `query(connection, sql)` returns a statement's rows. Set `idempotent` if the handler may repeat its effects,
+        and so need not write on the connection.
         """
-        handlers = Handlers(handler, on_erased, on_missing)
-        return self._projection(name, transaction, handlers, filter, log, log_prefix, query, Executor())
+        options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
+        return self._projection(options, handler, filter, log, log_prefix)
+
+    def read_model(
+        self,
+        name: str,
+        transaction: Callable[[], AbstractAsyncContextManager[C]],
+        handlers: Iterable[Callable[..., object]],
+        *,
+        sources: Sources,
+        events: object = None,
+        ignore: Iterable[object] = (),
+        generation: int = 1,
+        on_reset: Callable[[C], object] | None = None,
+        on_erased: Callable[..., object] | None = None,
+        on_missing: Callable[..., object] | None = None,
+        log: str | None = None,
+        log_prefix: str | None = None,
+        query: Callable[[C, str], Any] | None = None,
+        idempotent: bool = False,
+    ) -> AsyncReadModel:
+        """Returns a read model to `run`: typed `handlers` that write to PostgreSQL or SQLite, exactly once.
+
+        Each takes `(event, recorded, connection)`. The annotation of `event` names its event class, or a union of them;
+        `recorded` is the `Event`. `on_erased` takes `(notice, connection)`, and `on_missing` `(marker, connection)`.
+        Any of them may also have a parameter `log`. A source whose event keeps failing is parked, and retried.
+
+        `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
+        names in `ignore`, are skipped. Any other event is left to a newer instance.
+
+        Raise the `generation` to rebuild, as other sources or a handler for a skipped type need. `on_reset(connection)`
+        then empties the tables, as it does at the first start under this `name`.
+        `transaction`, `log`, `log_prefix`, `query` and `idempotent` are as in `projection`.
+        """
+        options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
+        typed = TypedHandlers(handlers, sources, events, ignore, "connection")
+        return self._read_model(options, typed, generation, on_reset, log, log_prefix)
 
     def _projection(
         self,
-        name: str,
-        transaction: Callable[[], object],
-        handlers: Handlers,
+        options: Options,
+        handler: Callable[[Event, Any, str], object],
         filter: Filter | None,
         log: str | None,
         log_prefix: str | None,
-        query: Callable[[Any, str], Any] | None,
-        executor: Executor,
     ) -> AsyncProjection:
         at_most_one(log=log, log_prefix=log_prefix)
-        if filter is not None and to_filter(filter).HasField("with_fields"):
-            advice = "select the event types, and test the value in the handler"
-            raise invalid("filter", f"a projection cannot filter by a field index: {advice}")
-        if not callable(handlers.event):
-            raise invalid("handler", "must be callable")
-        transactions = Transactions(transaction, query, executor)
-        return AsyncProjection(
-            name, self.log, self if log is None else self.log(log), log_prefix, filter, handlers, transactions
+        applier = RawApplier(self._cluster, options, filter, handler)
+        self._cluster.warn_of_none(unset_restriction(filter))
+        own = self if log is None else self.log(log)
+        return AsyncProjection(self.log, own, log_prefix, applier, self._running_projections)
+
+    def _read_model(
+        self,
+        options: Options,
+        handlers: TypedHandlers,
+        generation: int,
+        on_reset: Callable[[Any], object] | None,
+        log: str | None,
+        log_prefix: str | None,
+    ) -> AsyncReadModel:
+        at_most_one(log=log, log_prefix=log_prefix)
+        own = self if log is None else self.log(log)
+
+        async def current_logs() -> list[AsyncLog]:
+            if log_prefix is None:
+                return [own]
+            return [self.log(one.name) async for one in self.logs.list(log_prefix) if not one.moved_to]
+
+        options = replace(
+            options,
+            on_erased=options.on_erased and with_optional_log("on_erased", options.on_erased, "notice", "connection"),
+            on_missing=options.on_missing
+            and with_optional_log("on_missing", options.on_missing, "marker", "connection"),
         )
+        applier = ParkingApplier(self._cluster, options, handlers, generation, on_reset, current_logs)
+        return AsyncReadModel(self.log, own, log_prefix, applier, self._running_projections)
 
     async def close(self) -> None:
         """Stops consumers and projections gracefully, waits for pending appends, and closes the connections.

@@ -8,14 +8,18 @@ from ._append.causation import Reaction
 from ._append.types import Appended, to_entries
 from ._append_id import AppendId
 from ._conditions import Condition, ConflictError, ExpectedVersion, Scope
-from ._errors import AppendIdReusedError, EventsGoneError, VarveError, invalid
-from ._events import ERASED, MISSING, Entries, Event
+from ._deciding import deciding
+from ._errors import AppendIdReusedError, EventsGoneError, Rejection, VarveError, invalid
+from ._events import ERASED, MISSING, Entries, Entry, Event
 from ._filters import Filter, index_names
 from ._log_base import LogBase
+from ._model.aggregate import Aggregate
+from ._model.states import Loaded
 from ._protocol import pb
 from ._values import integer
 from ._waiting import Backoff, resolve
 
+S = TypeVar("S")
 T = TypeVar("T")
 
 
@@ -28,7 +32,9 @@ class Unfinished:
     def track(self, call: Callable[[], Awaitable[T]]) -> Coroutine[Any, Any, T]:
         async def run() -> T:
             try:
-                return await call()
+                # A decision's own calls of the client are not its decider's.
+                with deciding(None):
+                    return await call()
             finally:
                 self.count -= 1
 
@@ -43,6 +49,15 @@ class AsyncDecision:
         self._log, self._timeout = log, timeout
         self._conditions: list[Condition] = []
         self._reads = Unfinished()
+        self._loads: list[Loaded[Any]] = []
+
+    def load(self, aggregate: Aggregate[S], what: str | Filter) -> Coroutine[Any, Any, S]:
+        """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
+
+        The state is the caller's own copy, and does not include the events that this decision will append. Raises
+        `NewerEventError` at a type or generation that the aggregate does not know.
+        """
+        return self._reads.track(lambda: self._load(aggregate, what))
 
     def read(
         self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
@@ -68,16 +83,22 @@ class AsyncDecision:
         """Returns whether a caller's shares give at least this `access`. Otherwise as `AsyncLog.check_share`."""
         return self._reads.track(lambda: self._has_share(source, access, user, client))
 
+    async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
+        loaded = await self._log._load(aggregate, what, self._timeout)
+        if isinstance(loaded.selected, str):
+            self._require(ExpectedVersion(loaded.selected, loaded.reached))
+        else:
+            self._require_scope(loaded.selected, loaded.reached)
+        self._loads.append(loaded)
+        return loaded.state()
+
     async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
         if source is None and filter is None:
             raise invalid("source", "a decision reads a source or a filter")
         read = self._log._read(source, filter, pb.ReadRequest(tell_missing=True), self._timeout)
         events = await read.all()
         if filter:
-            self._require(Scope(filter, read.head or 0))
-            # A scope after position 0 does not conflict with the drop of an index.
-            if not read.head and index_names(filter):
-                self._require(ExpectedVersion("_varve/indexes", 0))
+            self._require_scope(filter, read.head or 0)
         elif source is not None:
             self._require(ExpectedVersion(source, events[-1].version if events else 0))
         gone = [event for event in events if event.type in (ERASED, MISSING)]
@@ -106,12 +127,24 @@ class AsyncDecision:
             self._require(condition)
         return check.access in (access, "read_and_append")
 
+    def _require_scope(self, filter: Filter, after: int) -> None:
+        self._require(Scope(filter, after))
+        # A scope after position 0 does not conflict with the drop of an index.
+        if not after and index_names(filter):
+            self._require(ExpectedVersion("_varve/indexes", 0))
+
     def _require(self, condition: Condition) -> None:
         if condition not in self._conditions:
             self._conditions.append(condition)
 
 
 AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | Entries | None]
+
+
+def decided_entries(decided: Entries | None) -> list[Entry]:
+    if isinstance(decided, Rejection):
+        raise decided
+    return [] if decided is None else to_entries(decided)
 
 
 async def decide(
@@ -137,8 +170,8 @@ async def decide(
     async def attempt() -> Appended | None:
         decision = AsyncDecision(log, timeout)
         try:
-            decided = await resolve(decider(decision))
-            events = [] if decided is None else to_entries(decided)
+            with deciding(decision):
+                events = decided_entries(await resolve(decider(decision)))
         except Exception as rejection:
             if not isinstance(rejection, VarveError) or isinstance(rejection, EventsGoneError):
                 if earlier := await check_reads(decision._conditions):
@@ -148,6 +181,8 @@ async def decide(
             raise invalid("decider", "returned before all of its reads had finished; await them")
         if not events:
             return await check_reads(decision._conditions)
+        for loaded in decision._loads:
+            loaded.check_loadable(events)
         return await log._append(events, decision._conditions, append_id, reaction, timeout)
 
     async def retry_conflicts() -> Appended | None:

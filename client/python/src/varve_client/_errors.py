@@ -1,9 +1,12 @@
 """The client's exceptions."""
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import ClassVar
 
 from ._append_id import AppendId
+
+_MAX_CAUSES = 8
 
 
 class VarveError(Exception):
@@ -138,6 +141,25 @@ class FailedPreconditionError(VarveError):
     code = "FAILED_PRECONDITION"
 
 
+class NewerEventError(FailedPreconditionError):
+    """An event has a type or a generation that this program does not declare.
+
+    Consumers and read models leave such an event to a newer instance.
+    """
+
+    type: str = ""
+    generation: int = 1
+    #: Whether a gateway's client wrote the event. Those can invent types that no release will know.
+    from_device: bool = False
+
+
+class Rejection(Exception):
+    """Raise it, or a subclass, in a command that breaks a business rule; nothing is appended.
+
+    A consumer whose handler raises it acknowledges the event.
+    """
+
+
 class UnimplementedError(VarveError):
     """The node runs a version that lacks this call."""
 
@@ -154,3 +176,20 @@ def invalid(field: str, rule: str) -> InvalidArgumentError:
     error = InvalidArgumentError(f"{field}: {rule}")
     error.field = field
     return error
+
+
+def causes(error: BaseException | None) -> Iterator[BaseException]:
+    """An error, then its causes, which can form a cycle."""
+    for _ in range(_MAX_CAUSES):
+        if error is not None:
+            yield error
+            error = error.__cause__
+
+
+def with_causes(error: BaseException) -> str:
+    return "; caused by ".join(f"{type(one).__name__}: {one}" for one in causes(error))
+
+
+def deferral_in(error: BaseException) -> NewerEventError | None:
+    """Returns why an event is left to a newer instance, if that is an error or one of its causes."""
+    return next((one for one in causes(error) if isinstance(one, NewerEventError) and not one.from_device), None)

@@ -2,7 +2,7 @@
 
 import builtins
 import json
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timedelta
 from decimal import Decimal
@@ -10,15 +10,18 @@ from typing import Any, TypeAlias, TypeVar, overload
 
 from ._collections import collection, tags_or_prefixes
 from ._errors import EventsGoneError, invalid
+from ._event_types import GENERATION, declaration, require_declared
 from ._json.decode import convert
 from ._json.encode import Payload, to_bytes
 from ._protocol import pb
 from ._shares import Share, to_share
-from ._values import from_timestamp, text, to_duration, to_timestamp
+from ._values import from_timestamp, non_empty, text, to_duration, to_timestamp
 
 ERASED = "_varve/Erased"
 NOTICE = "_varve/ErasureNotice"
 MISSING = "_varve/Missing"
+#: The prefixes of the log's own records and of projections' leases.
+SYSTEM_PREFIXES = ("_varve/", "$projection/")
 
 T = TypeVar("T")
 
@@ -58,6 +61,35 @@ class NewEvent:
     def __post_init__(self) -> None:
         if self.tags:
             _copy_one_shot_tags("event", self)
+
+    @staticmethod
+    def of(
+        source: str,
+        value: object,
+        *,
+        tags: Collection[str] = (),
+        metadata: Mapping[str, Any] | None = None,
+        **fields: Any,
+    ) -> "NewEvent":
+        """Returns the event of a `source` for a `value` whose class has `@event_type`.
+
+        `tags` are added to the declared ones, `metadata` is written as JSON, and `fields` are the other keywords of
+        `NewEvent`. Raises `InvalidArgumentError` if the value would not be read back as it is.
+        """
+        declared = require_declared("value", type(value))
+        data, own = declared.encode(value)
+        if metadata is not None and (not isinstance(metadata, Mapping) or GENERATION in metadata):
+            raise invalid("metadata", f"must be a mapping without {GENERATION}")
+        # Generation 1 is omitted, so that most events need no metadata.
+        members = ({GENERATION: declared.generation} if declared.generation > 1 else {}) | dict(metadata or {})
+        return NewEvent(
+            non_empty("source", source),
+            declared.name,
+            data,
+            tags=tuple(dict.fromkeys([*own, *tags_or_prefixes("tags", tags)])),
+            metadata=to_bytes("metadata", members) if members else b"",
+            **fields,
+        )
 
 
 @dataclass(frozen=True)
@@ -152,13 +184,14 @@ class Event:
     client_id: str
 
     def json(self, *, exact: bool = False) -> Any:
-        """Parses the payload. Raises `ValueError` if it is not JSON, and `EventsGoneError` if it is erased.
+        """Parses the payload; None if there is none.
 
+        Raises `ValueError` if it is not JSON, and `EventsGoneError` if it is erased.
         A fraction is rounded to a float, unless `exact` asks for a `Decimal`. Integers are always exact.
         """
         if self.type == ERASED:
             raise EventsGoneError(f"the event at position {self.position} is erased")
-        return json.loads(self.data, parse_float=Decimal if exact else None)
+        return json.loads(self.data or b"null", parse_float=Decimal if exact else None)
 
     @overload
     def decode(self, into: builtins.type[T]) -> T: ...
@@ -170,8 +203,11 @@ class Event:
         """Converts the payload `into` a dataclass, a pydantic model, or a type such as `list[Decimal]`.
 
         An empty payload counts as `{}`. Raises as `json` does, `ValueError` if the payload does not fit the type, and
-        `TypeError` if the type is not supported.
+        `TypeError` if the type is not supported. For a class with `@event_type`, it also upcasts, and raises
+        `FailedPreconditionError` if the event cannot be read as that type.
         """
+        if (declared := declaration(into)) and not self.is_erased:
+            return declared.decode(self)
         return convert(self.json(exact=True) if self.data or self.is_erased else {}, into, "data")
 
     @property
@@ -216,6 +252,8 @@ def write_entry(field: str, entry: object, message: pb.NewEvent) -> None:
         _write_timer(field, entry, message)
     elif isinstance(entry, Share):
         message.share.CopyFrom(to_share(field, entry))
+    elif declaration(type(entry)):
+        raise invalid(field, "needs a source: use NewEvent.of(source, value)")
     else:
         raise invalid(field, f"must be a NewEvent, a Timer or a Share, but is {type(entry).__name__}")
 
@@ -223,6 +261,8 @@ def write_entry(field: str, entry: object, message: pb.NewEvent) -> None:
 def _write_event(field: str, event: NewEvent, message: pb.NewEvent) -> None:
     message.source = text(f"{field}.source", event.source)
     message.type = text(f"{field}.type", event.type)
+    if declaration(type(event.data)):
+        raise invalid(f"{field}.data", "would lack its declared tags and generation: use NewEvent.of(source, value)")
     message.data = to_bytes(f"{field}.data", event.data)
     if event.source_type != "":
         message.source_type = text(f"{field}.source_type", event.source_type)

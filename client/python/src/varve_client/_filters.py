@@ -123,6 +123,18 @@ def _labels(filter: Filter) -> dict[str, Any]:
     }
 
 
+def unset_restriction(filter: Filter | None) -> str | None:
+    """The first restriction that was given as None, such as `filter.source`, and so restricts nothing."""
+    for one in (filter, *(filter.any_of or ())) if isinstance(filter, Filter) else ():
+        given = vars(one).get("_given_none", [])
+        # `dataclasses.replace` passes every field.
+        if len(given) < sum(getattr(one, field.name) is None for field in fields(one)):
+            for name in given:
+                if name in ("types", "tags", "fields", *_LABELS):
+                    return f"filter.{name}"
+    return None
+
+
 def require_unambiguous(filter: Filter) -> None:
     """For erasures: neither a variable that happens to be None nor an ignored value may select everyone's events."""
     for one in (filter, *(filter.any_of or ())):

@@ -1,15 +1,20 @@
 """The handle of one log."""
 
 from collections.abc import Iterable
+from typing import TypeVar
 
 from ._append.types import Appended
 from ._append_id import AppendId
 from ._decide import AsyncDecider, decide
+from ._deciding import current_decision
 from ._erasure import ErasureReport, erase
 from ._filters import Filter
-from ._log_base import LogBase
+from ._log_base import APPENDS_APART, LogBase
+from ._model.aggregate import Aggregate
 from ._protocol import pb
 from ._values import text
+
+S = TypeVar("S")
 
 
 class AsyncLog(LogBase):
@@ -26,13 +31,25 @@ class AsyncLog(LogBase):
         append_id: AppendId | None = None,
         timeout: float | None = None,
     ) -> Appended | None:
-        """Appends what the `decider` returns, provided that nothing it has read has changed.
+        """Appends what the `decider` returns, if nothing that its decision has loaded or read has changed.
 
         After a conflict it runs again, so it must have no other effect. Returns None if it returns nothing, and raises
         what it raises. If `append_id` has committed, returns that result. The timeout applies to each read and append.
         After `attempts` runs that all conflict, it raises `ConflictError`.
         """
+        self._warn_if_deciding("decide", APPENDS_APART)
         return await decide(self, decider, attempts, append_id, None, timeout)
+
+    async def load(self, aggregate: Aggregate[S], what: str | Filter, *, timeout: float | None = None) -> S:
+        """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
+
+        It reads only the events that the client's cache lacks. In a decider of this log, it is `decision.load`.
+        """
+        if (decision := current_decision()) and decision._log is self:
+            state: S = await decision.load(aggregate, what)
+            return state
+        self._warn_if_deciding("load")
+        return (await self._load(aggregate, what, timeout)).state()
 
     async def erase(
         self,

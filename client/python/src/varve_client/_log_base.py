@@ -1,12 +1,12 @@
 """Appends to one log, and reads it."""
 
 import asyncio
-from collections.abc import AsyncGenerator, Coroutine, Iterable, Sequence
+from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
+from functools import partial, wraps
 from types import EllipsisType
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 from uuid import UUID, uuid4
 
 from ._append.appender import Appender
@@ -16,6 +16,7 @@ from ._append_id import AppendId
 from ._clock import monotonic
 from ._collections import collection
 from ._conditions import Condition, ExpectedVersion, FailedCondition, Scope, conflict
+from ._deciding import current_decision
 from ._errors import (
     DeadlineExceededError,
     FailedPreconditionError,
@@ -26,8 +27,10 @@ from ._errors import (
     invalid,
 )
 from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_recorded
-from ._filters import Filter, index_names, write_selection
+from ._filters import Filter, index_names, unset_restriction, write_selection
 from ._indexes import AsyncIndexes
+from ._model.aggregate import Aggregate
+from ._model.states import Loaded, States
 from ._protocol import pb, rpc
 from ._protocol.rpc import Method
 from ._read.batches import ReadBatches
@@ -42,7 +45,14 @@ from ._values import at_most_one, from_timestamp, integer, text, to_timestamp
 
 # What commits between two reads of a scope is not what makes it too wide, so more would not help.
 _MAX_NARROWINGS = 3
+_READS_PAST_DECISION = (
+    "which adds no condition to its append, so two deciders can act on the same state:"
+    " load and read through its decision"
+)
+APPENDS_APART = "which appends at every attempt, whatever the decision: return the events instead"
 
+_S = TypeVar("_S")
+_Method = TypeVar("_Method", bound=Callable[..., object])
 _Query = TypeVar(
     "_Query",
     bound=pb.CheckShareRequest
@@ -69,11 +79,23 @@ _Result = TypeVar(
 )
 
 
+def _warns_of_none(method: _Method) -> _Method:
+    """Tells an explicit None for the source, as left by a failed lookup, from the default."""
+
+    @wraps(method)
+    def call(self: "LogBase", *given: object, **named: object) -> object:
+        if (given[0] if given else named.get("source", ...)) is None and named.get("filter") is None:
+            self._cluster.warn_of_none("source")
+        return method(self, *given, **named)
+
+    return cast(_Method, call)
+
+
 class LogBase:
     """The part of `AsyncLog` that decisions and erasures build on."""
 
-    def __init__(self, cluster: Cluster, batches: ReadBatches, state: LogState) -> None:
-        self._cluster, self._batches, self._state = cluster, batches, state
+    def __init__(self, cluster: Cluster, batches: ReadBatches, state: LogState, states: States) -> None:
+        self._cluster, self._batches, self._state, self._states = cluster, batches, state, states
         self._appender = Appender(cluster, state)
 
     @property
@@ -109,6 +131,7 @@ class LogBase:
         Raises `ConflictError` if a condition does not hold, and `OutcomeUnknownError` if the append may have
         committed. An append that is cancelled or interrupted may commit too; with `append_id`, you can repeat it.
         """
+        self._warn_if_deciding("append", APPENDS_APART)
         return self._append(*self._conditional(events, expected_version, conditions), append_id, None, timeout)
 
     async def new_append_id(self, *, timeout: float | None = None) -> AppendId:
@@ -121,6 +144,7 @@ class LogBase:
         response = await self._call(rpc.GetAppend, request, timeout)
         return from_appended(response.appended) if response.HasField("appended") else None
 
+    @_warns_of_none
     def read(
         self,
         source: str | None = None,
@@ -144,6 +168,7 @@ class LogBase:
         `tell_erasures` lets erasure notices pass the filter. With `local`, a node may serve stale data, but not before
         it has the position `at_least`. The timeout applies to each wait for the nodes.
         """
+        self._warn_if_deciding("read")
         at_most_one(from_position=from_position, from_version=from_version)
         request = pb.ReadRequest(backward=backward, tell_missing=tell_missing, tell_erasures=tell_erasures)
         request.consistency.local, request.consistency.at_least = bool(local), integer("at_least", at_least)
@@ -155,6 +180,7 @@ class LogBase:
             request.limit = integer("limit", limit, 1)
         return AsyncReadStream(self._read(source, filter, request, timeout))
 
+    @_warns_of_none
     def subscribe(
         self,
         source: str | None = None,
@@ -181,6 +207,7 @@ class LogBase:
             name=text("name", name),
         )
         write_selection(source, filter, request)
+        self._cluster.warn_of_none(unset_restriction(filter))
         if after_position is not None:
             request.after_position = integer("after_position", after_position)
         if after_version is not None:
@@ -194,6 +221,7 @@ class LogBase:
 
     async def version(self, source: str, *, timeout: float | None = None) -> int:
         """Returns the version of a `source`; 0 if it has no event."""
+        self._warn_if_deciding("version")
         request = pb.GetSourceRequest(source=text("source", source))
         return (await self._call(rpc.GetSource, request, timeout)).version
 
@@ -204,6 +232,7 @@ class LogBase:
 
     def list_sources(self, prefix: str = "", *, timeout: float | None = None) -> AsyncStream[str]:
         """The names of the sources that start with the `prefix`, sorted."""
+        self._warn_if_deciding("list_sources")
 
         async def pages() -> AsyncGenerator[list[str], None]:
             after, more = "", True
@@ -217,6 +246,7 @@ class LogBase:
 
     def read_latest(self, source: str, *, key_prefix: str = "", timeout: float | None = None) -> AsyncStream[Event]:
         """The newest event of each key of a `source` that starts with `key_prefix`, by key, without tombstones."""
+        self._warn_if_deciding("read_latest")
 
         async def pages() -> AsyncGenerator[list[Event], None]:
             request = pb.ReadLatestRequest(source=text("source", source), key_prefix=text("key_prefix", key_prefix))
@@ -230,6 +260,7 @@ class LogBase:
 
     def list_timers(self, source: str = "", *, timeout: float | None = None) -> AsyncStream[PendingTimer]:
         """The pending timers of a `source` or of the whole log, soonest first."""
+        self._warn_if_deciding("list_timers")
 
         async def pages() -> AsyncGenerator[list[PendingTimer], None]:
             request = pb.ListTimersRequest(source=text("source", source))
@@ -257,6 +288,7 @@ class LogBase:
 
         Pass the id of a `user` or of a `client`. Otherwise it lists everyone's, at a lookup per holder.
         """
+        self._warn_if_deciding("list_shares")
         # None, as left by a failed lookup, must not select everyone's.
         ids = {kind: id for kind, id in (("user", user), ("client", client)) if id is not ...}
         under, holder = text("under", under), to_holder(**ids) if ids else None
@@ -278,15 +310,30 @@ class LogBase:
 
         Pass the caller's `user` id, its `client` id, or both.
         """
+        self._warn_if_deciding("check_share")
         holders = to_holders(user=user, client=client)
         request = pb.CheckShareRequest(holders=holders, source=text("source", source))
         response = await self._call_shares(rpc.CheckShare, request, timeout)
         conditions = [ExpectedVersion(one.source, one.exactly) for one in response.conditions]
         return ShareCheck(from_access(response.access), conditions)
 
+    def _warn_if_deciding(self, method: str, problem: str = _READS_PAST_DECISION) -> None:
+        if decision := current_decision():
+            where = "on the client" if decision._log is self else "on another log or client"
+            self._cluster.warn_once(f"a decider calls {method}() {where}, {problem}")
+
+    async def _load(self, aggregate: Aggregate[_S], what: str | Filter, timeout: float | None) -> Loaded[_S]:
+        def read(selected: str | Filter, start: int) -> Read:
+            if isinstance(selected, str):
+                return self._read(selected, None, pb.ReadRequest(from_version=start, tell_missing=True), timeout)
+            return self._read(None, selected, pb.ReadRequest(from_position=start, tell_missing=True), timeout)
+
+        return await self._states.load(self._state, read, aggregate, what)
+
     def _read(self, source: str | None, filter: Filter | None, request: pb.ReadRequest, timeout: float | None) -> Read:
         request.log = self.name
         write_selection(source, filter, request)
+        self._cluster.warn_of_none(unset_restriction(filter))
         return Read(self._cluster, self._batches, self._state, request, timeout)
 
     async def _call(self, method: Method[_Query, _Result], request: _Query, timeout: float | None) -> _Result:

@@ -19,7 +19,7 @@ def is_large(append: pb.Append) -> bool:
 def add_member(event: pb.NewEvent, name: str, value: str) -> None:
     """Adds it, unless the metadata has it, is full, or is not an object."""
     metadata = event.metadata or b"{}"
-    members = _parse_object(metadata)
+    members = parse_object(metadata)
     if members is None or name in members:
         return
     # Spliced in, because rewriting could change numbers, escapes and spacing.
@@ -31,11 +31,11 @@ def add_member(event: pb.NewEvent, name: str, value: str) -> None:
 
 def read_member(metadata: bytes, name: str) -> str:
     """Returns "" if it is absent or not a string."""
-    value = (_parse_object(metadata) or {}).get(name)
+    value = (parse_object(metadata) or {}).get(name)
     return value if isinstance(value, str) else ""
 
 
-def _parse_object(metadata: bytes) -> dict[str, Any] | None:
+def parse_object(metadata: bytes) -> dict[str, Any] | None:
     try:
         # `int` rejects NaN and Infinity, which are not JSON.
         parsed = json.loads(metadata.decode(), parse_constant=int)

@@ -44,6 +44,11 @@ def non_empty(field: str, value: str) -> str:
     return value
 
 
+def shortened(error: str) -> str:
+    """An error's text to store. Nodes keep 400 bytes."""
+    return error[:400].encode(errors="replace").decode()
+
+
 def at_most_one(**arguments: object) -> None:
     given = [name for name, value in arguments.items() if value is not None]
     if len(given) > 1:

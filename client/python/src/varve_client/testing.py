@@ -2,13 +2,20 @@
 
 import os
 import uuid
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import Any, TypeAlias
 
 import pytest
 
-from . import Client
+from . import Client, _specification
+from ._specification import Outcome, Specification
 from ._test_node import temporary_node
+
+__all__ = ["Given", "Outcome", "Specification", "given", "varve", "varve_cluster", "varve_settings"]
+
+#: The type of the fixture `given`.
+Given: TypeAlias = Callable[..., Specification]
 
 
 @pytest.fixture(scope="session")
@@ -37,3 +44,12 @@ def varve(varve_settings: dict[str, Any]) -> Iterator[Client]:
     """A client of the test's own log."""
     with Client(**varve_settings) as client:
         yield client
+
+
+@pytest.fixture
+def given(varve: Client) -> Given:
+    """Starts the test of a command: `given(*earlier).when(command).then_events(*expected)`.
+
+    The earlier steps are events, or commands that append them.
+    """
+    return partial(_specification.given, varve)

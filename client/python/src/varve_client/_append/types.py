@@ -16,6 +16,7 @@ from .._conditions import (  # noqa: F401 - pickles of earlier releases name the
     write_condition,
 )
 from .._errors import invalid
+from .._event_types import declaration
 from .._events import Entries, Entry, write_entry
 from .._protocol import pb
 from .._shares import ShareAccess
@@ -52,6 +53,8 @@ class Appended:
 def to_entries(events: Entries) -> list[Entry]:
     if isinstance(events, Entry):
         return [events]
+    if declaration(type(events)):
+        raise invalid("append.events", "needs a source: use NewEvent.of(source, value)")
     if not isinstance(events, Iterable) or isinstance(events, Mapping | str | bytes):
         raise invalid(
             "append.events", f"must be a NewEvent, a Timer, a Share or a list of them, but is {type(events).__name__}"

@@ -8,10 +8,11 @@ from functools import partial
 from typing import Any, TypeAlias, TypeVar
 from uuid import UUID
 
-from .._append.types import Appended, to_entries
+from .._append.types import Appended
 from .._append_id import AppendId
 from .._client import AsyncClient
-from .._decide import AsyncDecider, AsyncDecision
+from .._decide import AsyncDecider, AsyncDecision, decided_entries
+from .._deciding import deciding
 from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
@@ -23,7 +24,13 @@ from .._groups.groups import AsyncGroup
 from .._indexes import AsyncIndexes
 from .._log import AsyncLog
 from .._logs import AsyncLogs
-from .._projection.projection import AsyncProjection, Handlers
+from .._model.aggregate import Aggregate
+from .._model.typed_handlers import Sources, TypedHandlers
+from .._projection.applier import Options
+from .._projection.projection import AsyncProjection
+from .._projection.read_model import AsyncReadModel
+from .._projection.tables import ParkedSource
+from .._projection.transactions import Transactions
 from .._tracing import Tracing
 from .._transport.channels import Tls
 from .._waiting import run_handler
@@ -34,6 +41,7 @@ from .submissions import Submissions, defer_if_submitting, report_failures
 from .wrappers import blocking, reading, streaming, submitting
 
 C = TypeVar("C")
+S = TypeVar("S")
 
 
 class Decision:
@@ -41,6 +49,10 @@ class Decision:
 
     def __init__(self, core: AsyncDecision) -> None:
         self._core = core
+
+    def load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
+        """As `AsyncDecision.load`."""
+        return run(self._core.load(aggregate, what))
 
     read = blocking(AsyncDecision.read)
     version = blocking(AsyncDecision.version)
@@ -51,10 +63,10 @@ Decider: TypeAlias = Callable[[Decision], Entries | None]
 
 
 def _on_caller(decider: Decider) -> AsyncDecider:
-    def decide(decision: AsyncDecision) -> list[Entry] | None:
-        decided = require_blocking(decider(Decision(decision)))
-        # A generator's code must run on this thread too.
-        return None if decided is None else to_entries(decided)
+    def decide(decision: AsyncDecision) -> list[Entry]:
+        with deciding(decision):
+            # A generator's code must run on this thread too.
+            return decided_entries(require_blocking(decider(Decision(decision))))
 
     return lambda decision: on_caller(decision._log._cluster.tracing._bind(partial(decide, decision)))
 
@@ -100,6 +112,10 @@ class Log:
     ) -> Appended | None:
         """As `AsyncLog.decide`. The decider runs on the calling thread."""
         return run(self._core.decide(_on_caller(decider), attempts=attempts, append_id=append_id, timeout=timeout))
+
+    def load(self, aggregate: Aggregate[S], what: str | Filter, *, timeout: float | None = None) -> S:
+        """As `AsyncLog.load`. The fold runs on the client's thread."""
+        return run(self._core.load(aggregate, what, timeout=timeout))
 
     def erase(
         self,
@@ -241,6 +257,35 @@ class Group:
         )
         return Consumer(core, threads)
 
+    def handle(
+        self,
+        handlers: Iterable[Callable[..., object]],
+        *,
+        sources: Sources,
+        events: object = None,
+        ignore: Iterable[object] = (),
+        on_erased: Callable[[ErasureNotice, Context], object] | None = None,
+        on_missing: Callable[[Event, Context], object] | None = None,
+        concurrency: int = 1,
+        batch_events: int = 1,
+        until_idle: bool = False,
+        name: str | None = None,
+        **settings: Any,
+    ) -> Consumer:
+        """As `AsyncGroup.handle`."""
+        typed = self._core._typed(handlers, sources, events, ignore, settings)
+        consumer = self.consumer(
+            lambda event, context: typed.handle(event, context, context.log),
+            on_erased=on_erased or (lambda notice, context: None),
+            on_missing=on_missing or (lambda marker, context: typed.warn_of_gap(marker, context.log)),
+            concurrency=concurrency,
+            batch_events=batch_events,
+            until_idle=until_idle,
+            name=name,
+        )
+        consumer._core._typed = typed
+        return consumer
+
     create = blocking(AsyncGroup.create)
     describe = blocking(AsyncGroup.describe)
     resume = blocking(AsyncGroup.resume)
@@ -272,6 +317,22 @@ class Projection:
             run(self._core.run())
 
     wait_for = blocking(AsyncProjection.wait_for)
+
+
+class ReadModel(Projection):
+    """Typed handlers that write to SQL; see `AsyncReadModel`. They run on the thread that calls `run`."""
+
+    _core: AsyncReadModel
+
+    @property
+    def parked(self) -> Sequence[ParkedSource]:
+        return self._core.parked
+
+    def wait_for(
+        self, position: Appended | int | None, *, log: str | None = None, timeout: float | None = None
+    ) -> None:
+        """As `AsyncReadModel.wait_for`."""
+        run(self._core.wait_for(position, log=log, timeout=timeout))
 
 
 class Client(Log):
@@ -330,12 +391,34 @@ class Client(Log):
         log: str | None = None,
         log_prefix: str | None = None,
         query: Callable[[C, str], Any] | None = None,
+        idempotent: bool = False,
     ) -> Projection:
         """As `AsyncClient.projection`."""
-        handlers = Handlers(handler, on_erased, on_missing)
-        return Projection(
-            self._core._projection(name, transaction, handlers, filter, log, log_prefix, query, BlockingExecutor())
-        )
+        options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
+        return Projection(self._core._projection(options, handler, filter, log, log_prefix))
+
+    def read_model(
+        self,
+        name: str,
+        transaction: Callable[[], AbstractContextManager[C]],
+        handlers: Iterable[Callable[..., object]],
+        *,
+        sources: Sources,
+        events: object = None,
+        ignore: Iterable[object] = (),
+        generation: int = 1,
+        on_reset: Callable[[C], object] | None = None,
+        on_erased: Callable[..., object] | None = None,
+        on_missing: Callable[..., object] | None = None,
+        log: str | None = None,
+        log_prefix: str | None = None,
+        query: Callable[[C, str], Any] | None = None,
+        idempotent: bool = False,
+    ) -> ReadModel:
+        """As `AsyncClient.read_model`."""
+        options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
+        typed = TypedHandlers(handlers, sources, events, ignore, "connection")
+        return ReadModel(self._core._read_model(options, typed, generation, on_reset, log, log_prefix))
 
     def close(self) -> None:
         """As `AsyncClient.close`. In a handler, or a signal handler that interrupts a call, it does not wait."""

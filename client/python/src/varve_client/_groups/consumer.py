@@ -1,11 +1,12 @@
 """Consumes a group over one stream after the other, and keeps its deliveries across them."""
 
 import asyncio
+import contextlib
 import math
 from collections.abc import Callable
 
 from .._clock import monotonic
-from .._errors import FailedPreconditionError, UnavailableError, VarveError
+from .._errors import FailedPreconditionError, UnavailableError, UnimplementedError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream
 from .._transport.cluster import Cluster, logger
@@ -16,6 +17,7 @@ from .._worker import Worker
 from .delivery import Delivery
 from .dispatch import Dispatch
 from .pool import HandlerPool
+from .typed import TypedGroup
 
 # How long the leader holds the deliveries of a disconnected consumer.
 _GRACE = 5
@@ -61,10 +63,28 @@ class AsyncConsumer(Worker):
         self._answers: list[pb.Answer] = []
         self._credit = 0
         self._silence = 0.0
+        #: Set for typed handlers, whose group is prepared before the first join.
+        self._typed: TypedGroup | None = None
+        self._parked_check: asyncio.Task[None] | None = None
 
     async def _run(self) -> None:
+        sources_check = asyncio.create_task(self._typed.check_sources()) if self._typed else None
         try:
-            while self._needs_stream() and (failure := await self._use_stream()):
+            await self._consume()
+            # A group whose only events are parked is idle at once.
+            if self._parked_check and self._until_idle:
+                await self._parked_check
+        finally:
+            for check in filter(None, (sources_check, self._parked_check)):
+                check.cancel()
+
+    async def _consume(self) -> None:
+        try:
+            while self._needs_stream() and (failure := await self._prepare() or await self._use_stream()):
+                if failure.field.endswith(".verdict"):
+                    raise UnimplementedError(
+                        "the nodes are too old to leave an event to a newer consumer: upgrade them"
+                    )
                 if not isinstance(failure, RETRIABLE):
                     raise failure
                 address = self._stream.address if self._stream else ""
@@ -84,6 +104,26 @@ class AsyncConsumer(Worker):
             await self._wait()
         if self._outcome:
             raise self._outcome
+
+    async def _prepare(self) -> VarveError | None:
+        """Only once, so that a group stays deleted."""
+        try:
+            if self._typed and not self._stream:
+                await self._typed.create_if_missing()
+        except VarveError as failure:
+            return failure
+        return None
+
+    async def _warn_of_parked_sources(self) -> None:
+        with contextlib.suppress(VarveError):
+            status = await self._cluster.call(rpc.DescribeGroup, pb.DescribeGroupRequest(group=self._join.group), None)
+            name = self._dispatch.group
+            remedy = (
+                "they are retried" if status.group.HasField("retry_parked") else f"you run 'varve group resume {name}'"
+            )
+            for first in status.parked[:1]:
+                message = "the group %s has parked sources (%d), whose events wait until %s; %s failed with: %s"
+                logger.warning(message, name, status.parked_sources, remedy, first.source, first.error)
 
     def _needs_stream(self) -> bool:
         """A stopping consumer rejoins only while its answers can still take effect."""
@@ -178,6 +218,7 @@ class AsyncConsumer(Worker):
         self._silence = 0
         if response.HasField("group"):
             self._admitted, self._grace_deadline = True, math.inf
+            self._parked_check = self._parked_check or asyncio.create_task(self._warn_of_parked_sources())
             self._ack_timeout = from_duration(response.group.time_to_answer)
             for number in self._deliveries.keys() - set(response.kept):
                 self._close(number)

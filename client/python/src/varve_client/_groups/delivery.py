@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from .._clock import monotonic
 from .._protocol import pb
+from .._values import shortened
 
 
 class Delivery:
@@ -63,12 +64,11 @@ class Delivery:
         if self.cancelled.is_set():
             self.finish()
         else:
-            # Nodes keep 400 bytes.
-            self._answer(
-                pb.Answer(
-                    verdict=pb.VERDICT_REFUSE, handled=self.handled, error=error[:400].encode(errors="replace").decode()
-                )
-            )
+            self._answer(pb.Answer(verdict=pb.VERDICT_REFUSE, handled=self.handled, error=shortened(error)))
+
+    def defer(self, reason: str) -> None:
+        """Leaves the current event to a consumer that knows it."""
+        self._answer(pb.Answer(verdict=pb.VERDICT_DEFER, handled=self.handled, error=shortened(reason)))
 
     def _answer(self, answer: pb.Answer) -> None:
         if not self.final_answer:

@@ -1,10 +1,12 @@
 """Passes each event to the application's handler for it, and reports failures."""
 
 import asyncio
+import contextlib
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from .._errors import Rejection, deferral_in, with_causes
 from .._events import Event, from_recorded
 from .._log import AsyncLog
 from .._tracing import Tracing
@@ -12,9 +14,6 @@ from .._transport.cluster import logger
 from .._waiting import run_handler
 from .context import AsyncContext, Refusal
 from .delivery import Delivery
-
-# Causes can form a cycle.
-_MAX_CAUSES = 8
 
 
 @dataclass
@@ -33,7 +32,9 @@ class Dispatch:
         context = AsyncContext(self.logs, delivery, event)
         try:
             with self.tracing._process(self.group, event, context.log, context.attempt):
-                await run_handler(self._call(event, context))
+                # A retry would only be rejected again.
+                with contextlib.suppress(Rejection):
+                    await run_handler(self._call(event, context))
                 if context._reactions.count:
                     raise RuntimeError("the handler returned before its reaction had finished; await it")
             if not delivery.cancelled.is_set():
@@ -41,11 +42,20 @@ class Dispatch:
         except (asyncio.CancelledError, KeyboardInterrupt, GeneratorExit):
             raise
         except BaseException as error:
-            if not delivery.cancelled.is_set() and not isinstance(error, Refusal):
-                logger.warning("%s failed in attempt %d", self.describe(delivery), context.attempt, exc_info=error)
-            delivery.refuse(str(error) if isinstance(error, Refusal) else _with_causes(error))
+            self._failed(delivery, context, error)
         finally:
             context._returned = True
+
+    def _failed(self, delivery: Delivery, context: AsyncContext, error: BaseException) -> None:
+        if not delivery.cancelled.is_set() and (newer := deferral_in(error)):
+            needed = f"a consumer that knows generation {newer.generation} of {newer.type}"
+            delivery.defer(f"needs {needed}")
+            remedy = "if none is coming, add the type to events or ignore"
+            self.logs(context.log)._cluster.warn_once(f"the group {self.group} leaves events to {needed}; {remedy}")
+            return
+        if not delivery.cancelled.is_set() and not isinstance(error, Refusal):
+            logger.warning("%s failed in attempt %d", self.describe(delivery), context.attempt, exc_info=error)
+        delivery.refuse(str(error) if isinstance(error, Refusal) else with_causes(error))
 
     def describe(self, delivery: Delivery) -> str:
         event = delivery.message.events[min(delivery.handled, len(delivery.message.events) - 1)]
@@ -69,11 +79,3 @@ class Dispatch:
             logger.warning(
                 "a consumer of %s has no %s, so its handler gets %s events", self.group, argument, event.type
             )
-
-
-def _with_causes(error: BaseException | None) -> str:
-    texts: list[str] = []
-    while error is not None and len(texts) < _MAX_CAUSES:
-        texts.append(f"{type(error).__name__}: {error}")
-        error = error.__cause__
-    return "; caused by ".join(texts)

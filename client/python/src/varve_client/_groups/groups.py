@@ -2,24 +2,28 @@
 
 import os
 import socket
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Literal, TypeAlias
+from functools import partial
+from typing import Any, Literal, TypeAlias
 
 from .._errors import invalid
 from .._events import ErasureNotice, Event
-from .._filters import Filter, to_filter
+from .._filters import Filter, to_filter, unset_restriction
 from .._log import AsyncLog
+from .._model.typed_handlers import Sources, TypedHandlers
 from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 from .._values import integer, text, to_duration, to_timestamp
 from .consumer import AsyncConsumer
 from .context import AsyncContext
 from .dispatch import Dispatch
+from .typed import TypedGroup
 
 #: At the first event, after the head, after a position, or after a time.
 GroupStart: TypeAlias = Literal["first", "head"] | int | datetime
+_SETTINGS = ("start", "ack_timeout", "attempts", "backoff", "max_backoff", "max_behind", "retry_parked")
 
 
 @dataclass(frozen=True)
@@ -98,6 +102,7 @@ class AsyncGroup:
             attempts=count("attempts", attempts),
             max_behind=count("max_behind", max_behind),
         )
+        self._cluster.warn_of_none(unset_restriction(filter))
         request = pb.CreateGroupRequest(group=group, start=_to_start(start), update=update)
         result = await self._cluster.call(rpc.CreateGroup, request, timeout)
         if result.wider_filter:
@@ -134,6 +139,58 @@ class AsyncGroup:
         dispatch = Dispatch(self._name.name, self._cluster.tracing, self._logs, handler, on_erased, on_missing)
         concurrency = integer("concurrency", concurrency, 1, 1024)
         return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
+
+    def handle(
+        self,
+        handlers: Iterable[Callable[..., object]],
+        *,
+        sources: Sources,
+        events: object = None,
+        ignore: Iterable[object] = (),
+        on_erased: Callable[[ErasureNotice, AsyncContext], object] | None = None,
+        on_missing: Callable[[Event, AsyncContext], object] | None = None,
+        concurrency: int = 1,
+        batch_events: int = 1,
+        until_idle: bool = False,
+        name: str | None = None,
+        **settings: Any,
+    ) -> AsyncConsumer:
+        """Returns a consumer to `run`, whose `handlers` each take `(event, recorded, context)`.
+
+        The annotation of `event` names a handler's event class, or a union of them; `recorded` is the `Event`.
+        `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
+        names in `ignore`, are acknowledged. Any other event is left to a newer instance, and holds up only its source.
+
+        It creates the group if that is missing, with `settings` as in `create`, and ends if the group's filter omits
+        some of the handlers' events. `on_erased` and `on_missing` get erasure notices and gap markers, which are
+        otherwise acknowledged. `concurrency`, `batch_events`, `until_idle` and `name` are as in `consumer`.
+        """
+        typed = self._typed(handlers, sources, events, ignore, settings)
+        consumer = self.consumer(
+            lambda event, context: typed.handle(event, context, context.log),
+            on_erased=on_erased or (lambda notice, context: None),
+            on_missing=on_missing or (lambda marker, context: typed.warn_of_gap(marker, context.log)),
+            concurrency=concurrency,
+            batch_events=batch_events,
+            until_idle=until_idle,
+            name=name,
+        )
+        consumer._typed = typed
+        return consumer
+
+    def _typed(
+        self,
+        handlers: Iterable[Callable[..., object]],
+        sources: Sources,
+        events: object,
+        ignore: Iterable[object],
+        settings: dict[str, Any],
+    ) -> TypedGroup:
+        for name in settings.keys() - _SETTINGS:
+            raise invalid(name, f"is unknown; a group's settings are {', '.join(_SETTINGS)}")
+        typed = TypedHandlers(handlers, sources, events, ignore, "context")
+        log = self._logs(self._name.log) if self._name.log else None
+        return TypedGroup(self._cluster, self._name, typed, log, partial(self.create, filter=typed.filter, **settings))
 
     async def describe(self, *, timeout: float | None = None) -> GroupStatus:
         """Returns the group's backlog, consumers and failures."""

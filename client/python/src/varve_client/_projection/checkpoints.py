@@ -17,6 +17,8 @@ CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
   log_position BIGINT       NOT NULL,
   PRIMARY KEY (projection, log)
 )"""
+#: The projection of the rows whose `log` is a projection's name, and whose identity is the digest of its filter.
+FILTER_ROWS = "$filter"
 _SELECT = "SELECT log, log_identity, log_position FROM varve_log_checkpoint"
 
 
@@ -27,7 +29,8 @@ class Checkpoint(NamedTuple):
     def require(self, log: str, identity: UUID) -> int:
         if identity != self.identity:
             raise LogIdentityMismatchError(
-                f"the log {log} was restored or replaced since its checkpoint; delete its rows and its checkpoint"
+                f"the log {log} was restored or replaced since its checkpoint; delete its rows and its checkpoint,"
+                " or raise a read model's generation"
             )
         if self.position < 0:
             raise FailedPreconditionError(
@@ -44,7 +47,8 @@ class Checkpoints:
     """Statements have literals, because drivers differ in their placeholders. No name can contain a quote."""
 
     def __init__(self, projection: str, transactions: Transactions) -> None:
-        self._projection = _literal("name", projection, 100)
+        #: The projection's name, as a literal.
+        self.projection = _literal("name", projection, 100)
         self._transactions = transactions
 
     async def check_transactions(self) -> None:
@@ -69,24 +73,41 @@ class Checkpoints:
         await transactions.confirm(receipt)
 
     async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
-        where = self._where(only) if only else f"WHERE projection = {self._projection}"
+        where = self._where(only) if only else f"WHERE projection = {self.projection}"
         sql = f"{_SELECT} {where}"
         return _by_log(await self._transactions.run(lambda connection: self._transactions.rows(connection, sql)))
 
     async def poll(self, log: str, deadline: float) -> Checkpoint | None:
         return _by_log(await self._transactions.poll(f"{_SELECT} {self._where(log)}", deadline)).get(log)
 
+    async def record_filter(self, digest: str) -> bool:
+        """Returns False if the checkpoints were made with a filter of another digest."""
+        sql = (
+            "INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)"
+            f" VALUES ('{FILTER_ROWS}', {self.projection}, '{digest}', 0)"
+            " ON CONFLICT (projection, log) DO UPDATE SET log_identity = CASE"
+            f" WHEN EXISTS ({_SELECT} WHERE projection = {self.projection}) THEN varve_log_checkpoint.log_identity"
+            f" ELSE '{digest}' END RETURNING log_identity"
+        )
+        return await self._transactions.run(lambda connection: self._transactions.rows(connection, sql)) == [[digest]]
+
     async def advance(
-        self, log: str, identity: UUID, after: int, to: int, apply: Callable[[Any, int], Awaitable[None]]
+        self,
+        log: str,
+        identity: UUID,
+        apply: Callable[[Any, int], Awaitable[int]],
+        first: Callable[[Any], Awaitable[object]] | None = None,
     ) -> int:
-        """Applies the events after `after` and up to `to` that the stored checkpoint has not passed, and returns it."""
+        """Calls `apply` with a log's locked checkpoint, and stores the position that it returns.
+
+        `first` runs in the same transaction, before the lock.
+        """
 
         async def work(connection: Any) -> tuple[int, list[Any]]:
+            if first:
+                await first(connection)
             stored = await self._lock(connection, log, identity)
-            # Otherwise the database has lost transactions, or another instance is ahead.
-            if applies := after <= stored < to:
-                await apply(connection, stored)
-            position = to if applies else stored
+            position = await apply(connection, stored)
             # Last, so that it fails if a handler has swallowed an error that aborted the transaction.
             sql = f"UPDATE varve_log_checkpoint SET log_position = {position} {self._where(log)}"
             if receipt := await self._transactions.write(connection, f"{sql} AND log_position = {~stored}"):
@@ -108,14 +129,14 @@ class Checkpoints:
         [(stored_identity, position)] = await self._transactions.rows(
             connection,
             "INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)"
-            f" VALUES ({self._projection}, {_literal('log', log, 128)}, '{identity}', -1)"
+            f" VALUES ({self.projection}, {_literal('log', log, 128)}, '{identity}', -1)"
             " ON CONFLICT (projection, log) DO UPDATE SET log_position = -1 - varve_log_checkpoint.log_position"
             " RETURNING log_identity, log_position",
         )
         return Checkpoint(UUID(stored_identity), ~position).require(log, identity)
 
     def _where(self, log: str) -> str:
-        return f"WHERE projection = {self._projection} AND log = {_literal('log', log, 128)}"
+        return f"WHERE projection = {self.projection} AND log = {_literal('log', log, 128)}"
 
 
 def _by_log(rows: list[Any]) -> dict[str, Checkpoint]:

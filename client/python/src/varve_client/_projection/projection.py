@@ -3,8 +3,7 @@
 import asyncio
 import contextlib
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
-from typing import Any
+from functools import partial
 
 from .._clock import monotonic
 from .._errors import (
@@ -15,35 +14,22 @@ from .._errors import (
     LogNotFoundError,
     VarveError,
 )
-from .._events import Event
-from .._filters import Filter
 from .._log import AsyncLog
 from .._logs import AsyncLogs, LogInfo
-from .._protocol import pb
 from .._transport.cluster import logger
 from .._transport.failure import RETRIABLE
 from .._transport.log_state import LogState
 from .._values import integer, text
-from .._waiting import Backoff, Wakeup, run_handler
+from .._waiting import Backoff, Wakeup
 from .._worker import Worker
-from .checkpoints import Checkpoint, Checkpoints
+from .applier import MAX_BATCH, Applier, Batch
+from .checkpoints import Checkpoint
 from .health import ALL_LOGS, Health
-from .transactions import Transactions
 
-_MAX_BATCH = 500
 # How soon a database that has lost transactions is noticed.
 _RELOAD_INTERVAL = 5
 _IDENTITY_TIMEOUT = 2
-_SYSTEM_PREFIXES = ("_varve/", "$projection/")
-# Unlike a plain read of the whole log, this has no gaps where system records have expired.
-_ALL_BUT_TIMERS = Filter(except_types=["_varve/TimerSet", "_varve/TimerCancelled", "_varve/TimerFired"])
-
-
-@dataclass(frozen=True)
-class Handlers:
-    event: Callable[[Event, Any, str], object]
-    erased: Callable[[Any, Any, str], object] | None
-    missing: Callable[[Event, Any, str], object] | None
+_STUCK_IN_LOG = "a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint"
 
 
 class AsyncProjection(Worker):
@@ -51,18 +37,16 @@ class AsyncProjection(Worker):
 
     def __init__(
         self,
-        name: str,
         logs: Callable[[str], AsyncLog],
         log: AsyncLog,
         prefix: str | None,
-        filter: Filter | None,
-        handlers: Handlers,
-        transactions: Transactions,
+        applier: Applier,
+        running: list["AsyncProjection"],
     ) -> None:
-        super().__init__(log._cluster, f"the projection {name}")
-        self._log, self._filter, self._handlers, self._transactions = log, filter, handlers, transactions
-        self._name = name
-        self._checkpoints = Checkpoints(name, transactions)
+        super().__init__(log._cluster, applier.description)
+        self._log, self._applier = log, applier
+        # The client's projections that are running.
+        self._running = running
         self._logs_by_name = logs
         self._prefix = None if prefix is None else text("log_prefix", prefix)
         self._logs: dict[str, LogInfo] = {}
@@ -72,7 +56,6 @@ class AsyncProjection(Worker):
         self._batch_sizes: dict[str, int] = {}
         self._health = Health(self._description)
         self._waiters: set[Wakeup] = set()
-        self._warned = False
 
     @property
     def failures(self) -> Mapping[str, Exception]:
@@ -119,7 +102,7 @@ class AsyncProjection(Worker):
 
     async def _poll(self, log: str, wanted: int, deadline: float) -> int:
         try:
-            stored = await self._checkpoints.poll(log, deadline)
+            stored = await self._applier.checkpoints.poll(log, deadline)
         except VarveError:
             raise
         except Exception as error:
@@ -146,21 +129,23 @@ class AsyncProjection(Worker):
         return log == self._log.name if self._prefix is None else log.startswith(self._prefix)
 
     async def _run(self) -> None:
+        for other in self._running:
+            if (other._applier.name, other._prefix, other._log) == (self._applier.name, self._prefix, self._log):
+                self._applier.share_name_with(other._applier)
+        self._running.append(self)
         watch = asyncio.create_task(self._watch())
         watch.add_done_callback(lambda _: self._wakeup.set())
         probe = asyncio.create_task(self._health.probe(self._cluster, self._prefix or self._log.name))
         health, reload_at = self._health, 0.0
         try:
             while not self._stopping:
-                self._transactions.raise_if_refused()
+                self._applier.transactions.raise_if_refused()
                 if watch.done():
                     return watch.result()
                 if monotonic() >= reload_at and health.may_try(ALL_LOGS):
                     if await self._reload(first=not reload_at):
                         reload_at = monotonic() + _RELOAD_INTERVAL
-                elif ALL_LOGS not in health.retries and (log := next(filter(health.may_try, self._due), None)):
-                    await self._take_turn(log)
-                else:
+                elif ALL_LOGS in health.retries or not await self._do_due_work():
                     await self._wakeup.wait(0.1 if health.retries else 1)
                 for waiter in self._waiters:
                     waiter.set()
@@ -171,8 +156,19 @@ class AsyncProjection(Worker):
             health.record(ALL_LOGS, FailedPreconditionError(f"{self._description} was cancelled or interrupted"))
             raise
         finally:
+            self._running.remove(self)
             watch.cancel()
             probe.cancel()
+
+    async def _do_due_work(self) -> bool:
+        """Retries one parked source, and gives one log its turn. Returns whether either was due."""
+        with self._health.watchdog(ALL_LOGS, "retrying a parked source", _STUCK_IN_LOG):
+            retried = await self._applier.retry(
+                lambda name: self._pinned(self._logs[name]) if name in self._logs else None
+            )
+        if log := next(filter(self._health.may_try, self._due), None):
+            await self._take_turn(log)
+        return retried or log is not None
 
     async def _watch(self) -> None:
         if self._prefix is None:
@@ -191,16 +187,18 @@ class AsyncProjection(Worker):
                 self._wakeup.set()
 
     async def _reload(self, first: bool) -> bool:
+        watchdog = partial(self._health.watchdog, ALL_LOGS, "reading its checkpoints", "the database does not respond")
         try:
-            with self._health.watchdog(ALL_LOGS, "reading its checkpoints", "the database does not respond"):
-                if first:
-                    await self._checkpoints.check_transactions()
-                self._stored = await self._checkpoints.load()
-        except InvalidArgumentError:
-            raise
+            if first:
+                await self._applier.open(watchdog)
+            with watchdog():
+                self._stored = await self._applier.load()
         except Exception as error:
+            if isinstance(error, VarveError) and not isinstance(error, RETRIABLE):
+                raise
             self._stored = {}
-            self._health.failed(ALL_LOGS, "cannot use the table of CHECKPOINT_DDL", error)
+            what = "its log" if isinstance(error, VarveError) else self._applier.tables
+            self._health.failed(ALL_LOGS, f"cannot use {what}", error)
             return False
         self._health.succeeded(ALL_LOGS)
         for info in self._logs.values():
@@ -213,9 +211,8 @@ class AsyncProjection(Worker):
 
     async def _take_turn(self, log: str) -> None:
         del self._due[log]
-        why = "a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint"
         try:
-            with self._health.watchdog(log, f"in the log {log}", why):
+            with self._health.watchdog(log, f"in the log {log}", _STUCK_IN_LOG):
                 if await self._apply_batch(self._logs[log]):
                     self._due[log] = None
             self._health.succeeded(log)
@@ -224,7 +221,7 @@ class AsyncProjection(Worker):
             logger.warning("%s has ended: it was cancelled or interrupted in the log %s", self._description, log)
             raise
         except Exception as error:
-            self._transactions.raise_if_refused()
+            self._applier.transactions.raise_if_refused()
             if log in self._logs:
                 self._due[log] = None
                 # Single events, so that all before the failing one are applied.
@@ -238,11 +235,8 @@ class AsyncProjection(Worker):
     async def _apply_batch(self, info: LogInfo) -> bool:
         """Returns whether more events may be waiting."""
         after = self._stored.get(info.name, Checkpoint(info.identity, 0)).require(info.name, info.identity)
-        limit = self._batch_sizes.pop(info.name, _MAX_BATCH)
-        log = AsyncLog(self._cluster, self._log._batches, LogState(info.name, info.identity))
-        tell_missing = self._handlers.missing is not None
-        request = pb.ReadRequest(from_position=after + 1, limit=limit, tell_missing=tell_missing, tell_erasures=True)
-        read = log._read(None, self._filter or _ALL_BUT_TIMERS, request, None)
+        limit = self._batch_sizes.pop(info.name, MAX_BATCH)
+        read = self._applier.read(log := self._pinned(info), after, limit)
         try:
             events = await read.all()
         except (LogNotFoundError, LogMovedError):
@@ -254,38 +248,12 @@ class AsyncProjection(Worker):
         to = events[-1].position if len(events) == limit else head
         if to <= after:
             return False
-
-        async def apply(connection: Any, stored: int) -> None:
-            for event in events:
-                if event.position > stored:
-                    with self._cluster.tracing.project(self._name, event):
-                        await run_handler(self._handle(event, connection, info.name))
-
-        position = await self._checkpoints.advance(info.name, info.identity, after, to, apply)
+        position = await self._applier.apply(Batch(log, events, after, to))
         self._stored[info.name] = Checkpoint(info.identity, position)
-        if 2 * limit < _MAX_BATCH:
+        if 2 * limit < MAX_BATCH:
             self._batch_sizes[info.name] = 2 * limit
         return position < head
 
-    def _handle(self, event: Event, connection: Any, log: str) -> object:
-        handlers = self._handlers
-        if event.is_missing and handlers.missing:
-            return handlers.missing(event, connection, log)
-        if event.is_erased or (event.source.startswith(_SYSTEM_PREFIXES) and not _names_source(self._filter, event)):
-            return None
-        if not (notice := event.erasure_notice):
-            return handlers.event(event, connection, log)
-        if handlers.erased:
-            return handlers.erased(notice, connection, log)
-        if not self._warned:
-            self._warned = True
-            logger.warning("%s has no on_erased, so its tables may keep erased data", self._description)
-        return None
-
-
-def _names_source(filter: Filter | None, event: Event) -> bool:
-    """As in groups, system sources are selected only by name: a device chooses its intents' types."""
-    if filter is None:
-        return False
-    named = [one.source or "" for one in filter.any_of or [filter]] + list(filter.source_prefixes or ())
-    return any(name.startswith(_SYSTEM_PREFIXES) and event.source.startswith(name) for name in named)
+    def _pinned(self, info: LogInfo) -> AsyncLog:
+        """A handle with the identity that the watch has reported, which the client's own may not have."""
+        return AsyncLog(self._cluster, self._log._batches, LogState(info.name, info.identity), self._log._states)

@@ -57,6 +57,8 @@ class Transactions:
         if not callable(begin):
             raise invalid("transaction", "must be a function that returns a context manager, such as pool.connection")
         self._begin, self._query, self._executor = begin, query or drivers.query_cursor, executor
+        #: Otherwise its library may hold back writes until the commit.
+        self.uses_cursors = query is None
         self._polls = 0
         self._poll_ended = Wakeup()
         self._is_postgres: bool | None = None
@@ -106,6 +108,18 @@ class Transactions:
         """Runs an UPDATE or DELETE, and returns a receipt for `confirm`, which is empty if no row matched."""
         ids = "txid_current() AS top, CAST(xmin AS TEXT) AS own" if self._is_postgres else "1"
         return await self.rows(connection, f"{sql} RETURNING {ids}")
+
+    async def has_ended(self, connection: Any) -> bool:
+        """Whether a handler has committed or rolled back. On SQLite, a later write hides that."""
+        if self._is_postgres:
+            return _open.get(await self._identify(connection)) is not _enclosing.get()
+        return not getattr(await drivers.unwrap(connection), "in_transaction", True)
+
+    async def count_writes(self, connection: Any) -> int:
+        """A number that a handler's first write in this transaction raises."""
+        tables = "SELECT count(*) FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'RowExclusiveLock'"
+        [(count,)] = await self.rows(connection, tables if self._is_postgres else "SELECT total_changes()")
+        return int(count)
 
     async def confirm(self, receipt: list[Any]) -> None:
         """A write in a savepoint has an id of its own, and its enclosing transaction may still be open."""

@@ -32,6 +32,8 @@ class Read:
     ) -> None:
         #: The head at which the read is served, once a node has responded.
         self.head: int | None = None
+        #: The log's counts of erased and expired events, if the first response has them.
+        self.removals: pb.RemovalCounts | None = None
         self._cluster, self._batches, self._log = cluster, batches, log
         self._timeout = cluster.timeout(timeout)
         # Requests what has not been received yet.
@@ -75,6 +77,9 @@ class Read:
         """Returns the events that belong to the read, and moves the point to resume from past them."""
         rest, selector = self._rest, self._rest.WhichOneof("selector")
         self._log.learn(response.log_identity, response.head)
+        if self.head is None and response.HasField("removals"):
+            # A copy, because a part of a message keeps all of its events in memory.
+            self.removals = pb.RemovalCounts.FromString(response.removals.SerializeToString())
         head = self._pin(response.head) if self.head is None else self.head
         events = list(map(from_recorded, response.events))
         if response.head > head:

@@ -6,7 +6,7 @@ from typing import Any, Generic, Protocol
 
 import grpc
 
-from .._clock import to_grpc_timeout
+from .._clock import monotonic, to_grpc_timeout
 from .._errors import UnavailableError, VarveError
 from .._protocol.rpc import Method, Request, Response
 from .channels import Channels
@@ -44,7 +44,7 @@ class Call(Generic[Response]):
         #: Why the call ended; None if the node ended it normally.
         self.failure: VarveError | None = None
         self._owner = owner
-        self._channel = owner.channels.take(address)
+        self._channel, self._began = owner.channels.take(address), monotonic()
         start = getattr(self._channel.grpc, kind)(
             method.path, method.request.SerializeToString, method.response.FromString
         )
@@ -55,7 +55,7 @@ class Call(Generic[Response]):
         if not self.ended:
             self.ended, self.failure = True, failure
             self._call.cancel()
-            self._channel.calls -= 1
+            self._owner.channels.release(self._channel, self._began)
             self._owner.calls.discard(self)
 
     async def _next(self, response: Any) -> Response | None:
@@ -66,6 +66,7 @@ class Call(Generic[Response]):
                 self.leader = self._owner.learn(self.address, headers)
                 self.features = headers.get("varve-features", "").replace(" ", "").split(",")
             message: Response = await response()
+            self._channel.heard_at = monotonic()
             if message is not grpc.aio.EOF:
                 return message
             self.end()

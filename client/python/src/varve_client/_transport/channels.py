@@ -1,5 +1,6 @@
 """The gRPC channels to the nodes."""
 
+import asyncio
 import logging
 import os
 from dataclasses import dataclass, field
@@ -8,10 +9,13 @@ from typing import Any
 
 import grpc
 
+from .._clock import monotonic
 from .._errors import invalid
 
 # Nodes limit the calls per connection, and gRPC would queue further ones silently.
 _MAX_CALLS = 100
+# Below the timeout of a first attempt. Keepalive takes longer than a call's default timeout to find a dead connection.
+_SUSPECT_SECONDS = 2
 _OPTIONS = {
     # Only this client knows which calls may be sent again.
     "grpc.enable_retries": 0,
@@ -77,6 +81,10 @@ class Channel:
     address: str
     grpc: Any
     calls: int = 0
+    #: When the node last sent anything, by `monotonic`.
+    heard_at: float = 0
+    #: Whether it takes no new calls, because its connection may be dead.
+    retired: bool = False
 
 
 class Channels:
@@ -88,15 +96,27 @@ class Channels:
             raise invalid("tls", "needs both certificate and key, or neither")
         self._pems = [_read_pem(tls, name) for name in ("ca", "key", "certificate")] if tls else None
         self._open: list[Channel] = []
+        self._closing: set[asyncio.Task[None]] = set()
 
     def take(self, address: str) -> Channel:
-        """Counts a call on a channel that has capacity. The caller subtracts it when it ends."""
-        channel = next((one for one in self._open if one.address == address and one.calls < _MAX_CALLS), None)
+        """Counts a call on a channel that has capacity. The caller must `release` it."""
+        for idle in [one for one in self._open if one.retired and not one.calls]:
+            self._open.remove(idle)
+            self._closing.add(closing := asyncio.create_task(idle.grpc.close()))
+            closing.add_done_callback(self._closing.discard)
+        usable = (one for one in self._open if one.address == address and one.calls < _MAX_CALLS and not one.retired)
+        channel = next(usable, None)
         if channel is None:
             channel = Channel(address, self._connect(f"dns:///{address}"))
             self._open.append(channel)
         channel.calls += 1
         return channel
+
+    def release(self, channel: Channel, began: float) -> None:
+        """Retires a channel that was silent during a call, as after a NAT has forgotten a frozen process."""
+        channel.calls -= 1
+        # One that has never responded may still be connecting.
+        channel.retired |= channel.heard_at > 0 and monotonic() - max(began, channel.heard_at) >= _SUSPECT_SECONDS
 
     def _connect(self, target: str) -> Any:
         if self._pems is None:
@@ -106,3 +126,5 @@ class Channels:
     async def close(self) -> None:
         while self._open:
             await self._open.pop().grpc.close()
+        if self._closing:
+            await asyncio.wait(self._closing)

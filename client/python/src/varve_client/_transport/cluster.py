@@ -28,6 +28,8 @@ FIRST_ATTEMPT = 3.0
 _MIN_FAILOVER_SECONDS = 0.25
 _FAILURES_PER_WARNING = 60
 _FAILURES_BEFORE_WARNING = 10
+# Messages can name event types, of which devices can invent any number.
+_MAX_WARNINGS = 1000
 
 
 class Cluster:
@@ -61,6 +63,17 @@ class Cluster:
         self.closed = False
         self._timeout = seconds("timeout", timeout)
         self._loop: asyncio.AbstractEventLoop | None = None
+        self._warned: set[str] = set()
+
+    def warn_once(self, message: str) -> None:
+        """Logs a mistake in the program, unless this client has logged the same message."""
+        if message not in self._warned and len(self._warned) < _MAX_WARNINGS:
+            self._warned.add(message)
+            logger.warning("%s", message)
+
+    def warn_of_none(self, field: str | None) -> None:
+        if field:
+            self.warn_once(f"{field} is None, and so selects all events; if that is intended, leave it out")
 
     def timeout(self, given: float | None) -> float:
         return self._timeout if given is None else seconds("timeout", given)

@@ -1,0 +1,193 @@
+"""Classes that are declared as event types, and their stored form."""
+
+import json
+import re
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import is_dataclass
+from decimal import Decimal
+from enum import Enum
+from functools import cached_property
+from typing import Any, Protocol, TypeVar
+from uuid import UUID
+
+from ._annotations import field_metadata, parameter_types
+from ._collections import texts
+from ._errors import FailedPreconditionError, NewerEventError, invalid
+from ._json.decode import convert
+from ._json.encode import to_bytes
+from ._json.models import is_model
+from ._json.round_trip import difference
+from ._metadata import parse_object
+from ._values import integer, non_empty
+
+C = TypeVar("C", bound=type)
+
+GENERATION = "eventGeneration"
+MAX_GENERATION = 2**31 - 1
+_DECLARATION = "__varve_event_type__"
+_JSON_MEDIA_TYPE = re.compile(r"$|\s*(application/|text/|[^;]*\+)json\s*(;|$)", re.IGNORECASE)
+
+
+class Stored(Protocol):
+    """What decoding needs of an `Event`. A new one has position 0."""
+
+    position: int
+    source: str
+    version: int
+    type: str
+    data: bytes
+    tags: tuple[str, ...]
+    metadata: bytes
+    content_type: str
+    client_id: str
+
+
+class TagName:
+    """The part of `EventTag` that encoding needs."""
+
+    def __init__(self, name: str) -> None:
+        self.name = non_empty("name", name)
+
+    def _tag(self, value: object) -> str:
+        if isinstance(value, Enum):
+            value = value.value
+        if isinstance(value, bool) or not isinstance(value, str | int | UUID) or value == "":
+            raise invalid(f"tags.{self.name}", "must be a non-empty str, an int, a UUID or an enum of those")
+        return f"{self.name}:{value}"
+
+
+def event_type(name: str, *, generation: int = 1, formerly: Iterable[str] = ()) -> Callable[[C], C]:
+    """Declares a dataclass or a pydantic model as the type of the events that are stored under a `name`.
+
+    `formerly` has other names under which they are stored, as before a rename. From `generation` (schema version) 2
+    on, a class method `upcast(cls, old: PreviousClass)` converts the events of the previous generation.
+    """
+    names = [non_empty("name", name), *texts("formerly", formerly)]
+    integer("generation", generation, 1, MAX_GENERATION)
+
+    def declare(kind: C) -> C:
+        if not isinstance(kind, type) or not (is_dataclass(kind) or is_model(kind)):
+            raise invalid(name, "must be a pydantic model, or have @dataclass below @event_type")
+        setattr(kind, _DECLARATION, EventType(kind, names, generation))
+        return kind
+
+    return declare
+
+
+def declaration(kind: object) -> "EventType | None":
+    """A subclass does not inherit it."""
+    return vars(kind).get(_DECLARATION) if isinstance(kind, type) else None
+
+
+def require_declared(field: str, kind: object) -> "EventType":
+    if declared := declaration(kind):
+        return declared
+    name = getattr(kind, "__name__", kind)
+    raise invalid(field, f"{name} must have @event_type; for several types, write a union such as Opened | Closed")
+
+
+class EventType:
+    def __init__(self, kind: Any, names: list[str], generation: int) -> None:
+        self.kind, self.name, self.generation = kind, names[0], generation
+        self.previous = self._previous(names) if hasattr(kind, "upcast") else None
+        #: Its name, then its former names.
+        self.names: list[str] = list(dict.fromkeys([*names, *(self.previous.names if self.previous else ())]))
+
+    def _previous(self, names: list[str]) -> "EventType":
+        field = f"{self.kind.__name__}.upcast"
+        previous, *others = [require_declared(field, old) for old in parameter_types(field, self.kind.upcast, 0)]
+        if others or previous.name not in names or previous.generation != self.generation - 1:
+            raise invalid(field, f"must take the generation before this one ({self.generation}) of '{self.name}'")
+        return previous
+
+    @cached_property
+    def tags(self) -> list[tuple[str, TagName]]:
+        """Each tag with its field. Not read before the first use, because annotations may refer to later classes."""
+        found = field_metadata(self.kind).items()
+        return [(field, one) for field, metadata in found for one in metadata if isinstance(one, TagName)]
+
+    def generations(self) -> list["EventType"]:
+        return [self, *(self.previous.generations() if self.previous else ())]
+
+    def encode(self, value: object) -> tuple[bytes, list[str]]:
+        """Returns the payload and the tags. Refuses a value that would not be read back as it is."""
+        data = to_bytes("data", value)
+        try:
+            changed = difference(value, convert(_parse(data), self.kind, "data"), "data")
+        except (ValueError, TypeError) as error:
+            raise invalid("data", f"cannot be read back as a {self.kind.__name__}: {_problem(error)}") from None
+        if changed:
+            raise invalid(changed, f"would change when the {self.kind.__name__} is read back from JSON")
+        return data, [tag._tag(one) for field, tag in self.tags for one in _values(getattr(value, field))]
+
+    def decode(self, event: Stored) -> Any:
+        """Returns an object of this class, also for an older generation."""
+        if event.type not in self.names:
+            raise _unreadable(event, f"it is not a {self.name}")
+        return self._decode(event, self.check_generation(event))
+
+    def _decode(self, event: Stored, generation: int) -> Any:
+        if generation < self.generation:
+            if not self.previous:
+                raise _unreadable(event, f"{self.kind.__name__} has no upcast for its generation {generation}")
+            if type(value := self.kind.upcast(self.previous._decode(event, generation))) is not self.kind:
+                raise _unreadable(event, f"{self.kind.__name__}.upcast has returned a {type(value).__name__}")
+            return value
+        if not _JSON_MEDIA_TYPE.match(event.content_type):
+            raise _unreadable(event, f"its content type is {event.content_type}")
+        try:
+            return convert(_parse(event.data or b"{}"), self.kind, "data")
+        except ValueError as error:
+            raise _unreadable(event, _problem(error)) from None
+
+    def check_generation(self, event: Stored) -> int:
+        """Returns an event's generation, unless it is newer than this one."""
+        generation = (parse_object(event.metadata) or {}).get(GENERATION, 1) if event.metadata else 1
+        if type(generation) is not int or not 1 <= generation <= MAX_GENERATION:
+            raise _unreadable(event, f"its metadata's {GENERATION} is not a whole number from 1")
+        if generation > self.generation:
+            remedy = f"the newest that this program declares is {self.generation}: deploy the program that knows it"
+            raise newer_event(event, generation, f"has generation {generation}, and {remedy}")
+        return generation
+
+
+def newer_event(event: Stored, generation: int, problem: str) -> NewerEventError:
+    error = NewerEventError(f"{_describe(event)} {problem}")
+    error.type, error.generation = event.type, generation
+    error.from_device = bool(event.client_id) or any(
+        tag == "_varve/device" or tag.startswith("_varve/user:") for tag in event.tags
+    )
+    return error
+
+
+def _values(value: object) -> list[object]:
+    if isinstance(value, str) or not isinstance(value, Collection):
+        return [] if value is None else [value]
+    # A set's order differs between processes, and a retried append must be identical.
+    return sorted(value, key=str) if isinstance(value, set | frozenset) else list(value)
+
+
+def _parse(data: bytes) -> Any:
+    return json.loads(data, parse_float=Decimal, object_pairs_hook=_to_object)
+
+
+def _to_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    if len(members := dict(pairs)) < len(pairs):
+        raise ValueError("it repeats a property")
+    return members
+
+
+def _problem(error: Exception) -> str:
+    """pydantic's message quotes values, which must not outlive their erasure in a group's errors."""
+    if not hasattr(error, "errors"):
+        return str(error)
+    return "; ".join(f"{'.'.join(map(str, ('data', *one['loc'])))}: {one['msg']}" for one in error.errors())
+
+
+def _unreadable(event: Stored, why: str) -> FailedPreconditionError:
+    return FailedPreconditionError(f"{_describe(event)} cannot be read: {why}")
+
+
+def _describe(event: Stored) -> str:
+    place = f" (version {event.version}, position {event.position})" if event.position else ""
+    return f"the event '{event.type}' of {event.source}{place}"

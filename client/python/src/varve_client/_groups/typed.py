@@ -1,0 +1,58 @@
+"""Runs typed handlers on a group's raw events."""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+
+from .._errors import GroupNotFoundError, invalid
+from .._events import SYSTEM_PREFIXES, Event
+from .._log import AsyncLog
+from .._model.typed_handlers import TypedHandlers
+from .._protocol import pb, rpc
+from .._transport.cluster import Cluster, logger
+
+
+@dataclass(frozen=True)
+class TypedGroup:
+    cluster: Cluster
+    name: pb.GroupName
+    handlers: TypedHandlers
+    #: None for a group of a prefix.
+    log: AsyncLog | None
+    create: Callable[[], Awaitable[None]]
+
+    def handle(self, event: Event, context: object, log: str) -> object:
+        if event.is_erased or event.source.startswith(SYSTEM_PREFIXES):
+            return None
+        call = self.handlers.call_for(event)
+        return call and call(context, log)
+
+    def warn_of_gap(self, marker: Event, log: str) -> None:
+        message = "events up to position %d of the log %s expired before the group %s handled them"
+        logger.warning(message, marker.position, log, self.name.name)
+
+    async def check_sources(self) -> None:
+        if self.log:
+            await self.handlers.check_sources(self.log.read, f"the group {self.name.name}")
+
+    async def create_if_missing(self) -> None:
+        """Refuses an existing group that would not deliver all events of the handlers."""
+        try:
+            status = await self.cluster.call(rpc.DescribeGroup, pb.DescribeGroupRequest(group=self.name), None)
+        except GroupNotFoundError:
+            return await self.create()
+        if not self._is_covered_by(status.group.filter):
+            raise invalid(
+                "sources",
+                f"the group {self.name.name} exists with a filter that omits events which this consumer handles:"
+                " widen it first, with 'varve group update --filter'",
+            )
+
+    def _is_covered_by(self, filter: pb.Filter) -> bool:
+        prefixes = tuple(filter.prefixed.source_prefixes) or ("",)
+        broad = filter.prefixed.of if filter.HasField("prefixed") else filter.broad
+        items = [*filter.any_of, *broad.any_of]
+        types = {name for item in items if item == pb.FilterItem(types=item.types) for name in item.types}
+        return all(source.startswith(prefixes) for source in self.handlers.sources or [""]) and all(
+            name not in broad.except_types and (not items or name in types)
+            for name in self.handlers.names(handled=True)
+        )

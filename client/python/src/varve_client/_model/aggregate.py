@@ -1,0 +1,71 @@
+"""The definition of a state, as a fold of events."""
+
+import inspect
+from collections.abc import Callable, Iterable
+from copy import deepcopy
+from typing import Any, Generic, TypeVar
+
+from .._annotations import parameter_types
+from .._errors import EventsGoneError, invalid
+from .._events import Event
+from .._values import integer
+from .known_events import KnownEvents
+
+S = TypeVar("S")
+
+
+class Aggregate(Generic[S]):
+    """A state for `load`. Make it a constant: a client's cache belongs to this object.
+
+    `initial()` returns the state before the first event, and `evolve(state, event)` the state after an event. The
+    annotation of `event` names the event classes, as a union. `evolve` may change and return `state`, but must depend
+    only on its arguments. The types in `ignore`, by class or name, are skipped; any other raises `NewerEventError`.
+
+    `on_erased` and `on_missing` return the state after the stub of an erased event, and after a gap marker. Without
+    them, the load raises `EventsGoneError`.
+
+    Each client caches `cache_size` states, in all logs together, and gives each caller a `copy`. For a large immutable
+    state, pass `lambda state: state`.
+    """
+
+    def __init__(
+        self,
+        initial: Callable[[], S],
+        evolve: Callable[[S, Any], S],
+        *,
+        ignore: Iterable[object] = (),
+        on_erased: Callable[[S, Event], S] | None = None,
+        on_missing: Callable[[S, Event], S] | None = None,
+        copy: Callable[[S], S] = deepcopy,
+        cache_size: int = 1000,
+    ) -> None:
+        self._known = KnownEvents("evolve", parameter_types("evolve", evolve, 1), ignore)
+        if not callable(initial):
+            raise invalid("initial", "must be a function or class that returns the initial state")
+        if inspect.iscoroutinefunction(evolve):
+            raise invalid("evolve", "must not be async")
+        self._initial, self._evolve, self._copy = initial, evolve, copy
+        self._on_erased, self._on_missing = on_erased, on_missing
+        self._cache_size = integer("cache_size", cache_size)
+
+    def _start(self) -> S:
+        """The application may return the same object each time."""
+        return self._copy(self._initial())
+
+    def _apply(self, state: S, event: Event) -> S:
+        declared = self._known.type_of(event)
+        return _checked("evolve", state, self._evolve(state, declared.decode(event)), event) if declared else state
+
+    def _apply_gone(self, state: S, event: Event, what: str) -> S:
+        name, fold = ("on_erased", self._on_erased) if event.is_erased else ("on_missing", self._on_missing)
+        if fold:
+            return _checked(name, state, fold(state, event), event)
+        how = "is erased" if event.is_erased else "has expired"
+        raise EventsGoneError(f"cannot load {what}: position {event.position} {how}; set the aggregate's {name}")
+
+
+def _checked(field: str, before: S, state: S, event: Event) -> S:
+    """A forgotten `return` or `case` would otherwise reset the state."""
+    if state is None and before is not None:
+        raise invalid(field, f"must return a state, but has returned None for {event.type}")
+    return state

@@ -1,0 +1,89 @@
+"""Decodes events, and passes each to the handler that is annotated with its class."""
+
+import asyncio
+import contextlib
+from collections.abc import Callable, Iterable
+from typing import Any, Literal, TypeAlias
+
+from .._annotations import members, parameter_types, signature
+from .._collections import collection, texts
+from .._errors import VarveError, invalid
+from .._events import Event
+from .._filters import Filter
+from .._streams import AsyncStream
+from .._transport.cluster import logger
+from .._values import non_empty
+from .known_events import KnownEvents
+
+#: The prefixes of a reader's sources, or all.
+Sources: TypeAlias = Iterable[str] | Literal["all"]
+
+_MAX_FILTER_TYPES = 64
+_MAX_CHECK_INTERVAL = 60
+
+
+def with_optional_log(field: str, handler: Callable[..., object], *names: str) -> Callable[..., object]:
+    """Checks that a handler takes these parameters, and returns it with a last one for the log, which it may lack."""
+    declared = signature(handler)
+    takes_log = "log" in declared.parameters
+    try:
+        declared.bind(*names, **({"log": ""} if takes_log else {}))
+    except TypeError:
+        raise invalid(field, f"{getattr(handler, '__name__', 'it')} must take ({', '.join(names)})") from None
+    return lambda *arguments: handler(*arguments[:-1], log=arguments[-1]) if takes_log else handler(*arguments[:-1])
+
+
+class TypedHandlers:
+    def __init__(
+        self,
+        handlers: Iterable[Callable[..., object]],
+        sources: Sources,
+        events: object,
+        ignore: Iterable[object],
+        last_parameter: str,
+    ) -> None:
+        #: Sorted; empty for all sources.
+        self.sources = (
+            [] if sources == "all" else sorted({non_empty("sources", one) for one in texts("sources", sources)})
+        )
+        if sources != "all" and not self.sources:
+            raise invalid("sources", 'must be a list of source prefixes, such as ["account/"], or "all"')
+        #: It names no types, because a reader can leave to a newer instance only the events that it gets.
+        self.filter = Filter(source_prefixes=self.sources) if self.sources else None
+        self._handlers: dict[object, Callable[..., object]] = {}
+        for handler in collection("handlers", handlers, "functions"):
+            classes = parameter_types("handlers", handler, 0)
+            call = with_optional_log("handlers", handler, "event", "recorded", last_parameter)
+            for kind in classes:
+                if self._handlers.setdefault(kind, call) is not call:
+                    raise invalid("handlers", f"has two functions for {kind.__name__}")
+        if not self._handlers:
+            raise invalid("handlers", "must have at least one function")
+        self.known = KnownEvents("events", [*self._handlers, *(() if events is None else members(events))], ignore)
+
+    def names(self, handled: bool) -> list[str]:
+        """The current and former names of the known types that have a handler, or that have none."""
+        return [name for name, one in self.known.by_name.items() if (one.kind in self._handlers) == handled]
+
+    def call_for(self, event: Event) -> Callable[[Any, str], object] | None:
+        """Returns the call of the event's handler, if it has one. Raises `NewerEventError` for an unknown event."""
+        if not (declared := self.known.type_of(event)):
+            return None
+        if not (handler := self._handlers.get(declared.kind)):
+            # A newer release may have a handler for a newer generation.
+            declared.check_generation(event)
+            return None
+        value = declared.decode(event)
+        return lambda last, log: handler(value, event, last, log)
+
+    async def check_sources(self, read: Callable[..., AsyncStream[Event]], reader: str) -> None:
+        """Warns if the sources have no events, although others have the handled types."""
+        of_types = Filter(types=self.names(handled=True)[:_MAX_FILTER_TYPES])
+        # The token may not read that much, or events have expired.
+        with contextlib.suppress(VarveError):
+            delay = 0
+            while self.filter and not (found := await read(filter=of_types, limit=1).to_list()):
+                await asyncio.sleep(delay := min(delay + 1, _MAX_CHECK_INTERVAL))
+            if self.filter and not await read(filter=self.filter, limit=1).to_list():
+                message = "the sources of %s (%s) have no events so far, although %s has a %s"
+                logger.warning(message, reader, ", ".join(self.sources), found[0].source, found[0].type)

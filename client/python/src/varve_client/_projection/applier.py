@@ -1,0 +1,136 @@
+"""Writes a projection's batches to its database. The runner decides which batch is next."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from typing import Any, TypeAlias
+
+from .._events import SYSTEM_PREFIXES, Event
+from .._filters import Filter
+from .._log import AsyncLog
+from .._protocol import pb
+from .._read.read import Read
+from .._transport.cluster import Cluster
+from .._waiting import run_handler
+from .checkpoints import Checkpoint, Checkpoints
+from .transactions import Transactions
+
+MAX_BATCH = 500
+# A handler may have nothing to write for some events.
+_MAX_UNWRITTEN = 20
+# Unlike a plain read of the whole log, this has no gaps where system records have expired.
+_ALL_BUT_TIMERS = Filter(except_types=["_varve/TimerSet", "_varve/TimerCancelled", "_varve/TimerFired"])
+
+#: A handler with its event. It takes the connection and the log's name.
+Call: TypeAlias = Callable[[Any, str], object]
+#: Reports a block that takes too long.
+Watchdog: TypeAlias = Callable[[], AbstractContextManager[None]]
+
+
+@dataclass(frozen=True)
+class Options:
+    """What projections and read models have in common."""
+
+    name: str
+    transactions: Transactions
+    on_erased: Callable[[Any, Any, str], object] | None
+    on_missing: Callable[[Event, Any, str], object] | None
+    idempotent: bool
+
+
+@dataclass(frozen=True)
+class Batch:
+    """The selected events after one position, and up to another."""
+
+    #: Its identity is known.
+    log: AsyncLog
+    events: Sequence[Event]
+    after: int
+    to: int
+
+
+class Applier(ABC):
+    #: For messages: the tables of the runner's own.
+    tables: str
+
+    def __init__(self, cluster: Cluster, description: str, options: Options, filter: Filter | None) -> None:
+        self.description, self.name, self.transactions = description, options.name, options.transactions
+        self.checkpoints = Checkpoints(options.name, options.transactions)
+        self._cluster, self._options, self._filter = cluster, options, filter
+        # For how many more events the handler may write nothing; 0 once that is no longer checked.
+        self._unwritten_left = _MAX_UNWRITTEN if self.transactions.uses_cursors and not options.idempotent else 0
+
+    def read(self, log: AsyncLog, after: int, limit: int) -> Read:
+        """Reads the selected events; all of them if the limit is 0."""
+        tell_missing = self._options.on_missing is not None
+        request = pb.ReadRequest(from_position=after + 1, limit=limit, tell_missing=tell_missing, tell_erasures=True)
+        return log._read(None, self._filter or _ALL_BUT_TIMERS, request, None)
+
+    @abstractmethod
+    def share_name_with(self, other: "Applier") -> None:
+        """Reacts to another projection of this client that runs under the same name."""
+
+    @abstractmethod
+    async def open(self, watchdog: Watchdog) -> None:
+        """Prepares a run. A `VarveError` that is not retriable ends it."""
+
+    @abstractmethod
+    async def apply(self, batch: Batch) -> int:
+        """Applies a batch or its first events, and returns the stored checkpoint."""
+
+    async def load(self) -> dict[str, Checkpoint]:
+        return await self.checkpoints.load()
+
+    async def retry(self, logs: Callable[[str], AsyncLog | None]) -> bool:
+        """Does one piece of work besides batches, and returns whether any was due."""
+        return False
+
+    @abstractmethod
+    def _call_for(self, event: Event) -> Call | None:
+        """Returns the call of an ordinary event's handler, if it has one."""
+
+    async def _invoke(self, call: Callable[[Any], object], connection: Any) -> None:
+        await run_handler(call(connection))
+
+    async def _handle(self, event: Event, connection: Any, log: str) -> None:
+        if not (call := self._any_call_for(event)):
+            return
+        counts = self._unwritten_left > 0 and not event.type.startswith("_varve/")
+        before = await self.transactions.count_writes(connection) if counts else 0
+        with self._cluster.tracing.project(self.name, event):
+            await self._invoke(lambda own: call(own, log), connection)
+        if counts and await self.transactions.count_writes(connection) > before:
+            self._unwritten_left = 0
+        elif counts:
+            self._unwritten_left -= 1
+            if not self._unwritten_left:
+                self._warn("writes nothing on its connection, so its writes can be repeated: use it, or set idempotent")
+
+    async def _warn_if_ended(self, connection: Any) -> None:
+        if await self.transactions.has_ended(connection):
+            self._warn("commits or rolls back its checkpoint's transaction: use a savepoint")
+
+    def _warn(self, problem: str) -> None:
+        self._cluster.warn_once(f"a handler of {self.description} {problem}")
+
+    def _any_call_for(self, event: Event) -> Call | None:
+        on_erased, on_missing = self._options.on_erased, self._options.on_missing
+        if event.is_missing and on_missing:
+            return lambda connection, log: on_missing(event, connection, log)
+        if event.is_erased or (event.source.startswith(SYSTEM_PREFIXES) and not _names_source(self._filter, event)):
+            return None
+        if not (notice := event.erasure_notice):
+            return self._call_for(event)
+        if on_erased:
+            return lambda connection, log: on_erased(notice, connection, log)
+        self._cluster.warn_once(f"{self.description} has no on_erased, so its tables may keep erased data")
+        return None
+
+
+def _names_source(filter: Filter | None, event: Event) -> bool:
+    """As in groups, system sources are selected only by name: a device chooses its intents' types."""
+    if filter is None:
+        return False
+    named = [one.source or "" for one in filter.any_of or [filter]] + list(filter.source_prefixes or ())
+    return any(name.startswith(SYSTEM_PREFIXES) and event.source.startswith(name) for name in named)

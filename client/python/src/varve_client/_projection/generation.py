@@ -1,0 +1,91 @@
+"""The events that a read model's generation applies.
+
+All releases that share its checkpoints must agree on them, or one would pass the events of another. They may differ in
+types that one does not know, because it leaves those to others.
+"""
+
+from collections.abc import Awaitable, Callable
+from contextlib import aclosing
+
+from .._errors import EventsGoneError, FailedPreconditionError, deferral_in
+from .._event_types import MAX_GENERATION
+from .._events import SYSTEM_PREFIXES, Event
+from .._model.typed_handlers import TypedHandlers
+from .._read.read import Read
+from .._values import integer
+from .tables import Registration, Sql, Tables
+
+
+class Generation:
+    def __init__(self, description: str, number: int, handlers: TypedHandlers) -> None:
+        self.number = integer("generation", number, 1, MAX_GENERATION)
+        self._description, self._handlers = description, handlers
+
+    async def register(self, tables: Tables, sql: Sql, on_reset: Callable[[], Awaitable[None]] | None) -> None:
+        """Records this release's selection. If its generation is new, it first empties the tables and checkpoints."""
+        stored = await tables.lock(sql)
+        if stored.generation < self.number:
+            if await tables.reset(sql) and not stored.generation:
+                raise self._refusal(
+                    "has the name of a projection, whose checkpoints it cannot continue: choose another name"
+                )
+            if on_reset:
+                await on_reset()
+            elif stored.generation:
+                raise self._refusal(
+                    f"would apply all events again to the tables of generation {stored.generation}:"
+                    " empty them in on_reset"
+                )
+            stored = Registration(self.number, [f"@{prefix}" for prefix in self._handlers.sources])
+        await tables.register(sql, self.merged(stored))
+
+    def merged(self, stored: Registration) -> Registration:
+        """Adds this release's types to a registration, and raises if they contradict it."""
+        if stored.generation != self.number:
+            remedy = "run the newer release" if stored.generation > self.number else "restart it to rebuild"
+            raise self._refusal(f"has generation {self.number}, but its tables have {stored.generation}: {remedy}")
+        handlers, words = self._handlers, set(stored.selection)
+        if (sources := sorted(word[1:] for word in words if word.startswith("@"))) != handlers.sources:
+            before, now = (", ".join(prefixes) or "all" for prefixes in (sources, handlers.sources))
+            raise self._changed(f"has run with the sources {before}, and now has {now}")
+        for name in handlers.names(handled=True):
+            if f"-{name}" in words:
+                raise self._changed(f"has run without a handler for '{name}', and now has one")
+            words.add(f"+{name}")
+        for name in handlers.names(handled=False):
+            if f"+{name}" in words:
+                raise self._changed(f"has run with a handler for '{name}', and now has none")
+            words.add(f"-{name}")
+        # Ignoring a handled type discards its events on purpose, and can be rolled back.
+        words |= {f"-{name}" for name in handlers.known.ignored if f"+{name}" not in words}
+        return Registration(self.number, sorted(words))
+
+    async def check_replay(self, log: str, read: Read) -> None:
+        """Refuses to empty tables that a rebuild could not fill again. They may hold what has expired."""
+        try:
+            async with aclosing(read.pages()) as pages:
+                async for page in pages:
+                    for event in page:
+                        self._require_known(event)
+        except EventsGoneError as error:
+            raise EventsGoneError(
+                f"{self._description} was not emptied, because events of the log {log} have expired;"
+                " to build it without them, set on_missing"
+            ) from error
+
+    def _require_known(self, event: Event) -> None:
+        if event.source.startswith(SYSTEM_PREFIXES) or event.type.startswith("_varve/"):
+            return
+        try:
+            if declared := self._handlers.known.type_of(event):
+                declared.check_generation(event)
+        except FailedPreconditionError as error:
+            # Any other error parks only its source.
+            if deferral_in(error):
+                raise self._refusal(f"was not emptied, because {error}") from error
+
+    def _changed(self, how: str) -> FailedPreconditionError:
+        return self._refusal(f"{how}, so its tables would be wrong for that selection: raise its generation to rebuild")
+
+    def _refusal(self, problem: str) -> FailedPreconditionError:
+        return FailedPreconditionError(f"{self._description} {problem}")

@@ -1,0 +1,143 @@
+"""The statements for a read model's registration and parked sources. Each returns rows, as some libraries require."""
+
+import re
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, NamedTuple, TypeAlias
+
+from .checkpoints import CHECKPOINT_DDL
+from .transactions import Transactions
+
+#: The statements that create the tables of all read models' progress. A read model runs them if the tables are missing.
+READ_MODEL_DDL = (
+    CHECKPOINT_DDL,
+    """\
+CREATE TABLE IF NOT EXISTS varve_read_model (
+  projection VARCHAR(100) NOT NULL PRIMARY KEY,
+  generation INTEGER      NOT NULL,
+  selection  TEXT         NOT NULL
+)""",
+    """\
+CREATE TABLE IF NOT EXISTS varve_parked_source (
+  projection     VARCHAR(100) NOT NULL,
+  log            VARCHAR(128) NOT NULL,
+  source         TEXT         NOT NULL,
+  first_version  BIGINT       NOT NULL,
+  first_position BIGINT       NOT NULL,
+  error          TEXT         NOT NULL,
+  PRIMARY KEY (projection, log, source)
+)""",
+)
+
+#: Runs a statement, and returns its rows.
+Sql: TypeAlias = Callable[[str], Awaitable[list[Any]]]
+
+
+@dataclass(frozen=True)
+class ParkedSource:
+    """A source whose events a read model holds back, because one keeps failing."""
+
+    log: str
+    source: str
+    #: The version of its first event that is not applied.
+    version: int
+    #: All of its events before this position are applied.
+    position: int
+    #: Why it failed the last time.
+    error: str
+
+
+class Registration(NamedTuple):
+    #: 0 stands for none.
+    generation: int
+    #: Words: `@` and each source prefix, `+` and each handled type, `-` and each skipped type.
+    selection: list[str]
+
+
+class Tables:
+    def __init__(self, projection: str) -> None:
+        """`projection` is the read model's name, as a literal."""
+        self._projection, self._own = projection, f"WHERE projection = {projection}"
+
+    async def create_if_missing(self, transactions: Transactions) -> Registration:
+        """Looks first, because the application may lack the privilege to create tables."""
+
+        async def read(connection: Any) -> Registration:
+            await self.parked(sql := partial(transactions.rows, connection))
+            return await self.registration(sql)
+
+        async def create(connection: Any) -> Registration:
+            errors = []
+            for statement in READ_MODEL_DDL:
+                try:
+                    await transactions.rows(connection, statement)
+                except Exception as error:  # Some libraries run a statement that has no result, and then raise.
+                    errors.append(error)
+            try:
+                return await read(connection)
+            except Exception as error:
+                raise (errors[0] if errors else error) from None
+
+        try:
+            return await transactions.run(read)
+        except Exception:
+            return await transactions.run(create)
+
+    async def registration(self, sql: Sql) -> Registration:
+        return _to_registration(await sql(f"SELECT generation, selection FROM varve_read_model {self._own}"))
+
+    async def lock(self, sql: Sql) -> Registration:
+        """Every writing transaction begins with this, so that none overlaps a rebuild."""
+        return _to_registration(
+            await sql(
+                f"INSERT INTO varve_read_model (projection, generation, selection) VALUES ({self._projection}, 0, '')"
+                " ON CONFLICT (projection) DO UPDATE SET generation = varve_read_model.generation"
+                " RETURNING generation, selection"
+            )
+        )
+
+    async def register(self, sql: Sql, registration: Registration) -> None:
+        words = " ".join(_escape(word).replace(" ", "~20") for word in registration.selection)
+        values = f"generation = {registration.generation}, selection = '{words}'"
+        await sql(f"UPDATE varve_read_model SET {values} {self._own} RETURNING 1")
+
+    async def reset(self, sql: Sql) -> bool:
+        """Deletes the parked sources and checkpoints, and returns whether there was a checkpoint."""
+        await sql(f"DELETE FROM varve_parked_source {self._own} RETURNING 1")
+        return bool(await sql(f"DELETE FROM varve_log_checkpoint {self._own} RETURNING 1"))
+
+    async def parked(self, sql: Sql, only: str | None = None) -> list[ParkedSource]:
+        where = f"{self._own} AND log = '{_escape(only)}'" if only else self._own
+        rows = await sql(f"SELECT log, source, first_version, first_position, error FROM varve_parked_source {where}")
+        return [
+            ParkedSource(log, _unescape(source), version, position, _unescape(error))
+            for log, source, version, position, error in rows
+        ]
+
+    async def park(self, sql: Sql, one: ParkedSource) -> None:
+        await sql(
+            "INSERT INTO varve_parked_source (projection, log, source, first_version, first_position, error)"
+            f" VALUES ({self._projection}, '{_escape(one.log)}', '{_escape(one.source)}', {one.version},"
+            f" {one.position}, '{_escape(one.error)}') ON CONFLICT (projection, log, source) DO UPDATE"
+            " SET first_version = excluded.first_version, first_position = excluded.first_position,"
+            " error = excluded.error RETURNING 1"
+        )
+
+    async def unpark(self, sql: Sql, one: ParkedSource) -> None:
+        where = f"{self._own} AND log = '{_escape(one.log)}' AND source = '{_escape(one.source)}'"
+        await sql(f"DELETE FROM varve_parked_source {where} RETURNING 1")
+
+
+def _to_registration(rows: list[Any]) -> Registration:
+    generation, words = rows[0] if rows else (0, "")
+    return Registration(generation, list(map(_unescape, words.split())))
+
+
+def _escape(text: str) -> str:
+    """Writes as `~` and hexadecimal UTF-8 all that a database or a library's placeholders could misread."""
+    return re.sub(r"[^\w .,/@+=()-]", lambda found: "~" + found[0].encode().hex("~"), text, flags=re.ASCII)
+
+
+def _unescape(text: str) -> str:
+    return re.sub(r"(~[0-9a-f]{2})+", lambda found: bytes.fromhex(found[0].replace("~", "")).decode(), text)

@@ -1,0 +1,212 @@
+"""Commands on aggregates, typed consumers, and specifications."""
+
+import asyncio
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from bank import (
+    BALANCE,
+    USED,
+    VOUCHER,
+    AccountEvent,
+    Deposited,
+    Frozen,
+    NotEnoughMoney,
+    Redeemed,
+    Withdrawn,
+    redeem,
+    withdraw,
+)
+
+from varve_client import (
+    AsyncClient,
+    ConflictError,
+    EventsGoneError,
+    EventTag,
+    Filter,
+    InvalidArgumentError,
+    NewEvent,
+    Rejection,
+    Timer,
+    _specification,
+)
+
+
+def deposit(name, amount):
+    return NewEvent.of(f"account/{name}", Deposited(amount))
+
+
+def test_concurrent_commands_cannot_overdraw_and_an_erasure_drops_the_cached_state(client):
+    client.append(deposit("ada", 100))
+    with ThreadPoolExecutor(8) as threads:
+        outcomes = [threads.submit(client.decide, withdraw("account/ada", 30)) for _ in range(8)]
+    assert sorted(repr(one.exception()) for one in outcomes) == ["None"] * 3 + [repr(NotEnoughMoney(20))] * 5
+    client.decide(redeem("account/ada", "x"))
+    with pytest.raises(Rejection, match="used"):
+        client.decide(redeem("account/bob", "x"))
+
+    client.erase(source="account/ada", reason="asked")
+    with pytest.raises(EventsGoneError, match="on_erased"):
+        client.load(BALANCE, "account/ada")
+    assert client.decide(redeem("account/bob", "x"))
+
+
+def test_decider_that_reads_or_appends_through_the_client_is_warned_of_and_other_threads_are_not(client, caplog):
+    def proper(decision):
+        with ThreadPoolExecutor() as threads:
+            threads.submit(lambda: list(client.read("a"))).result()
+        decision.version("a")
+
+    def careless(decision):
+        list(client.read("a"))
+        client.version("a")
+        client.append(NewEvent("a", "Viewed"))
+        client.log("default").load(BALANCE, "nobody")
+
+    client.decide(proper)
+    list(client.read("a"))
+    assert not caplog.messages
+    for _ in range(2):
+        client.decide(careless)
+    assert [message.split(",")[0].removeprefix("a decider calls ") for message in caplog.messages] == [
+        "read() on the client",
+        "version() on the client",
+        "append() on the client",
+        "load() on another log or client",
+    ]
+
+
+def test_load_of_the_client_joins_a_decision_of_its_log(client, settings, caplog):
+    def overtake():
+        with ThreadPoolExecutor() as threads:
+            threads.submit(client.append, deposit("ada", 1)).result()
+
+    def blocking(decision):
+        client.load(BALANCE, "account/ada")
+        overtake()
+        return deposit("ada", 2)
+
+    async def main():
+        async def command(decision):
+            await own.load(BALANCE, "account/ada")
+            overtake()
+            return deposit("ada", 2)
+
+        async with AsyncClient(**settings) as own:
+            await own.decide(command, attempts=1)
+
+    for decide in (lambda: client.decide(blocking, attempts=1), lambda: asyncio.run(main())):
+        with pytest.raises(ConflictError):
+            decide()
+    assert not caplog.messages
+
+
+@pytest.mark.parametrize(
+    "entry",
+    [
+        NewEvent.of("a", Frozen()),
+        NewEvent("a", "Withdrawn", {"amount": "1"}),
+        Timer.after(timedelta(hours=1), "t", NewEvent.of("a", Frozen())),
+    ],
+)
+def test_event_that_would_stop_later_loads_is_not_appended(client, entry):
+    with pytest.raises(InvalidArgumentError, match="would stop later loads"):
+        client.decide(lambda decision: [entry][decision.load(BALANCE, "a") :])
+    assert client.head() == 0
+
+
+@pytest.mark.parametrize(
+    ("aggregate", "what", "message"),
+    [
+        (BALANCE, "", "source"),
+        (BALANCE, None, "source"),
+        (BALANCE, Filter(source=None, types=["Deposited"]), "filter.source: is None"),
+        (BALANCE, VOUCHER.filter("x"), "Deposited does not declare the tag 'voucher'"),
+        (USED, EventTag("vouchers").filter("x"), "not declared"),
+    ],
+)
+def test_load_that_would_select_wrong_events_is_refused(client, aggregate, what, message):
+    with pytest.raises(InvalidArgumentError, match=message):
+        client.load(aggregate, what)
+
+
+def test_load_by_type_includes_its_former_names(client):
+    client.append([deposit("ada", 1), replace(deposit("bob", 2), type="PaidIn")])
+    assert client.load(BALANCE, Filter(types=["Deposited"])) == 3
+
+
+def test_explicit_none_for_a_source_is_warned_of_once(client, caplog):
+    client.append(NewEvent("a", "T"))
+    by_type = Filter(types=["T"])
+    for events in (client.read(), client.read(None, filter=by_type), client.read(filter=replace(by_type, tags=None))):
+        assert [event.json() for event in events] == [None]
+    assert not caplog.messages
+
+    for _ in range(2):
+        client.read(None)
+        client.subscribe(source=None).close()
+        client.read(filter=Filter(source=None, types=["T"]))
+    assert [message.split()[0] for message in caplog.messages] == ["source", "filter.source"]
+    with pytest.raises(InvalidArgumentError):
+        list(client.read(""))
+
+
+def test_typed_consumer_reacts_once_acknowledges_rejections_and_defers_only_unknown_sources(client, caplog):
+    def welcome(event: Deposited, recorded, context):
+        context.decide(redeem(recorded.source, recorded.source))
+
+    def handle(events, sources=("account/",)):
+        client.group("welcome").handle([welcome], sources=sources, events=events, until_idle=True).run()
+
+    client.append([NewEvent.of("account/cy", Frozen()), *(deposit(name, 10) for name in ("ada", "ada", "cy", "bob"))])
+    handle(AccountEvent)
+    assert [client.load(BALANCE, f"account/{name}") for name in ("ada", "bob")] == [25, 15]
+    assert "knows generation 1 of Frozen" in client.group("welcome").describe().failing[0].error
+    assert len(caplog.messages) == 1
+
+    handle(AccountEvent | Frozen)
+    assert client.version("account/cy") == 3
+    with pytest.raises(InvalidArgumentError, match="widen it first"):
+        handle(AccountEvent, ["account/", "card/"])
+
+
+def test_consumer_reports_parked_sources_when_it_starts(client, caplog):
+    client.append(deposit("ada", 1))
+    (group := client.group("mail")).create(attempts=1)
+    group.consumer(lambda event, context: event.jsno(), until_idle=True).run()
+    caplog.clear()
+    group.consumer(lambda event, context: None, until_idle=True).run()
+    assert "has parked sources (1), whose events wait until you run 'varve group resume mail'" in caplog.text
+
+
+def test_specification_passes_only_for_the_actual_outcome(client):
+    async def nothing(decision):
+        await decision.load(BALANCE, "account/ada")
+
+    rich = _specification.given(client, deposit("ada", 100))
+    refused, allowed = rich.when(withdraw("account/ada", 130)), rich.when(withdraw("account/ada", 60))
+    raced = rich.meanwhile(redeem("b", "x")).when(redeem("a", "x"))
+    allowed.then_events(NewEvent.of("account/ada", Withdrawn(60)))
+    for expected in (Rejection, NotEnoughMoney, NotEnoughMoney(30)):
+        refused.then_rejected(expected)
+    raced.then_conflict()
+    rich.when(nothing).then_events()
+    rich.when(redeem("a", "x")).then_rejected("used")
+    rich.meanwhile(redeem("b", "y")).when(redeem("a", "z")).then_events(NewEvent.of("a", Redeemed("z")))
+
+    for wrong in (
+        lambda: allowed.then_events(NewEvent.of("account/bob", Withdrawn(60))),
+        allowed.then_events,
+        allowed.then_rejected,
+        allowed.then_conflict,
+        lambda: refused.then_rejected(NotEnoughMoney(31)),
+        lambda: refused.then_rejected("other"),
+        refused.then_events,
+        raced.then_rejected,
+    ):
+        with pytest.raises((AssertionError, Rejection, ConflictError)):
+            wrong()
+    with pytest.raises(Exception, match="a step of given or meanwhile has failed"):
+        rich.meanwhile(redeem("c", "x")).when(nothing)
