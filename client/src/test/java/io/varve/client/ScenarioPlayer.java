@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.ReadRequest;
 import io.varve.testing.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +103,11 @@ final class ScenarioPlayer {
               .as("the log")
               .isEqualTo(texts(value));
       case "received" -> value.fieldNames().forEachRemaining(name -> checkReceived(name, value));
+      case "readFrom" ->
+          assertThat(node("a").readRequests)
+              .last()
+              .extracting(ReadRequest::getFromVersion)
+              .isEqualTo(value.asLong());
       case "pausedMs" -> {
         int last = attempts.size() - 1;
         assertThat(Duration.ofNanos(attempts.get(last).nanos() - attempts.get(last - 1).nanos()))

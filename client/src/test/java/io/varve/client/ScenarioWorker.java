@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The group and intent handlers that {@code client/scenarios/README.md} specifies. */
 final class ScenarioWorker implements AutoCloseable {
@@ -33,6 +34,7 @@ final class ScenarioWorker implements AutoCloseable {
   private final Map<String, BlockingQueue<String>> waiting = new ConcurrentHashMap<>();
   private final List<GroupConsumer> consumers = new ArrayList<>();
   private final Function<Throwable, String> codeOf;
+  private @Nullable ScenarioModel model;
 
   ScenarioWorker(Function<Throwable, String> codeOf) {
     this.codeOf = codeOf;
@@ -48,6 +50,8 @@ final class ScenarioWorker implements AutoCloseable {
                   .on(Ping.class, (ping, intent) -> new Decide(SEAT, "accept", intent))
                   .build()
                   .consumer(client, "g"));
+      case "load", "spend" -> results.add(model(client).perform(call));
+      case "handle" -> start(model(client).consumer(reports::add));
       case "finish" ->
           Objects.requireNonNull(waiting.remove(call.get("handler").asText()))
               .add(call.path("by").asText());
@@ -55,6 +59,13 @@ final class ScenarioWorker implements AutoCloseable {
       case "reports" -> reports.drainTo(results);
       default -> throw new IllegalArgumentException("no such call: " + call);
     }
+  }
+
+  private ScenarioModel model(VarveClient client) {
+    if (model == null) {
+      model = new ScenarioModel(client);
+    }
+    return model;
   }
 
   private void consume(VarveClient client, JsonNode call) {
