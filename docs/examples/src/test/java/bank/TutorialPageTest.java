@@ -17,22 +17,32 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @VarveTest
 @Isolated("replaces standard output")
 class TutorialPageTest {
   private static final Path PAGE = Checkout.file("docs/java-tutorial.md");
 
-  @Test
-  void pageShowsEverySourceFileWhole() throws IOException {
+  @ParameterizedTest
+  @CsvSource({
+    "java, java, bank/src, .java",
+    "typescript, ts, bank-express/src, .ts",
+    "python, python, bank-fastapi, .py"
+  })
+  void pageShowsEverySourceFileWhole(String language, String fence, String project, String suffix)
+      throws IOException {
     List<String> sources = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(Checkout.file("docs/examples/bank/src"))) {
-      for (Path file : files.filter(one -> one.toString().endsWith(".java")).toList()) {
-        sources.add(Files.readString(file).strip());
+    try (Stream<Path> files = Files.walk(Checkout.file("docs/examples/" + project))) {
+      for (Path file : files.filter(one -> one.toString().endsWith(suffix)).toList()) {
+        if (!file.toString().contains("/.venv/")) {
+          sources.add(Files.readString(file).strip());
+        }
       }
     }
 
-    assertThat(Manual.blocks(PAGE, "java"))
+    assertThat(Manual.blocks(Checkout.file("docs/" + language + "-tutorial.md"), fence))
         .map(String::strip)
         .containsExactlyInAnyOrderElementsOf(sources);
   }

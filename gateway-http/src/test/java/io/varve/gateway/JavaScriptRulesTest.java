@@ -78,11 +78,6 @@ class JavaScriptRulesTest {
             "wrong.ts", "no-floating-promises", "eqeqeq", " 2 problems (2 errors, 0 warnings)");
 
     assertThat(unformatted(client)).isEmpty();
-
-    // The benchmarks need Node's types, which only this package has.
-    String benchmarks = CHECKOUT.resolve("deploy/benchmark").toString();
-    String types = client.resolve("node_modules/@types").toString();
-    assertThat(outputOf(client, "tsc", "--project", benchmarks, "--typeRoots", types)).isEmpty();
   }
 
   /** Checks the typed modules of varve-local with the TypeScript client's Prettier and settings. */
@@ -101,13 +96,23 @@ class JavaScriptRulesTest {
   }
 
   @Test
-  void fieldExamplePassesItsLinters(@TempDir Path copy) throws IOException, InterruptedException {
-    TypeScriptPackage.build(copy);
+  void programsThatUseTheClientPassTheirLinters(@TempDir Path copy)
+      throws IOException, InterruptedException {
+    Path client = TypeScriptPackage.build(copy);
 
-    ProgramRun lint =
-        ProgramRun.of(TypeScriptPackage.copyFieldExample(copy), LIMIT, "npm", "run", "lint");
+    Path bank = TypeScriptPackage.copyBankExample(copy);
+    for (Path example : List.of(TypeScriptPackage.copyFieldExample(copy), bank)) {
+      ProgramRun lint = ProgramRun.of(example, LIMIT, "npm", "run", "lint");
+      assertThat(lint.exit()).as(lint.output()).isZero();
+    }
 
-    assertThat(lint.exit()).as(lint.output()).isZero();
+    // The benchmarks need the client's types, and Node's, which only that package has.
+    String deploy = Files.createDirectory(copy.resolve("deploy")).toString();
+    assertThat(ProgramRun.of(CHECKOUT, LIMIT, "cp", "-r", "deploy/benchmark", deploy).exit())
+        .isZero();
+    String types = client.resolve("node_modules/@types").toString();
+    assertThat(outputOf(copy, "tsc", "--project", "deploy/benchmark", "--typeRoots", types))
+        .isEmpty();
   }
 
   private String outputOf(Path in, String program, String... arguments)

@@ -33,6 +33,7 @@ class VersionTest {
       deploy/Dockerfile;                      image.version="(.*)"
       deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-|varve-mvstore-)([\\d.]*\\d)
       docs/examples/field/package-lock.json;  varve-\\w+",\\s+"version": "(.*)"
+      docs/examples/bank-express/package-lock.json; varve-client",\\s+"version": "(.*)"
       docs/examples/spring-boot/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
       docs/examples/bank/pom.xml;             varve-bom</artifactId>\\s+<version>(.*)<
       docs/examples/bank-kotlin/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<

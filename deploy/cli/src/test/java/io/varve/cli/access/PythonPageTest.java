@@ -35,6 +35,7 @@ class PythonPageTest {
             .replace("Client(targets)", "Client(targets, timeout=60)")
             .replace("tls=tls", "tls=tls, timeout=60");
     Files.writeString(directory.resolve("page.py"), examples);
+    Files.writeString(directory.resolve("untyped.py"), snippet("python-untyped"));
 
     try (TestCluster cluster =
             TestCluster.whole(directory.resolve("plain"), 3).start().awaitReady();
@@ -43,7 +44,7 @@ class PythonPageTest {
       String printed =
           runAfter(
               snippet("python-install"),
-              "VARVE_TARGET=%s SECURED_TARGET=%s VARVE_TOKEN=%s DATABASE_URL='%s' python3 page.py"
+              "export VARVE_TARGET=%s SECURED_TARGET=%s VARVE_TOKEN=%s DATABASE_URL='%s'; python3 page.py; python3 untyped.py"
                   .formatted(
                       cluster.target(),
                       secured.nodes.addresses(),
@@ -53,27 +54,30 @@ class PythonPageTest {
       assertThat(printed)
           .isEqualTo(
               """
+              20 left
+              [Addressed(city='Oslo', country='NO')]
+              [('Ada',)]
+              0 waiting; 1 queued
               {'account-1': 1}
               account-1 is at version 1, not 0
               [2, 3, 4]
               False
               True
               Paid(amount=Decimal('19.90'), note=None) 19.9 19.90
-              {'account-1': 5}
               ['payment']
               bob may read
               Opened {'owner': 'Ada'}
               followed version 4
-              followed version 5
-              0 waiting; 1 queued
-              [('Ada',)]
-              5 erased
+              3 erased
               []
               ['order-7']
               1 erased; 0 not covered
               100 measured
               Measured
               {'invoices/17': 1}
+              {'wallet-1': 1}
+              Paid
+              [('wallet-1',)]
               """);
     }
   }
@@ -83,7 +87,13 @@ class PythonPageTest {
     try (TestCluster cluster = TestCluster.whole(directory, 1).start().awaitReady()) {
       List<String> pytest =
           PythonPackage.DEBIAN.command(
-              "-m", "pytest", "-q", "-p", "no:cacheprovider", "tests/real_postgres.py");
+              "-m",
+              "pytest",
+              "-q",
+              "-p",
+              "no:cacheprovider",
+              "tests/real_postgres.py",
+              "tests/real_postgres_read_model.py");
       pytest.add(2, "VARVE_TARGET=" + cluster.target());
       pytest.add(2, "DATABASE_URL=" + POSTGRES.createDatabase("recipes"));
 

@@ -7,6 +7,7 @@ import io.varve.cli.Varve;
 import io.varve.testing.Checkout;
 import io.varve.testing.Manual;
 import io.varve.testing.NodePackages;
+import io.varve.testing.Ports;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.TypeScriptPackage;
 import io.varve.testing.databases.PostgresServer;
@@ -31,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 class TypeScriptPageTest {
   private static final Path PAGE = Checkout.file("docs/typescript-client.md");
+  private static final String ARCHIVE =
+      "varve-client-" + System.getProperty("varve.version") + ".tgz";
 
   @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
   @TempDir static Path clone;
@@ -46,10 +49,9 @@ class TypeScriptPageTest {
 
   @Test
   void documentedExamplesWork() throws Exception {
-    String archive = "varve-client-" + System.getProperty("varve.version") + ".tgz";
-    assertThat(PAGE).content().contains(archive);
-    NodePackages.add(packed.resolve(archive).toString(), directory);
-    for (String library : List.of("pg", "@types/pg")) {
+    assertThat(PAGE).content().contains(ARCHIVE);
+    NodePackages.add(packed.resolve(ARCHIVE).toString(), directory);
+    for (String library : List.of("pg", "@types/pg", "zod")) {
       Files.createSymbolicLink(
           directory.resolve("node_modules/" + library), packed.resolve("node_modules/" + library));
     }
@@ -58,9 +60,10 @@ class TypeScriptPageTest {
         .doesNotExist();
     // The default timeout is for a machine that is not shared with seven nodes and their tests.
     String examples =
-        String.join("\n", Manual.blocks(PAGE, "ts"))
+        (String.join("\n", Manual.blocks(PAGE, "ts")) + "\nawait import('./untyped.mjs');")
             .replace("new VarveClient({", "new VarveClient({ timeoutMs: 60_000,");
     Files.writeString(directory.resolve("page.mts"), examples);
+    Files.writeString(directory.resolve("untyped.mts"), snippet("typescript-untyped"));
     String compiler = packed.resolve("node_modules/.bin/tsc").toString();
     run(directory, compiler, "--strict", "--module", "node16", "--types", "node", "page.mts");
 
@@ -85,31 +88,62 @@ class TypeScriptPageTest {
       assertThat(printed)
           .matches(
               """
+              20 left
+              NO
+              owners: \\[\\{"name":"Ada"}]
+              0 waiting
               account-1 is at version 1
               conditions\\[0] does not hold: account-1 is at version 1
               1790000000000000123 paid 19.90
-              fulfilled, rejected
               PaymentTimedOut is pending
               none is pending
               bob may read
               read Opened \\{"owner":"Ada"}
               followed version 4
-              followed version 5
               sender is bank@example.org
-              0 waiting
-              owners: \\[\\{"name":"Ada"}]
-              5 erased
+              3 erased
               owners: \\[]
               used by order-7
               1 erased; 0 not covered
               committed at \\d+
               Opened in tenant-a
+              version 1
+              Paid
+              wallet-1
+              """);
+    }
+  }
+
+  @Test
+  void productionBuildOfNextJsSharesOneClientBetweenCopiesOfThePackage() throws Exception {
+    Path application = Checkout.file("deploy/cli/src/test/node/next");
+    NodePackages.install(application, directory);
+    run(directory, "cp", "-r", application.resolve("app").toString(), ".");
+    NodePackages.add(packed.resolve(ARCHIVE).toString(), directory);
+    String next = "NEXT_TELEMETRY_DISABLED=1 exec node_modules/.bin/next ";
+    assertThat(run(directory, "sh", "-c", next + "build")).doesNotContainIgnoringCase("warning");
+
+    try (TestCluster cluster =
+        TestCluster.whole(directory.resolve("node"), 1).start().awaitReady()) {
+      String script =
+          """
+          (VARVE_TARGET=%s %s start --hostname 127.0.0.1 --port %s) &
+          trap "kill $!" EXIT
+          curl -s --retry 60 --retry-delay 1 --retry-connrefused -X POST 127.0.0.1:%3$s/seat
+          """
+              .formatted(cluster.target(), next, Ports.reserve());
+
+      assertThat(run(directory, "sh", "-c", script))
+          .contains(
+              """
+              {"isAnotherCopy":true,"versions":{"seat/1":1},"isConflict":true,"isRejection":true,\
+              "stored":"{\\"price\\":19.90}"}\
               """);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nodes", "projections", "shares", "indexes"})
+  @ValueSource(strings = {"nodes", "projections", "read-models", "shares", "indexes"})
   void integrationSuitePassesAgainstRealNodes(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();

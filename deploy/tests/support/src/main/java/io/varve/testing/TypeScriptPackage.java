@@ -62,6 +62,18 @@ public final class TypeScriptPackage {
     return into.resolve(example);
   }
 
+  /**
+   * Adds the tutorial's bank to a directory that has this package.
+   *
+   * @return the example's directory
+   */
+  public static Path copyBankExample(Path into) throws IOException, InterruptedException {
+    String example = "docs/examples/bank-express";
+    copyAll(List.of(example + "/src"), into);
+    NodePackages.install(Checkout.file(example), into.resolve(example));
+    return into.resolve(example);
+  }
+
   private static void copyAll(List<String> sources, Path into) throws IOException {
     for (String source : sources) {
       try (Stream<Path> files = Files.walk(Checkout.file(source))) {

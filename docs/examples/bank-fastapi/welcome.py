@@ -1,0 +1,12 @@
+from varve_client import Client, Consumer, Context, Event
+
+from events import AccountEvent, MoneyDeposited
+from vouchers import Redeem
+
+
+def deposited(event: MoneyDeposited, recorded: Event, context: Context) -> None:
+    context.decide(Redeem(account=event.account, code=f"welcome-{event.account}").decide)
+
+
+def define_welcome(varve: Client) -> Consumer:
+    return varve.group("welcome").handle([deposited], sources=["account/"], events=AccountEvent)
