@@ -48,7 +48,7 @@ BALANCE = Aggregate(int, balance_after, ignore=["Viewed"])
 USED = Aggregate(bool, used_after)
 
 
-@dataclass
+@dataclass(frozen=True)
 class NotEnoughMoney(Rejection):
     missing: int
 

@@ -89,6 +89,7 @@ def statements_on(connection):
 
 @pytest.fixture(autouse=True)
 def tables():
+    execute("DROP TABLE IF EXISTS varve_log_checkpoint, varve_read_model, varve_parked_source")
     execute(f"{CHECKPOINT_DDL}; DROP TABLE IF EXISTS owner; CREATE TABLE owner (source text PRIMARY KEY, name text)")
 
 
@@ -295,6 +296,27 @@ def test_sqlalchemy_projection_reconnects(client):
 
     assert_reconnects(client, names["owners"])
 
+    names["engine"].dispose()
+
+
+def test_sqlalchemy_session_is_flushed_after_each_event_of_a_batch(client):
+    names = recipe("SQLAlchemy", client)
+
+    def add_or_rename(event: Opened, recorded, session):
+        if event.owner == "a":
+            session.add(owner := names["Owner"](source="first", name="a"))
+            assert owner in session
+        else:
+            session.execute(sqlalchemy.text("UPDATE owner SET name = 'renamed'"))
+
+    def query(session, sql):
+        return session.execute(sqlalchemy.text(sql)).all()
+
+    last = client.append([opened("a"), opened("b")])
+    begin = sqlalchemy.orm.sessionmaker(names["engine"]).begin
+    with running(client.read_model("renaming", begin, [add_or_rename], sources="all", query=query)) as model:
+        model.wait_for(last)
+    assert owners() == ["renamed"]
     names["engine"].dispose()
 
 

@@ -1,6 +1,7 @@
 """Commands on aggregates, typed consumers, and specifications."""
 
 import asyncio
+import gc
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
@@ -19,12 +20,14 @@ from bank import (
     redeem,
     withdraw,
 )
+from conftest import eventually, running
 
 from varve_client import (
     AsyncClient,
     ConflictError,
     EventsGoneError,
     EventTag,
+    FailedPreconditionError,
     Filter,
     InvalidArgumentError,
     NewEvent,
@@ -124,6 +127,7 @@ def test_event_that_would_stop_later_loads_is_not_appended(client, entry):
         (BALANCE, None, "source"),
         (BALANCE, Filter(source=None, types=["Deposited"]), "filter.source: is None"),
         (BALANCE, VOUCHER.filter("x"), "Deposited does not declare the tag 'voucher'"),
+        (BALANCE, Filter(types=["Deposit"]), "not the stored name"),
         (USED, EventTag("vouchers").filter("x"), "not declared"),
     ],
 )
@@ -172,6 +176,38 @@ def test_typed_consumer_reacts_once_acknowledges_rejections_and_defers_only_unkn
         handle(AccountEvent, ["account/", "card/"])
 
 
+@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
+def test_load_without_await_is_no_reason_to_reject(client, settings):
+    async def main():
+        async with AsyncClient(**settings) as own:
+            for load in (lambda decision: decision.load, lambda decision: own.load):
+
+                async def command(decision, load=load):
+                    if load(decision)(USED, VOUCHER.filter("x")):
+                        raise Rejection("used")
+
+                with pytest.raises(InvalidArgumentError, match="without awaiting"):
+                    await own.decide(command)
+
+    asyncio.run(main())
+    gc.collect()
+
+
+def test_typed_consumer_refuses_returned_events_and_other_handlers_in_its_group(client, caplog):
+    def returning(event: Deposited, recorded, context):
+        return deposit("bob", 1)
+
+    def other(event: Withdrawn, recorded, context): ...
+
+    client.append(deposit("ada", 1))
+    (group := client.group("g")).create(attempts=1)
+    with running(group.handle([returning], sources=["account/"])):
+        assert "not be returned" in eventually(lambda: group.describe().parked)[0].error
+        with pytest.raises(FailedPreconditionError, match="is running with other handlers"):
+            group.handle([other], sources=["account/"]).run()
+    assert "has a wider filter" in caplog.text
+
+
 def test_consumer_reports_parked_sources_when_it_starts(client, caplog):
     client.append(deposit("ada", 1))
     (group := client.group("mail")).create(attempts=1)
@@ -189,10 +225,10 @@ def test_specification_passes_only_for_the_actual_outcome(client):
     refused, allowed = rich.when(withdraw("account/ada", 130)), rich.when(withdraw("account/ada", 60))
     raced = rich.meanwhile(redeem("b", "x")).when(redeem("a", "x"))
     allowed.then_events(NewEvent.of("account/ada", Withdrawn(60)))
-    for expected in (Rejection, NotEnoughMoney, NotEnoughMoney(30)):
+    for expected in (Rejection, NotEnoughMoney, NotEnoughMoney(missing=30)):
         refused.then_rejected(expected)
     raced.then_conflict()
-    rich.when(nothing).then_events()
+    assert rich.when(lambda decision: nothing(decision)).events == []
     rich.when(redeem("a", "x")).then_rejected("used")
     rich.meanwhile(redeem("b", "y")).when(redeem("a", "z")).then_events(NewEvent.of("a", Redeemed("z")))
 

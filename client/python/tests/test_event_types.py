@@ -3,11 +3,14 @@
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from decimal import Decimal
+from enum import IntEnum
 from typing import Annotated, Any
+from uuid import UUID, uuid4
+from zoneinfo import ZoneInfo
 
 import pytest
 from bank import VOUCHER, Deposited, Redeemed
-from pydantic import BaseModel
+from pydantic import BaseModel, Field
 
 from varve_client import (
     Aggregate,
@@ -18,6 +21,7 @@ from varve_client import (
     NewEvent,
     event_type,
 )
+from varve_client._event_types import declaration
 from varve_client._model.states import _pending
 
 PERSON = EventTag[int]("person")
@@ -80,6 +84,49 @@ class Ordered:
     at: datetime = datetime(2026, 1, 1, tzinfo=timezone.utc)
 
 
+@event_type("Booked")
+class Booked(BaseModel):
+    room: "Annotated[Room, PERSON]"
+    id: UUID = Field(default_factory=uuid4)
+
+
+class Room(IntEnum):
+    ATTIC = 7
+
+
+@dataclass
+class Guest:
+    id: Annotated[int, PERSON]
+
+
+@event_type("Invited")
+@dataclass
+class Invited:
+    guests: list[Guest]
+
+
+@event_type("Seated")
+@dataclass
+class Seated:
+    seats: dict[str, Annotated[int, PERSON]]
+
+
+def test_tag_of_a_later_class_is_found_before_the_first_object_is_made():
+    assert [tag.name for _, tag in declaration(Booked).tags] == ["person"]
+
+
+def test_generated_default_does_not_stand_in_for_a_stored_value():
+    getattr(Booked, "model_rebuild", Booked.update_forward_refs)()
+    booked = Booked(room=7)
+    assert stored(NewEvent.of("a", booked)).decode(Booked).id == booked.id
+    with pytest.raises(FailedPreconditionError, match="it lacks id, whose default differs"):
+        stored(NewEvent("a", "Booked", {"room": 7})).decode(Booked)
+
+
+def test_time_in_a_repeated_hour_is_accepted():
+    assert NewEvent.of("a", Ordered([], at=datetime(2026, 10, 25, 2, 30, tzinfo=ZoneInfo("Europe/Oslo"))))
+
+
 def test_values_that_json_preserves_are_accepted():
     ordered = Ordered([Line("x")], {"weight": 0.1, "sizes": (1, 2)})
     assert stored(NewEvent.of("a", ordered)).decode(Ordered).total == Decimal("19.90")
@@ -92,6 +139,8 @@ def test_values_that_json_preserves_are_accepted():
         (lambda: NewEvent.of("a", Ordered([DiscountedLine("x", 5)])), "data.lines.0: would change"),
         (lambda: NewEvent.of("a", Ordered([], datetime.now())), "data.extra: would change"),
         (lambda: NewEvent.of("a", Redeemed("")), "tags.voucher"),
+        (lambda: NewEvent.of("a", Invited([Guest(1)])), "Guest.id: cannot declare a tag inside an event"),
+        (lambda: NewEvent.of("a", Seated({"ada": 1})), "tags.person"),
         (lambda: NewEvent.of("", Deposited(1)), "source"),
         (lambda: NewEvent.of(None, Deposited(1)), "source"),
         (lambda: NewEvent.of("a", Line("x")), "Line must have @event_type"),

@@ -3,6 +3,7 @@
 import contextlib
 import random
 import sqlite3
+from uuid import uuid4
 
 import pytest
 from bank import AccountEvent, Deposited, Frozen, Withdrawn, withdraw
@@ -15,6 +16,7 @@ from varve_client import (
     EventsGoneError,
     FailedPreconditionError,
     Filter,
+    InvalidArgumentError,
     NewerEventError,
     NewEvent,
 )
@@ -122,6 +124,27 @@ def test_two_instances_apply_each_event_once_although_handlers_fail_at_random(sh
     assert shop.table() == {str(rest): list(range(100 + rest, 1100, 50)) for rest in range(50)}
 
 
+@pytest.mark.parametrize("park", [True, False])
+def test_missing_table_or_any_error_without_parking_holds_up_the_log(shop, park):
+    shop.execute("ALTER TABLE entry RENAME TO late" if park else "SELECT 1")
+    shop.deposit("ada", 13)
+    last = shop.deposit("bob", 2)
+    model = shop.start(park=park)
+    eventually(lambda: shop.client.name in model.failures)
+    assert not model.parked
+    shop.refused.clear()
+    shop.execute("ALTER TABLE late RENAME TO entry" if park else "SELECT 1")
+    model.wait_for(last)
+    assert list(shop.table()) == ["ada", "bob"]
+
+
+def test_start_is_not_confused_by_another_instance_that_tests_its_transactions(shop):
+    shop.execute(CHECKPOINT_DDL)
+    shop.execute(f"INSERT INTO varve_log_checkpoint VALUES ('entries', '_x', '{uuid4()}', -1)")
+    shop.start().wait_for(shop.deposit("ada", 1))
+    assert shop.table() == {"ada": [1]}
+
+
 def test_unknown_type_waits_for_a_newer_instance_unless_a_device_has_sent_it(shop):
     def frozen(event: Frozen, recorded, connection):
         shop.insert(connection, recorded.source, 0)
@@ -151,11 +174,14 @@ def test_another_selection_is_refused_until_a_higher_generation_rebuilds_the_tab
         (shop.define(*both).run, "has run without a handler for 'Withdrawn'"),
         (lambda: shop.define(*both).wait_for(last), "has run without a handler for 'Withdrawn'"),
         (shop.define(sources="all").run, "has run with the sources account/, and now has all"),
+        (shop.define(log="default").run, "has run on the log t-.*, and now on default"),
         (shop.define(*both, generation=2).run, "empty them in on_reset"),
-        (shop.define(events=None, generation=2, **rebuilding).run, "was not emptied.*'Withdrawn'"),
+        (shop.define(events=None, generation=2, **rebuilding).run, "keeps its tables.*'Withdrawn'"),
     ]:
         with pytest.raises(FailedPreconditionError, match=message):
             attempt()
+    with pytest.raises(InvalidArgumentError, match="log: is required"):
+        shop.define(log_prefix="t-").wait_for(last)
     with pytest.raises(DeadlineExceededError, match="has not started"):
         shop.define(*both, generation=2).wait_for(last, timeout=0.1)
     assert shop.table() == {"ada": [9]}
@@ -165,7 +191,7 @@ def test_another_selection_is_refused_until_a_higher_generation_rebuilds_the_tab
     with pytest.raises(FailedPreconditionError, match="run the newer release"):
         shop.define().run()
     trim("account/ada", 1)
-    with pytest.raises(EventsGoneError, match="was not emptied"):
+    with pytest.raises(EventsGoneError, match="keeps its tables"):
         shop.define(*both, generation=3, **rebuilding).run()
     assert shop.table() == {"ada": [9, -9, 1]}
 

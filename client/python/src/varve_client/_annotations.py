@@ -25,7 +25,8 @@ def parameter_types(field: str, function: Callable[..., object], index: int) -> 
     parameters = list(signature(function).parameters.values())
     if index >= len(parameters) or parameters[index].annotation is inspect.Parameter.empty:
         raise invalid(field, f"must annotate its parameter {index + 1} with an event class, or a union of them")
-    names = getattr(inspect.unwrap(getattr(function, "func", function)), "__globals__", {})
+    code = getattr(function, "func", function)  # Of a partial
+    names = getattr(inspect.unwrap(code if inspect.isroutine(code) else type(code).__call__), "__globals__", {})
     try:
         hints = get_type_hints(SimpleNamespace(__annotations__={"event": parameters[index].annotation}), names)
     except NameError as error:
@@ -47,7 +48,9 @@ def members(kind: Any) -> Iterator[Any]:
 
 
 def field_metadata(kind: Any) -> dict[str, list[object]]:
-    """By field of a dataclass or model, what `Annotated` adds at any depth of its type."""
+    """By field of a dataclass or model, the classes in its type, and what `Annotated` adds at any depth of that."""
+    if not getattr(kind, "__pydantic_complete__", True) and hasattr(kind, "model_rebuild"):
+        kind.model_rebuild()  # Otherwise a field that refers to a later class lacks its metadata.
     if hasattr(kind, "model_fields"):
         return {name: [*one.metadata, *_metadata(one.annotation)] for name, one in kind.model_fields.items()}
     return {name: list(_metadata(hint)) for name, hint in get_type_hints(kind, include_extras=True).items()}
@@ -56,6 +59,6 @@ def field_metadata(kind: Any) -> dict[str, list[object]]:
 def _metadata(kind: Any, aliases: tuple[object, ...] = ()) -> Iterator[object]:
     if hasattr(kind, "__value__") and kind not in aliases:  # An alias can be recursive.
         yield from _metadata(kind.__value__, (*aliases, kind))
-    yield from getattr(kind, "__metadata__", ())
+    yield from getattr(kind, "__metadata__", [kind])
     for argument in get_args(kind):
         yield from _metadata(argument, aliases)

@@ -125,6 +125,7 @@ class AsyncClient(AsyncLog):
         ignore: Iterable[object] = (),
         generation: int = 1,
         on_reset: Callable[[C], object] | None = None,
+        park: bool = True,
         on_erased: Callable[..., object] | None = None,
         on_missing: Callable[..., object] | None = None,
         log: str | None = None,
@@ -136,7 +137,8 @@ class AsyncClient(AsyncLog):
 
         Each takes `(event, recorded, connection)`. The annotation of `event` names its event class, or a union of them;
         `recorded` is the `Event`. `on_erased` takes `(notice, connection)`, and `on_missing` `(marker, connection)`.
-        Any of them may also have a parameter `log`. A source whose event keeps failing is parked, and retried.
+        Any of them may also have a parameter `log`. A source whose event keeps failing is parked, and retried. Set
+        `park` to False if a handler needs the rows of another source; the event then holds up its log.
 
         `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
         names in `ignore`, are skipped. Any other event is left to a newer instance.
@@ -147,7 +149,7 @@ class AsyncClient(AsyncLog):
         """
         options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
         typed = TypedHandlers(handlers, sources, events, ignore, "connection")
-        return self._read_model(options, typed, generation, on_reset, log, log_prefix)
+        return self._read_model(options, typed, generation, on_reset, park, log, log_prefix)
 
     def _projection(
         self,
@@ -169,6 +171,7 @@ class AsyncClient(AsyncLog):
         handlers: TypedHandlers,
         generation: int,
         on_reset: Callable[[Any], object] | None,
+        park: bool,
         log: str | None,
         log_prefix: str | None,
     ) -> AsyncReadModel:
@@ -186,7 +189,8 @@ class AsyncClient(AsyncLog):
             on_missing=options.on_missing
             and with_optional_log("on_missing", options.on_missing, "marker", "connection"),
         )
-        applier = ParkingApplier(self._cluster, options, handlers, generation, on_reset, current_logs)
+        logs = own.name if log_prefix is None else f"{log_prefix}*"
+        applier = ParkingApplier(self._cluster, options, handlers, generation, logs, park, on_reset, current_logs)
         return AsyncReadModel(self.log, own, log_prefix, applier, self._running_projections)
 
     async def close(self) -> None:

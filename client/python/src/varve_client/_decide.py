@@ -8,7 +8,7 @@ from ._append.causation import Reaction
 from ._append.types import Appended, to_entries
 from ._append_id import AppendId
 from ._conditions import Condition, ConflictError, ExpectedVersion, Scope
-from ._deciding import deciding
+from ._deciding import Deciding
 from ._errors import AppendIdReusedError, EventsGoneError, Rejection, VarveError, invalid
 from ._events import ERASED, MISSING, Entries, Entry, Event
 from ._filters import Filter, index_names
@@ -28,17 +28,21 @@ class Unfinished:
 
     def __init__(self) -> None:
         self.count = 0
+        #: How many of those nobody has begun to await.
+        self.unstarted = 0
 
     def track(self, call: Callable[[], Awaitable[T]]) -> Coroutine[Any, Any, T]:
         async def run() -> T:
+            self.unstarted -= 1
             try:
                 # A decision's own calls of the client are not its decider's.
-                with deciding(None):
+                with Deciding(None):
                     return await call()
             finally:
                 self.count -= 1
 
         self.count += 1
+        self.unstarted += 1
         return run()
 
 
@@ -170,9 +174,12 @@ async def decide(
     async def attempt() -> Appended | None:
         decision = AsyncDecision(log, timeout)
         try:
-            with deciding(decision):
+            with Deciding(decision):
                 events = decided_entries(await resolve(decider(decision)))
         except Exception as rejection:
+            # A coroutine counts as true.
+            if isinstance(rejection, Rejection) and decision._reads.unstarted:
+                raise invalid("decider", "rejected without awaiting one of its reads") from None
             if not isinstance(rejection, VarveError) or isinstance(rejection, EventsGoneError):
                 if earlier := await check_reads(decision._conditions):
                     return earlier

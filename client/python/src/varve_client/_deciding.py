@@ -1,24 +1,29 @@
 """Tells whether a decider has made the current call."""
 
-import contextlib
-from collections.abc import Iterator
 from contextvars import ContextVar
 from typing import Any
 
-# A list, which is emptied at the end, because tasks that the decider has started keep its context.
-_deciding: ContextVar[list[Any] | None] = ContextVar("deciding", default=None)
+
+class Deciding:
+    """Marks the calls of a `with` block as those of a decision's decider, or with None, of no decider.
+
+    Not a generator, whose context manager would assign to a frozen dataclass that passes as an exception.
+    """
+
+    def __init__(self, decision: object) -> None:
+        self.decision = decision
+
+    def __enter__(self) -> None:
+        self._token = _current.set(self)
+
+    def __exit__(self, *error: object) -> None:
+        # Tasks that the decider has started keep its context.
+        self.decision = None
+        _current.reset(self._token)
 
 
-@contextlib.contextmanager
-def deciding(decision: object) -> Iterator[None]:
-    """Marks the calls of a block as those of a decision's decider, or with None, of no decider."""
-    token = _deciding.set(holder := [decision])
-    try:
-        yield
-    finally:
-        holder.clear()
-        _deciding.reset(token)
+_current: ContextVar[Deciding | None] = ContextVar("deciding", default=None)
 
 
 def current_decision() -> Any:
-    return next(iter(_deciding.get() or ()), None)
+    return getattr(_current.get(), "decision", None)

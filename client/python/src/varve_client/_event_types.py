@@ -2,11 +2,13 @@
 
 import json
 import re
-from collections.abc import Callable, Collection, Iterable
+import time
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import is_dataclass
 from decimal import Decimal
 from enum import Enum
 from functools import cached_property
+from types import GenericAlias
 from typing import Any, Protocol, TypeVar
 from uuid import UUID
 
@@ -66,7 +68,7 @@ def event_type(name: str, *, generation: int = 1, formerly: Iterable[str] = ()) 
     integer("generation", generation, 1, MAX_GENERATION)
 
     def declare(kind: C) -> C:
-        if not isinstance(kind, type) or not (is_dataclass(kind) or is_model(kind)):
+        if not _has_fields(kind):
             raise invalid(name, "must be a pydantic model, or have @dataclass below @event_type")
         setattr(kind, _DECLARATION, EventType(kind, names, generation))
         return kind
@@ -97,14 +99,30 @@ class EventType:
         field = f"{self.kind.__name__}.upcast"
         previous, *others = [require_declared(field, old) for old in parameter_types(field, self.kind.upcast, 0)]
         if others or previous.name not in names or previous.generation != self.generation - 1:
-            raise invalid(field, f"must take the generation before this one ({self.generation}) of '{self.name}'")
+            expected = f"the generation before this one ({self.generation}) of '{self.name}'"
+            raise invalid(field, f"must take {expected}, also if it is inherited")
         return previous
 
     @cached_property
     def tags(self) -> list[tuple[str, TagName]]:
         """Each tag with its field. Not read before the first use, because annotations may refer to later classes."""
-        found = field_metadata(self.kind).items()
-        return [(field, one) for field, metadata in found for one in metadata if isinstance(one, TagName)]
+        tags, classes = [], [self.kind]
+        for kind in classes:
+            for field, found in field_metadata(kind).items():
+                classes += [one for one in found if _has_fields(one) and one not in classes]
+                for tag in (one for one in found if isinstance(one, TagName)):
+                    if kind is not self.kind:
+                        advice = f"give {self.kind.__name__} a field that lists these values"
+                        raise invalid(f"{kind.__name__}.{field}", f"cannot declare a tag inside an event: {advice}")
+                    tags.append((field, tag))
+        return list(dict.fromkeys(tags))
+
+    @cached_property
+    def _generated(self) -> list[str]:
+        """The fields whose default is another value each time, such as an id or the time."""
+        declared = getattr(self.kind, "model_fields", None) or getattr(self.kind, "__fields__", None)
+        factories = {name: one.default_factory for name, one in (declared or self.kind.__dataclass_fields__).items()}
+        return [name for name, factory in factories.items() if callable(factory) and _varies(factory)]
 
     def generations(self) -> list["EventType"]:
         return [self, *(self.previous.generations() if self.previous else ())]
@@ -136,9 +154,13 @@ class EventType:
         if not _JSON_MEDIA_TYPE.match(event.content_type):
             raise _unreadable(event, f"its content type is {event.content_type}")
         try:
-            return convert(_parse(event.data or b"{}"), self.kind, "data")
+            value = convert(members := _parse(event.data or b"{}"), self.kind, "data")
         except ValueError as error:
             raise _unreadable(event, _problem(error)) from None
+        for name in self._generated:
+            if name not in (_fields_set(value) if hasattr(value, "parse_obj") else members):
+                raise _unreadable(event, f"it lacks {name}, whose default differs at each read: add a generation")
+        return value
 
     def check_generation(self, event: Stored) -> int:
         """Returns an event's generation, unless it is newer than this one."""
@@ -160,8 +182,27 @@ def newer_event(event: Stored, generation: int, problem: str) -> NewerEventError
     return error
 
 
+def _has_fields(kind: object) -> bool:
+    return isinstance(kind, type) and not isinstance(kind, GenericAlias) and (is_dataclass(kind) or is_model(kind))
+
+
+def _fields_set(model: Any) -> Collection[str]:
+    names: Collection[str] = model.model_fields_set if hasattr(model, "model_fields_set") else model.__fields_set__
+    return names
+
+
+def _varies(factory: Callable[[], object]) -> bool:
+    try:
+        first = factory()
+    except TypeError:  # It takes the other fields.
+        return False
+    time.sleep(0.001)  # Once per field, so that a clock advances.
+    return difference(first, factory(), "default") is not None
+
+
 def _values(value: object) -> list[object]:
-    if isinstance(value, str) or not isinstance(value, Collection):
+    """A mapping is left whole, and so refused: the tag could be meant for its keys or its values."""
+    if isinstance(value, str | Mapping) or not isinstance(value, Collection):
         return [] if value is None else [value]
     # A set's order differs between processes, and a retried append must be identical.
     return sorted(value, key=str) if isinstance(value, set | frozenset) else list(value)

@@ -1,11 +1,11 @@
 """The handle of one log."""
 
-from collections.abc import Iterable
-from typing import TypeVar
+from collections.abc import Coroutine, Iterable
+from typing import Any, TypeVar
 
 from ._append.types import Appended
 from ._append_id import AppendId
-from ._decide import AsyncDecider, decide
+from ._decide import AsyncDecider, AsyncDecision, decide
 from ._deciding import current_decision
 from ._erasure import ErasureReport, erase
 from ._filters import Filter
@@ -40,16 +40,22 @@ class AsyncLog(LogBase):
         self._warn_if_deciding("decide", APPENDS_APART)
         return await decide(self, decider, attempts, append_id, None, timeout)
 
-    async def load(self, aggregate: Aggregate[S], what: str | Filter, *, timeout: float | None = None) -> S:
+    def load(
+        self, aggregate: Aggregate[S], what: str | Filter, *, timeout: float | None = None
+    ) -> Coroutine[Any, Any, S]:
         """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
 
         It reads only the events that the client's cache lacks. In a decider of this log, it is `decision.load`.
         """
-        if (decision := current_decision()) and decision._log is self:
-            state: S = await decision.load(aggregate, what)
-            return state
+
+        async def load() -> S:
+            return (await self._load(aggregate, what, timeout)).state()
+
+        decision: AsyncDecision | None = current_decision()
+        if decision and decision._log is self:
+            return decision.load(aggregate, what)
         self._warn_if_deciding("load")
-        return (await self._load(aggregate, what, timeout)).state()
+        return load()
 
     async def erase(
         self,

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Any, TypeAlias
 
-from ._blocking.api import Client, _on_caller
+from ._blocking.api import Client, Decision, _on_caller
 from ._blocking.bridge import run
 from ._conditions import ConflictError
 from ._decide import AsyncDecider, AsyncDecision, decided_entries
-from ._deciding import deciding
+from ._deciding import Deciding
 from ._errors import Rejection
 from ._events import Entry, write_entry
 from ._protocol import pb
@@ -28,18 +28,27 @@ class Outcome:
     _events: Sequence[Entry]
     _error: Exception | None
 
-    def then_events(self, *expected: Entry) -> None:
-        """The command has appended exactly the `expected` events, timers and shares, or without any, nothing."""
+    @property
+    def events(self) -> Sequence[Entry]:
+        """What the command has appended, for assertions of your own, as on generated ids."""
         if self._error:
             raise self._error
-        if (actual := list(map(_comparable, self._events))) != (wanted := list(map(_comparable, expected))):
+        return self._events
+
+    def then_events(self, *expected: Entry) -> None:
+        """The command has appended exactly the `expected` events, timers and shares, or without any, nothing."""
+        if (actual := list(map(_comparable, self.events))) != (wanted := list(map(_comparable, expected))):
             raise AssertionError(f"expected {wanted}, but the command appended {actual}")
 
     def then_rejected(self, expected: str | Rejection | type[Rejection] = Rejection) -> None:
         """The command has raised a `Rejection` with the `expected` message or class, or that equals it."""
         actual = self._failure(Rejection)
         if isinstance(expected, Rejection):
-            fits = (type(actual), actual.args, vars(actual)) == (type(expected), expected.args, vars(expected))
+            fits = actual == expected or (type(actual), actual.args, vars(actual)) == (
+                type(expected),
+                expected.args,
+                vars(expected),
+            )
         else:
             fits = str(actual) == expected if isinstance(expected, str) else isinstance(actual, expected)
         if not fits:
@@ -75,7 +84,7 @@ class Specification:
 
         async def interrupted(decision: AsyncDecision) -> list[Entry]:
             decided.extend(decided_entries(await resolve(_to_async(command)(decision))))
-            with deciding(None):
+            with Deciding(None):
                 while others:
                     await _perform(self._client, others.pop(0))
             return decided
@@ -106,9 +115,26 @@ async def _perform(client: Client, step: Entry | Command) -> None:
         raise _SetupError(f"a step of given or meanwhile has failed: {error!r}") from error
 
 
+class _IsAsync(Exception):
+    pass
+
+
 def _to_async(command: Command) -> AsyncDecider:
-    is_async = inspect.iscoroutinefunction(command) or inspect.iscoroutinefunction(type(command).__call__)
-    return command if is_async else _on_caller(command)
+    """Only its result shows whether a lambda is async."""
+
+    def blocking(decision: Decision) -> Any:
+        if inspect.iscoroutine(result := command(decision)):
+            result.close()
+            raise _IsAsync
+        return result
+
+    async def decide(decision: AsyncDecision) -> Any:
+        try:
+            return await resolve(_on_caller(blocking)(decision))
+        except _IsAsync:
+            return await command(decision)
+
+    return decide
 
 
 def _comparable(entry: Entry) -> dict[str, object]:

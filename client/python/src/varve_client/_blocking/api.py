@@ -12,7 +12,7 @@ from .._append.types import Appended
 from .._append_id import AppendId
 from .._client import AsyncClient
 from .._decide import AsyncDecider, AsyncDecision, decided_entries
-from .._deciding import deciding
+from .._deciding import Deciding
 from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
@@ -64,7 +64,7 @@ Decider: TypeAlias = Callable[[Decision], Entries | None]
 
 def _on_caller(decider: Decider) -> AsyncDecider:
     def decide(decision: AsyncDecision) -> list[Entry]:
-        with deciding(decision):
+        with Deciding(decision):
             # A generator's code must run on this thread too.
             return decided_entries(require_blocking(decider(Decision(decision))))
 
@@ -408,6 +408,7 @@ class Client(Log):
         ignore: Iterable[object] = (),
         generation: int = 1,
         on_reset: Callable[[C], object] | None = None,
+        park: bool = True,
         on_erased: Callable[..., object] | None = None,
         on_missing: Callable[..., object] | None = None,
         log: str | None = None,
@@ -418,7 +419,7 @@ class Client(Log):
         """As `AsyncClient.read_model`."""
         options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
         typed = TypedHandlers(handlers, sources, events, ignore, "connection")
-        return ReadModel(self._core._read_model(options, typed, generation, on_reset, log, log_prefix))
+        return ReadModel(self._core._read_model(options, typed, generation, on_reset, park, log, log_prefix))
 
     def close(self) -> None:
         """As `AsyncClient.close`. In a handler, or a signal handler that interrupts a call, it does not wait."""

@@ -70,7 +70,8 @@ class AsyncConsumer(Worker):
     async def _run(self) -> None:
         sources_check = asyncio.create_task(self._typed.check_sources()) if self._typed else None
         try:
-            await self._consume()
+            with self._typed.running() if self._typed else contextlib.nullcontext():
+                await self._consume()
             # A group whose only events are parked is idle at once.
             if self._parked_check and self._until_idle:
                 await self._parked_check

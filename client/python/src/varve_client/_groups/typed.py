@@ -1,14 +1,19 @@
 """Runs typed handlers on a group's raw events."""
 
-from collections.abc import Awaitable, Callable
+import contextlib
+from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
+from weakref import WeakKeyDictionary
 
-from .._errors import GroupNotFoundError, invalid
+from .._errors import FailedPreconditionError, GroupNotFoundError, invalid
 from .._events import SYSTEM_PREFIXES, Event
 from .._log import AsyncLog
 from .._model.typed_handlers import TypedHandlers
 from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
+
+# By client, the group and the handled types of each typed consumer that is running.
+_running: WeakKeyDictionary[Cluster, list[tuple[pb.GroupName, set[str]]]] = WeakKeyDictionary()
 
 
 @dataclass(frozen=True)
@@ -30,6 +35,20 @@ class TypedGroup:
         message = "events up to position %d of the log %s expired before the group %s handled them"
         logger.warning(message, marker.position, log, self.name.name)
 
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        """Refuses other handlers in the same group, because each consumer would acknowledge the other's events."""
+        others = _running.setdefault(self.cluster, [])
+        own = self.name, set(self.handlers.names(handled=True))
+        if any(name == self.name and handled != own[1] for name, handled in others):
+            problem = "is running with other handlers, and each would get only some events: give each its own group"
+            raise FailedPreconditionError(f"the group {self.name.name} {problem}")
+        others.append(own)
+        try:
+            yield
+        finally:
+            others.remove(own)
+
     async def check_sources(self) -> None:
         if self.log:
             await self.handlers.check_sources(self.log.read, f"the group {self.name.name}")
@@ -40,7 +59,14 @@ class TypedGroup:
             status = await self.cluster.call(rpc.DescribeGroup, pb.DescribeGroupRequest(group=self.name), None)
         except GroupNotFoundError:
             return await self.create()
-        if not self._is_covered_by(status.group.filter):
+        stored = status.group.filter
+        if (
+            self.handlers.sources
+            and sorted(stored.prefixed.source_prefixes) != self.handlers.sources
+            and self._is_covered_by(stored)
+        ):
+            logger.warning("the group %s has a wider filter, so its handlers get other sources too", self.name.name)
+        if not self._is_covered_by(stored):
             raise invalid(
                 "sources",
                 f"the group {self.name.name} exists with a filter that omits events which this consumer handles:"

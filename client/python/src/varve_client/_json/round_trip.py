@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
+from datetime import datetime, timezone
 from decimal import Decimal
 from typing import Any
 
@@ -17,6 +18,9 @@ def difference(written: Any, read: Any, path: str) -> str | None:
         parts = [("*", written[key], read[key]) for key in written]
     elif isinstance(written, list | tuple) and isinstance(read, list | tuple) and len(written) == len(read):
         parts = [(index, item, read[index]) for index, item in enumerate(written)]
+    elif isinstance(written, datetime) and isinstance(read, datetime) and written.tzinfo and read.tzinfo:
+        # In the hour that daylight saving repeats, times of different zones are never equal.
+        return None if written.astimezone(timezone.utc) == read.astimezone(timezone.utc) else path
     elif names is None and (written == read or (isinstance(written, float) and Decimal(str(written)) == read)):
         return None
     else:

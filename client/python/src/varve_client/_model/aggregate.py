@@ -56,12 +56,16 @@ class Aggregate(Generic[S]):
         declared = self._known.type_of(event)
         return _checked("evolve", state, self._evolve(state, declared.decode(event)), event) if declared else state
 
-    def _apply_gone(self, state: S, event: Event, what: str) -> S:
+    def _apply_gone(self, state: S, event: Event, what: str | None) -> S:
         name, fold = ("on_erased", self._on_erased) if event.is_erased else ("on_missing", self._on_missing)
         if fold:
             return _checked(name, state, fold(state, event), event)
         how = "is erased" if event.is_erased else "has expired"
-        raise EventsGoneError(f"cannot load {what}: position {event.position} {how}; set the aggregate's {name}")
+        advice = (
+            "" if what else ". An expired event with any value of a tag counts: name the filter's types to narrow it"
+        )
+        message = f"cannot load {what or 'a filter'}: position {event.position} {how}; set the aggregate's {name}"
+        raise EventsGoneError(message + advice)
 
 
 def _checked(field: str, before: S, state: S, event: Event) -> S:

@@ -49,6 +49,10 @@ class KnownEvents:
     def _with_former_names(self, item: Filter) -> Filter:
         if not item.types:
             return item
+        for name in set(item.types) - self.by_name.keys() - self.ignored:
+            raise invalid(
+                "filter.types", f"has '{name}', which is not the stored name of one of the aggregate's events"
+            )
         names = (one for name in item.types for one in (self.by_name[name].names if name in self.by_name else [name]))
         return replace(item, types=tuple(dict.fromkeys(names)))
 

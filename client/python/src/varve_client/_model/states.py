@@ -140,7 +140,7 @@ async def _catch_up(read: Callable[[str | Filter, int], Reading], start: Loaded[
                 state = start.state()
             for event in page:
                 if event.is_erased or event.is_missing:
-                    state = aggregate._apply_gone(state, event, source or "a filter")
+                    state = aggregate._apply_gone(state, event, source)
                 # System records are not the application's events, and can expire uncounted.
                 elif event.type != NOTICE and (source or not event.source.startswith(SYSTEM_PREFIXES)):
                     state = aggregate._apply(state, event)

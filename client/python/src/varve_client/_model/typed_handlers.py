@@ -2,13 +2,15 @@
 
 import asyncio
 import contextlib
-from collections.abc import Callable, Iterable
+import inspect
+from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Literal, TypeAlias
 
 from .._annotations import members, parameter_types, signature
 from .._collections import collection, texts
 from .._errors import VarveError, invalid
-from .._events import Event
+from .._event_types import declaration
+from .._events import Entry, Event
 from .._filters import Filter
 from .._streams import AsyncStream
 from .._transport.cluster import logger
@@ -31,6 +33,20 @@ def with_optional_log(field: str, handler: Callable[..., object], *names: str) -
     except TypeError:
         raise invalid(field, f"{getattr(handler, '__name__', 'it')} must take ({', '.join(names)})") from None
     return lambda *arguments: handler(*arguments[:-1], log=arguments[-1]) if takes_log else handler(*arguments[:-1])
+
+
+def _checked(result: object) -> object:
+    """A command returns its events, but a handler's result would be dropped."""
+
+    async def later(awaitable: Awaitable[object]) -> object:
+        return _checked(await awaitable)
+
+    if inspect.isawaitable(result):
+        return later(result)
+    first = next(iter(result), None) if isinstance(result, list | tuple) else result
+    if isinstance(first, Entry) or declaration(type(first)) or inspect.isfunction(first) or inspect.ismethod(first):
+        raise TypeError("a handler's events or command must go to its context's append or decide, not be returned")
+    return result
 
 
 class TypedHandlers:
@@ -74,7 +90,7 @@ class TypedHandlers:
             declared.check_generation(event)
             return None
         value = declared.decode(event)
-        return lambda last, log: handler(value, event, last, log)
+        return lambda last, log: _checked(handler(value, event, last, log))
 
     async def check_sources(self, read: Callable[..., AsyncStream[Event]], reader: str) -> None:
         """Warns if the sources have no events, although others have the handled types."""

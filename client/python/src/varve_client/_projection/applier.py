@@ -13,12 +13,17 @@ from .._protocol import pb
 from .._read.read import Read
 from .._transport.cluster import Cluster
 from .._waiting import run_handler
+from . import drivers
 from .checkpoints import Checkpoint, Checkpoints
 from .transactions import Transactions
 
 MAX_BATCH = 500
 # A handler may have nothing to write for some events.
 _MAX_UNWRITTEN = 20
+_UNWRITTEN = (
+    f"writes nothing on its connection for {_MAX_UNWRITTEN} events; any writes elsewhere can be repeated:"
+    " use the connection, or set idempotent"
+)
 # Unlike a plain read of the whole log, this has no gaps where system records have expired.
 _ALL_BUT_TIMERS = Filter(except_types=["_varve/TimerSet", "_varve/TimerCancelled", "_varve/TimerFired"])
 
@@ -100,12 +105,13 @@ class Applier(ABC):
         before = await self.transactions.count_writes(connection) if counts else 0
         with self._cluster.tracing.project(self.name, event):
             await self._invoke(lambda own: call(own, log), connection)
+            await drivers.flush(connection)
         if counts and await self.transactions.count_writes(connection) > before:
             self._unwritten_left = 0
         elif counts:
             self._unwritten_left -= 1
             if not self._unwritten_left:
-                self._warn("writes nothing on its connection, so its writes can be repeated: use it, or set idempotent")
+                self._warn(_UNWRITTEN)
 
     async def _warn_if_ended(self, connection: Any) -> None:
         if await self.transactions.has_ended(connection):

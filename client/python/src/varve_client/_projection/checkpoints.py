@@ -19,6 +19,8 @@ CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
 )"""
 #: The projection of the rows whose `log` is a projection's name, and whose identity is the digest of its filter.
 FILTER_ROWS = "$filter"
+#: Matches the row with which a starting instance tests its transactions.
+IS_PROBE = "log_position = -1 AND SUBSTR(log, 1, 1) = '_'"
 _SELECT = "SELECT log, log_identity, log_position FROM varve_log_checkpoint"
 
 

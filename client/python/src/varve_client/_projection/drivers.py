@@ -30,6 +30,13 @@ async def query_cursor(connection: Any, sql: str) -> Any:
         await resolve(cursor.close())
 
 
+async def flush(connection: Any) -> None:
+    """A SQLAlchemy session holds back writes, and caches rows. An event's result must not depend on its batch."""
+    if hasattr(connection, "expire_all"):
+        await resolve(connection.flush())
+        connection.expire_all()
+
+
 def to_lists(rows: Iterable[Any]) -> list[Any]:
     return [list(row.values() if isinstance(row, Mapping) else row) for row in rows]
 

@@ -17,9 +17,10 @@ from .tables import Registration, Sql, Tables
 
 
 class Generation:
-    def __init__(self, description: str, number: int, handlers: TypedHandlers) -> None:
+    def __init__(self, description: str, number: int, handlers: TypedHandlers, logs: str) -> None:
+        """`logs` is a log's name, or a prefix and an asterisk."""
         self.number = integer("generation", number, 1, MAX_GENERATION)
-        self._description, self._handlers = description, handlers
+        self._description, self._handlers, self._logs = description, handlers, logs
 
     async def register(self, tables: Tables, sql: Sql, on_reset: Callable[[], Awaitable[None]] | None) -> None:
         """Records this release's selection. If its generation is new, it first empties the tables and checkpoints."""
@@ -36,7 +37,7 @@ class Generation:
                     f"would apply all events again to the tables of generation {stored.generation}:"
                     " empty them in on_reset"
                 )
-            stored = Registration(self.number, [f"@{prefix}" for prefix in self._handlers.sources])
+            stored = Registration(self.number, [f"={self._logs}", *(f"@{prefix}" for prefix in self._handlers.sources)])
         await tables.register(sql, self.merged(stored))
 
     def merged(self, stored: Registration) -> Registration:
@@ -45,6 +46,11 @@ class Generation:
             remedy = "run the newer release" if stored.generation > self.number else "restart it to rebuild"
             raise self._refusal(f"has generation {self.number}, but its tables have {stored.generation}: {remedy}")
         handlers, words = self._handlers, set(stored.selection)
+        for logs in {word[1:] for word in words if word.startswith("=")} - {self._logs}:
+            raise self._refusal(
+                f"has run on the log {logs}, and now on {self._logs}: give each log's read model a name of its own,"
+                " or use one log_prefix. To move it, raise its generation"
+            )
         if (sources := sorted(word[1:] for word in words if word.startswith("@"))) != handlers.sources:
             before, now = (", ".join(prefixes) or "all" for prefixes in (sources, handlers.sources))
             raise self._changed(f"has run with the sources {before}, and now has {now}")
@@ -69,7 +75,7 @@ class Generation:
                         self._require_known(event)
         except EventsGoneError as error:
             raise EventsGoneError(
-                f"{self._description} was not emptied, because events of the log {log} have expired;"
+                f"{self._description} cannot be built, and keeps its tables: events of the log {log} have expired;"
                 " to build it without them, set on_missing"
             ) from error
 
@@ -82,7 +88,7 @@ class Generation:
         except FailedPreconditionError as error:
             # Any other error parks only its source.
             if deferral_in(error):
-                raise self._refusal(f"was not emptied, because {error}") from error
+                raise self._refusal(f"cannot be built, and keeps its tables: {error}") from error
 
     def _changed(self, how: str) -> FailedPreconditionError:
         return self._refusal(f"{how}, so its tables would be wrong for that selection: raise its generation to rebuild")

@@ -2,7 +2,7 @@
 
 import inspect
 import re
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Iterator
 from typing import Any, NoReturn
 
 from .._waiting import run_handler
@@ -36,6 +36,12 @@ class _Guarded:
 
     def __setattr__(self, name: str, value: object) -> None:
         setattr(self._connection, name, value)
+
+    def __contains__(self, item: object) -> bool:
+        return item in self._connection
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self._connection)
 
     def __enter__(self, *_: object) -> NoReturn:
         _refuse("opens a with block")

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any, cast
 from uuid import UUID
 
-from .._errors import FailedPreconditionError, deferral_in, with_causes
+from .._errors import EventsGoneError, FailedPreconditionError, deferral_in, with_causes
 from .._events import MISSING, NOTICE, Event
 from .._log import AsyncLog
 from .._model.typed_handlers import TypedHandlers
@@ -17,6 +17,7 @@ from .._transport.cluster import Cluster, logger
 from .._values import shortened
 from .applier import MAX_BATCH, Applier, Batch, Call, Options, Watchdog
 from .checkpoints import Checkpoint
+from .database_errors import is_database_fault
 from .generation import Generation
 from .guard import run_guarded
 from .parked_sources import ParkedSources
@@ -24,7 +25,7 @@ from .tables import ParkedSource, Sql, Tables
 
 # The pauses between an event's attempts before it is parked. They outlast a deadlock, and hold up its log.
 _RETRY_DELAYS = (0.02, 0.1)
-# Per log. So many failures have a common cause, such as a missing table.
+# Per log. So many failures have a common cause.
 _MAX_PARKED = 1000
 
 
@@ -56,14 +57,16 @@ class ParkingApplier(Applier):
         options: Options,
         handlers: TypedHandlers,
         generation: int,
+        logs: str,
+        park: bool,
         on_reset: Callable[[Any], object] | None,
         current_logs: Callable[[], Awaitable[list[AsyncLog]]],
     ) -> None:
         super().__init__(cluster, f"the read model {options.name}", options, handlers.filter)
         self.handlers, self.parked = handlers, ParkedSources()
-        self.generation = Generation(self.description, generation, handlers)
+        self.generation = Generation(self.description, generation, handlers, logs)
         self.statements = Tables(self.checkpoints.projection)
-        self._on_reset, self._current_logs = on_reset, current_logs
+        self._parks, self._on_reset, self._current_logs = park, on_reset, current_logs
 
     def share_name_with(self, other: Applier) -> None:
         problem = "has the name of another that is running, and each would get only some events: rename one"
@@ -101,6 +104,9 @@ class ParkingApplier(Applier):
             if batch.events[0].is_missing or deferral_in(error):
                 raise error
             if not delays:
+                # Parking reorders sources, which a fault of the whole database must not do.
+                if not self._parks or is_database_fault(error):
+                    raise error
                 position = await self._apply_leading(batch.log, [], partial(self._park, batch, error))
                 self._report_parked(batch.log.name, batch.events[0].source, error)
                 return position
@@ -126,7 +132,7 @@ class ParkingApplier(Applier):
         if event.source not in step.parked:
             if len(step.parked) >= _MAX_PARKED:
                 raise FailedPreconditionError(f"{_MAX_PARKED} sources are parked already") from error
-            why = shortened(with_causes(error))
+            why = _describe(error)
             await self._store(step, ParkedSource(batch.log.name, event.source, event.version, event.position, why))
         return event.position
 
@@ -138,7 +144,7 @@ class ParkingApplier(Applier):
         except Exception as failure:
             error = failure.error if isinstance(failure, _EventFailure) else failure
             self._report_parked(due.log, due.source, error)
-            if (failed := replace(due, error=shortened(with_causes(error)))) != due:
+            if (failed := replace(due, error=_describe(error))) != due:
                 with contextlib.suppress(Exception):
                     await self._apply_leading(log, [], partial(self._store_error, failed))
         return True
@@ -236,3 +242,8 @@ class ParkingApplier(Applier):
 def _is_at(step: _Step, one: ParkedSource) -> bool:
     """Otherwise another instance has retried the source meanwhile."""
     return one.source in step.parked and step.parked[one.source].version == one.version
+
+
+def _describe(error: Exception) -> str:
+    remedy = "its events have expired; to continue without them, set on_missing: "
+    return shortened((remedy if isinstance(error, EventsGoneError) else "") + with_causes(error))

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from .._append.types import Appended
 from .._clock import monotonic
-from .._errors import DeadlineExceededError, FailedPreconditionError, VarveError
+from .._errors import DeadlineExceededError, FailedPreconditionError, VarveError, invalid
 from .._waiting import Backoff
 from .health import ALL_LOGS
 from .parking_applier import ParkingApplier
@@ -25,7 +25,8 @@ class AsyncReadModel(AsyncProjection):
     @property
     def parked(self) -> Sequence[ParkedSource]:
         """The sources whose rows are incomplete. Each is retried at the start, and then at least every five minutes."""
-        return self._applier.parked.all()
+        logs = self.lag  # A dropped log's rows stay in the tables.
+        return [one for one in self._applier.parked.all() if one.log in logs or not self._is_running()]
 
     async def wait_for(
         self, position: Appended | int | None, *, log: str | None = None, timeout: float | None = None
@@ -35,6 +36,8 @@ class AsyncReadModel(AsyncProjection):
         For a result without events, it waits for the head. It raises `FailedPreconditionError` if a source of the
         result is parked. Otherwise as `AsyncProjection.wait_for`.
         """
+        if log is None and self._prefix is not None:
+            raise invalid("log", "is required, because this read model has many logs")
         name = self._log.name if log is None else log
         deadline = monotonic() + self._cluster.timeout(timeout)
         result = position if isinstance(position, Appended) else None
@@ -72,7 +75,7 @@ class AsyncReadModel(AsyncProjection):
                     return
             if monotonic() >= deadline:
                 message = f"generation {applier.generation.number} of {self._description} has not started"
-                raise DeadlineExceededError(f"{message}: call run() in one process") from cause
+                raise DeadlineExceededError(f"{message}: no process runs it, or its run has failed") from cause
             await asyncio.sleep(polls.next())
 
     async def _run(self) -> None:

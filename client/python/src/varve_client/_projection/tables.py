@@ -1,12 +1,13 @@
 """The statements for a read model's registration and parked sources. Each returns rows, as some libraries require."""
 
+import contextlib
 import re
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple, TypeAlias
 
-from .checkpoints import CHECKPOINT_DDL
+from .checkpoints import CHECKPOINT_DDL, IS_PROBE
 from .transactions import Transactions
 
 #: The statements that create the tables of all read models' progress. A read model runs them if the tables are missing.
@@ -51,7 +52,7 @@ class ParkedSource:
 class Registration(NamedTuple):
     #: 0 stands for none.
     generation: int
-    #: Words: `@` and each source prefix, `+` and each handled type, `-` and each skipped type.
+    #: Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type.
     selection: list[str]
 
 
@@ -79,10 +80,11 @@ class Tables:
             except Exception as error:
                 raise (errors[0] if errors else error) from None
 
-        try:
-            return await transactions.run(read)
-        except Exception:
-            return await transactions.run(create)
+        # Twice, because PostgreSQL fails a creation that overlaps another.
+        for attempt in (read, create):
+            with contextlib.suppress(Exception):
+                return await transactions.run(attempt)
+        return await transactions.run(create)
 
     async def registration(self, sql: Sql) -> Registration:
         return _to_registration(await sql(f"SELECT generation, selection FROM varve_read_model {self._own}"))
@@ -105,7 +107,7 @@ class Tables:
     async def reset(self, sql: Sql) -> bool:
         """Deletes the parked sources and checkpoints, and returns whether there was a checkpoint."""
         await sql(f"DELETE FROM varve_parked_source {self._own} RETURNING 1")
-        return bool(await sql(f"DELETE FROM varve_log_checkpoint {self._own} RETURNING 1"))
+        return bool(await sql(f"DELETE FROM varve_log_checkpoint {self._own} AND NOT ({IS_PROBE}) RETURNING 1"))
 
     async def parked(self, sql: Sql, only: str | None = None) -> list[ParkedSource]:
         where = f"{self._own} AND log = '{_escape(only)}'" if only else self._own
