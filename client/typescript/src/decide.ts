@@ -42,7 +42,11 @@ export interface CommandDecision extends Decision {
 }
 
 /** A {@link Decider} that can load aggregates. It rejects by throwing a `Rejection`. */
-export type Command = (decision: CommandDecision) => ReturnType<Decider>;
+export interface Command {
+  (decision: CommandDecision): ReturnType<Decider>;
+  /** As of any function. With a property, a method that takes only a `Decider` can still override `decide`. */
+  readonly name: string;
+}
 
 /** Here `timeoutMs` holds for each read and append. */
 export interface DecideOptions extends CallOptions {
@@ -237,6 +241,11 @@ async function decideOnce(
   }
   if (attempt.unfinished > 0)
     throw invalid('decider', `returned while ${attempt.unfinished} of its reads were under way; await them`);
+  if (typeof decided !== 'object')
+    throw invalid(
+      'append.events[0]',
+      `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
+    );
   const events = [decided].flat();
   checkLoadable(attempt.loads, events);
   return events.length === 0 ? checkReads() : log.append(events, { ...call, appendId: options.appendId });

@@ -192,7 +192,7 @@ export const SHAPES = {
     signal: 'pass it to run()',
     [STARTS]: 'a projection continues from its checkpoint',
   }),
-  readModel: shape(`${TYPED} transaction query log logPrefix generation onReset idempotent`, {
+  readModel: shape(`${TYPED} transaction query log logPrefix generation onReset park idempotent`, {
     ...IN_SOURCES,
     'pool database': 'use transaction: pgTransaction(pool)',
     version: 'use generation',

@@ -123,3 +123,9 @@ export async function compilerRejects(client: VarveClient): Promise<unknown[]> {
     client.groups.handle('g', { sources: 'all', events, on: { Deposited: ({ data }) => data.code as string } }),
   ];
 }
+
+test('a transform does not make the schema store unknown properties', () => {
+  const Joined = eventType('Joined', z.object({ roles: z.string().transform((text) => text.split(',')) }));
+  const request = { roles: 'a,b', password: 'secret' };
+  assert.equal(Joined('s', request).data, '{"roles":"a,b"}');
+});

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { runInNewContext } from 'node:vm';
 import { buildSync } from 'esbuild';
 import * as varve from '../src/index.js';
 import { Account, Withdrawn } from './bank.js';
@@ -32,10 +33,13 @@ test('a decider that reads or appends through the client is warned of, and other
   await later;
   assert.equal(node.warnings.length, 0);
 
-  for (const _ of [1, 2])
-    await client.decide(
-      async () => [await all(client.read({ source: 's' })), await client.append(EVENT), _].slice(3) as [],
-    );
+  async function throughClient() {
+    await all(client.read({ source: 's' }));
+    await client.append(EVENT);
+    return [];
+  }
+  await client.decide(throughClient);
+  await client.decide(throughClient);
   await client.decide(async () => (await client.log('other').load(Account, 's'), []));
   assert.deepEqual(
     node.warnings.map(({ message }) => message.split(',')[0]),
@@ -96,8 +100,37 @@ test("a load by a tag is refused if it would miss some of the aggregate's events
     /generation 2/,
   );
 
+  await assert.rejects(client.load(count(Tagged), { filter: { anyOf: [{ types: ['Typo'] }] } }), {
+    field: 'filter.types',
+  });
   await client.load(count(Tagged), { filter: { anyOf: [{ types: ['T'] }] } });
   assert.deepEqual(node.reads[0]?.filter?.anyOf[0]?.types, ['T', 'Old']);
+});
+
+test('a state shares nothing with a constant, and may come from another realm', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const [Added, Cleared] = [varve.eventType('Added'), varve.eventType('Cleared')];
+  const empty = runInNewContext('({ items: [] })') as { items: string[] };
+  const Cart = varve.aggregate({
+    events: [Added, Cleared],
+    initial: () => empty,
+    evolve: (cart, { type, source }) => (type === 'Cleared' ? empty : (cart.items.push(source), cart)),
+  });
+  await client.decide(async ({ load }) => (await load(Cart, 'ada'), [Cleared('ada'), Added('ada')]));
+  assert.equal((await client.load(Cart, 'bob')).items.length, 0);
+  assert.deepEqual(node.warnings, []);
+});
+
+test('a decider must return events, and a released override of decide still compiles', async (t) => {
+  const [, client] = await MockNode.start(t);
+  const double: Pick<varve.Log, 'decide'> = { decide: (decider: varve.Decider) => client.decide(decider) };
+  await assert.rejects(double.decide((() => undefined) as never), /must return events, or \[\] for none/);
+});
+
+test('a warning is emitted although Node.js rejects its class, as under Jest', (t) => {
+  const { mock } = t.mock.method(process, 'emitWarning', (warning: unknown) => assert.equal(typeof warning, 'string'));
+  new varve.VarveClient({ targets: '127.0.0.1:1', log: '' }).close();
+  assert.match(String(mock.calls[1]?.arguments[0]), /is empty/);
 });
 
 test('a result can be written as JSON, and an event without a payload has null', async (t) => {

@@ -144,6 +144,37 @@ test('two instances apply each event once, although handlers and commits fail at
   );
 });
 
+for (const [fault, options, begin, end] of [
+  ['a missing table', {}, 'ALTER TABLE entry RENAME TO late', 'ALTER TABLE late RENAME TO entry'],
+  [
+    'any error without parking',
+    { park: false },
+    'ALTER TABLE entry ADD CONSTRAINT c CHECK (amount > 1)',
+    'ALTER TABLE entry DROP CONSTRAINT c',
+  ],
+] as const)
+  test(`${fault} holds up the log, so that sources stay in order`, async (t) => {
+    const { client, pool, start, deposit } = await shop(t);
+    await pool.query(begin);
+    await deposit('ada', 1);
+    const last = await deposit('bob', 2);
+    const model = start(options);
+    await until(() => model.failures.has(client.name));
+    assert.deepEqual(model.parked, []);
+    await pool.query(end);
+    await model.waitFor(last);
+    assert.deepEqual((await pool.query('SELECT amount FROM entry ORDER BY id')).rows, [{ amount: 1 }, { amount: 2 }]);
+  });
+
+test('a dropped log has no parked sources', async (t) => {
+  const { client, start, deposit } = await shop(t);
+  await deposit('ada', 13);
+  const model = start({ logPrefix: client.name });
+  await until(() => model.parked.length === 1);
+  await client.logs.drop(client.name);
+  await until(() => model.parked.length === 0);
+});
+
 test('an unknown type waits for a newer instance, unless a device has sent it', async (t) => {
   const { client, start, deposit, table, insert } = await shop(t);
   await client.append({ source: 'account/eve', type: 'Invented', tags: ['_varve/user:eve'] });
@@ -182,6 +213,8 @@ test('another selection is refused, until a higher generation rebuilds the table
   await assert.rejects(define({ on }).waitFor(last), /has run without a handler for 'Withdrawn'/);
   await assert.rejects(define({ on: { Withdrawn: on.Withdrawn } }).run(), /handler for 'Withdrawn'/);
   await assert.rejects(define({ sources: 'all' }).run(), /has run with the sources account., and now has all/);
+  await assert.rejects(define({ log: 'default' }).run(), /has run on the log t.*, and now on default/);
+  await assert.rejects(define({ logPrefix: 't' }).waitFor(last), /log: is required/);
   await assert.rejects(define({ on, generation: 2 }).run(), /empty them in onReset/);
   await assert.rejects(define({ on, generation: 2 }).waitFor(last, { timeoutMs: 100 }), /has not started/);
   assert.equal(await table(), 'ada=9');
@@ -193,10 +226,10 @@ test('another selection is refused, until a higher generation rebuilds the table
 
   await assert.rejects(
     define({ on: { Deposited: on.Deposited }, events: [Deposited], onReset, generation: 3 }).run(),
-    /was not emptied.*'Withdrawn'/,
+    /keeps its tables.*'Withdrawn'/,
   );
   await client.rules.trim('account/ada', 1n);
-  await assert.rejects(define({ on, onReset, generation: 3 }).run(), /was not emptied/);
+  await assert.rejects(define({ on, onReset, generation: 3 }).run(), /keeps its tables/);
   assert.equal(await table(), 'ada=9+-9+1');
 });
 
@@ -205,10 +238,10 @@ test('a name belongs to one read model, and a misspelled prefix is reported', as
   await pool.query(CHECKPOINT_DDL);
   await pool.query("INSERT INTO varve_log_checkpoint VALUES ('entries', 'x', gen_random_uuid(), 1)");
   await assert.rejects(define().run(), /has the name of a projection/);
-  await pool.query('DELETE FROM varve_log_checkpoint');
+  // Another instance is testing its transactions.
+  await pool.query("UPDATE varve_log_checkpoint SET log = '_x', log_position = -1");
 
-  await deposit('ada', 1);
-  run(define({ sources: ['accounts/'] }, client));
+  await run(define({ sources: ['accounts/'] }, client)).waitFor(await deposit('ada', 1));
   await assert.rejects(define({}, client).run(), /has the name of another/);
   await warned(/sources of the read model entries .accounts.. have no events .* account.ada has a Deposited/);
 });
@@ -253,7 +286,7 @@ test('a raw projection warns of a changed filter, a shared name, a missing await
   start('q', ['Deposited'], (_event, sql) => void sql.query('SELECT 1'));
   await warned(/projection q has returned before its statement/);
   start('r', ['Deposited'], () => pool.query('SELECT 1'));
-  await warned(/projection r never uses its connection/);
+  await warned(/projection r leaves its connection unused/);
 });
 
 test('a read model parks and retries on SQLite', async (t) => {
@@ -307,6 +340,21 @@ test('a typed consumer reacts once, acknowledges rejections, and defers only the
   await assert.rejects(handle([], ['account/', 'card/']), /widen it first/);
 });
 
+test('a typed consumer refuses returned events, and other handlers in its group', async (t) => {
+  const { client, deposit, run, warned } = await shop(t);
+  await deposit('ada', 1);
+  await client.groups.create('g', { attempts: 1 });
+  const options = { sources: ['account/'], events };
+  const on = { Deposited: () => Deposited('account/bob', { amount: 1 }) };
+  run({ run: ({ signal }: { signal: AbortSignal }) => client.groups.handle('g', { ...options, on, signal }) });
+  await warned(/has a wider filter/);
+  await warned(/not be returned/);
+  await assert.rejects(
+    client.groups.handle('g', { ...options, on: { Withdrawn: String } }),
+    /is running with other handlers/,
+  );
+});
+
 test('a consumer reports parked sources when it starts', async (t) => {
   const { client, deposit, warnings } = await shop(t);
   await deposit('ada', 1);
@@ -340,6 +388,7 @@ test('a specification passes only for the actual outcome', async () => {
   for (const expected of [undefined, 'not enough money', NotEnoughMoney, new NotEnoughMoney(30)])
     await refused.thenRejected(expected);
   await raced.thenConflict();
+  assert.equal((await allowed.events())[0]?.type, 'Withdrawn');
   await given()
     .meanwhile(redeem('b', 'y'))
     .when(redeem('a', 'x'))

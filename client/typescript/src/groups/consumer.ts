@@ -179,7 +179,10 @@ export class Consumer {
     try {
       for (const setting of group ? unappliedSettings(this.options, group) : [])
         this.client.cluster.warn(
-          invalid(setting, `is ignored by consume, and the group ${this.group.name} has another value`),
+          invalid(
+            setting,
+            `is ignored by a consumer of an existing group, and the group ${this.group.name} has another value`,
+          ),
         );
       for (const delivery of deliveries) {
         // Reactions to the events of a replaced log would all fail, and park every source.

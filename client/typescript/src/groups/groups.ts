@@ -95,9 +95,9 @@ export class Groups {
     consumer.checkFilter(existing);
     const over = new AbortController();
     if (name.log) void consumer.handlers.checkSources(this.client.log(name.log), `the group ${name.name}`, over.signal);
-    await new Consumer(this.client, this.route(name), name, consumer.handle, consumer.consumeOptions())
-      .run()
-      .finally(() => over.abort());
+    const run = () =>
+      new Consumer(this.client, this.route(name), name, consumer.handle, consumer.consumeOptions()).run();
+    await consumer.runAlone(name, run).finally(() => over.abort());
   }
 
   /**

@@ -1,11 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import { invalid } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
 import { OwnType, SYSTEM_SOURCE } from '../events.js';
 import type { Filter } from '../filters.js';
-import type { ReadableEventType } from '../model/event-type.js';
+import { isDeclaredEvent, type ReadableEventType } from '../model/event-type.js';
 import { TypedHandlers } from '../model/typed-handlers.js';
 import type { CommandContext, ConsumeOptions, Group, HandleOptions, Handler } from './types.js';
+
+/** By client, the group and the handled types of each typed consumer that is running. */
+const runningIn = new WeakMap<ClientContext, Set<{ group: object; types: string[] }>>();
 
 /** Runs typed handlers on a group's raw events. */
 export class TypedConsumer<E extends ReadableEventType> {
@@ -19,10 +23,24 @@ export class TypedConsumer<E extends ReadableEventType> {
     this.handlers = new TypedHandlers(options);
   }
 
-  readonly handle: Handler = (event, context) => {
-    if (event.type === OwnType.ERASED || SYSTEM_SOURCE.test(event.source)) return undefined;
-    return this.handlers.callFor(event)?.(context as CommandContext);
+  readonly handle: Handler = async (event, context) => {
+    if (event.type === OwnType.ERASED || SYSTEM_SOURCE.test(event.source)) return;
+    const [result] = [await this.handlers.callFor(event)?.(context as CommandContext)].flat();
+    if (typeof result === 'function' || isDeclaredEvent(result))
+      throw new TypeError("a handler's events or command must go to its context's append or decide, not be returned");
   };
+
+  /** Refuses other handlers in the group, because each consumer would acknowledge the other's events. */
+  async runAlone(group: object, run: () => Promise<void>): Promise<void> {
+    const others = runningIn.get(this.client) ?? new Set();
+    const own = { group, types: this.handlers.names(true).sort() };
+    if ([...others].some((other) => isDeepStrictEqual(other.group, group) && !isDeepStrictEqual(other, own))) {
+      const problem = 'is running with other handlers, and each would get only some events: give each its own group';
+      throw new VarveError('FAILED_PRECONDITION', `the group ${this.group} ${problem}`);
+    }
+    runningIn.set(this.client, others.add(own));
+    await run().finally(() => others.delete(own));
+  }
 
   /** The options of the raw consumer, whose contexts take commands too. */
   consumeOptions(): ConsumeOptions {
@@ -36,11 +54,15 @@ export class TypedConsumer<E extends ReadableEventType> {
 
   /** Refuses an existing group that would not deliver all events of the handlers. */
   checkFilter({ filter }: Group): void {
-    if (!filter || this.isCoveredBy(filter)) return;
-    throw invalid(
-      'sources',
-      `the group ${this.group} exists with the filter ${JSON.stringify(filter)}, which omits events that this consumer handles: widen it first, with 'varve group update --filter'`,
-    );
+    if (filter && !this.isCoveredBy(filter))
+      throw invalid(
+        'sources',
+        `the group ${this.group} exists with the filter ${JSON.stringify(filter)}, which omits events that this consumer handles: widen it first, with 'varve group update --filter'`,
+      );
+    const { sources } = this.handlers;
+    if (sources.length === 0 || isDeepStrictEqual(filter?.sourcePrefixes?.toSorted(), sources)) return;
+    const message = `the group ${this.group} has a wider filter, so its handlers get other sources too`;
+    this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message, { field: 'sources' }));
   }
 
   private isCoveredBy({ sourcePrefixes, exceptTypes = [], anyOf }: Filter): boolean {

@@ -5,6 +5,7 @@ import { checkShape, SHAPES } from '../shapes.js';
 import type { ReadableEventType } from './event-type.js';
 import { type EventSelection, KnownEvents } from './known-events.js';
 import { NotPlainError, plainCopy } from './plain-copy.js';
+import type { Uninferred } from './schema.js';
 
 /** An event as a fold gets it, in the newest generation of its type. Testing `type` narrows `data`. */
 export type EventOf<E> =
@@ -27,16 +28,16 @@ export interface AggregateOptions<S, E extends ReadableEventType> extends EventS
   /** Returns the state before the first event. */
   initial: () => S;
   /** Returns the state after an event. It may change and return `state`, but must depend only on its arguments. */
-  evolve: (state: NoInfer<S>, event: EventOf<E>) => NoInfer<S>;
+  evolve: (state: Uninferred<S>, event: EventOf<E>) => Uninferred<S>;
   /** Returns the state after the stub of an erased event. Default: the load fails with `EVENTS_GONE`. */
-  onErased?: (state: NoInfer<S>, stub: RecordedEvent) => NoInfer<S>;
+  onErased?: (state: Uninferred<S>, stub: RecordedEvent) => Uninferred<S>;
   /** Returns the state after a gap marker for expired events. Default: the load fails with `EVENTS_GONE`. */
-  onMissing?: (state: NoInfer<S>, marker: RecordedEvent) => NoInfer<S>;
+  onMissing?: (state: Uninferred<S>, marker: RecordedEvent) => Uninferred<S>;
   /**
    * Copies a state, so that nobody can change the cached one; for an immutable state, return the argument. Default: a
    * deep copy of plain objects, arrays, maps, sets and dates. A state with anything else is then not cached.
    */
-  copy?: (state: NoInfer<S>) => NoInfer<S>;
+  copy?: (state: Uninferred<S>) => Uninferred<S>;
   /** How many states each client caches, in all logs together; 0 to 10,000,000. Default: 1,000. */
   cacheSize?: number;
 }
@@ -54,6 +55,8 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   readonly known: KnownEvents;
   /** @internal */
   readonly cacheSize: number;
+  /** The last result of `initial`, which may be a constant that `evolve` returns too. */
+  private original?: S;
 
   /** @internal */
   constructor(private readonly options: AggregateOptions<S, E>) {
@@ -69,7 +72,10 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   initial(): S {
     const state = checked('initial', this.options.initial());
     const own = this.tryCopy(state);
-    if ('state' in own) return own.state;
+    if ('state' in own) {
+      this.original = state;
+      return own.state;
+    }
     if (state === this.options.initial())
       throw invalid('initial', `returns the same state each time, with ${own.obstacle}: create a new one, or set copy`);
     return state;
@@ -101,7 +107,8 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
     const type = this.known.typeOf(event);
     if (!type) return state;
     const decoded = { type: type.type, source: event.source, data: type.decode(event) } as EventOf<E>;
-    return checked('evolve', this.options.evolve(state, decoded), type.type);
+    const next = checked('evolve', this.options.evolve(state, decoded), type.type);
+    return typeof next === 'object' && next === this.original ? this.initial() : next;
   }
 }
 

@@ -7,7 +7,7 @@ import { parseWithoutRounding } from '../json-numbers.js';
 import { toJson } from '../json.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import { encodePayload } from './payload.js';
-import { type Schema, typeOnly, validate } from './schema.js';
+import { type Schema, typeOnly, type Uninferred, validate } from './schema.js';
 
 /** What follows a tag's name and colon. A number must be a safe integer. */
 export type TagValue = string | number | bigint;
@@ -69,7 +69,7 @@ export interface EventType<Name extends string, Input, Data, Tags> extends Reada
    */
   next<NextInput, NextData, NextTags extends TagDeclarations<NextData> = NoTags>(
     schema: Schema<NextInput, NextData>,
-    upcast: (old: Data) => NoInfer<NextInput>,
+    upcast: (old: Data) => Uninferred<NextInput>,
     options?: EventTypeOptions<NextData, NextTags>,
   ): EventType<Name, NextInput, NextData, NextTags>;
 }
@@ -95,6 +95,17 @@ export function eventType<
 ): EventType<Name, Input, Data, Tags> {
   checkShape('options', options, SHAPES.eventType);
   return declare(name, integer('generation', options.generation ?? 1, 1, MAX_GENERATION), schema, options);
+}
+
+const created = new WeakSet();
+
+/**
+ * Tells the result of an event type's call from a database row with the same properties.
+ *
+ * @internal
+ */
+export function isDeclaredEvent(value: unknown): boolean {
+  return created.has(value as object);
 }
 
 function declare<Name extends string, Input, Data, Tags extends TagDeclarations<Data>>(
@@ -127,7 +138,9 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
       [values(data) ?? []].flat().map((value) => toTag(name, value)),
     );
     const all = [...new Set([...own, ...list('tags', extras.tags ?? [], text)])];
-    return { ...extras, source, type, tags: all, data: json, metadata: toMetadata(generation, extras.metadata) };
+    const event = { ...extras, source, type, tags: all, data: json, metadata: toMetadata(generation, extras.metadata) };
+    created.add(event);
+    return event;
   }
 
   function decode(event: RecordedEvent): Data {

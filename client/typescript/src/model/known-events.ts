@@ -47,6 +47,9 @@ export class KnownEvents {
   /** Adds the former names of a filter's types, and refuses a filter that would miss some of the events. */
   complete({ anyOf, ...rest }: Filter): Filter {
     const items = anyOf?.map((item) => {
+      const unknown = item.types?.find((name) => !this.byName.has(name) && !this.ignored.has(name));
+      if (unknown !== undefined)
+        throw invalid('filter.types', `has '${unknown}', which is not the name of one of the aggregate's events`);
       const types = item.types?.flatMap((name) => this.byName.get(name)?.names ?? name);
       return types ? { ...item, types: [...new Set(types)] } : item;
     });

@@ -13,7 +13,7 @@ export function encodePayload<Data>(schema: Schema<unknown, Data>, input: unknow
   const data = validate(schema, input);
   let problem;
   // The output has the schema's defaults and lacks unknown properties, but a transform needs its input again.
-  for (const candidate of [data, input]) {
+  for (const candidate of [data, restricted(input, data), input]) {
     try {
       const json = toJson('data', candidate).toString();
       const changed = difference(data, validate(schema, parseWithoutRounding(json)), 'data');
@@ -24,8 +24,16 @@ export function encodePayload<Data>(schema: Schema<unknown, Data>, input: unknow
     }
   }
   throw new TypeError(
-    `it would not be read back from JSON (${problem ?? ''}); a Date or bigint needs a schema that converts it, such as z.coerce.date()`,
+    `it would not be read back from JSON (${problem ?? ''}); a value that JSON lacks, such as a Date, needs a schema that converts it, such as z.coerce.date()`,
   );
+}
+
+/** The input without the properties that the output lacks. */
+function restricted(input: unknown, output: unknown): unknown {
+  if (!isContainer(input) || !isContainer(output)) return input;
+  if (Array.isArray(input)) return input.map((element, index) => restricted(element, output[index]));
+  const kept = Object.keys(input).filter((key) => key in output);
+  return Object.fromEntries(kept.map((key) => [key, restricted(input[key], output[key])]));
 }
 
 /** The path of the first value that differs. An undefined property equals a missing one. */

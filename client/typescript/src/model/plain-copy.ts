@@ -12,7 +12,7 @@ export function plainCopy<T>(value: T, copies?: Map<object, unknown>): T {
 
 function copyObject(value: object, copies: Map<object, unknown>): unknown {
   const known = <C>(copy: C): C => (copies.set(value, copy), copy);
-  const prototype = Reflect.getPrototypeOf(value);
+  const prototype = inThisRealm(Reflect.getPrototypeOf(value));
   switch (prototype) {
     case Object.prototype:
     case null:
@@ -42,6 +42,13 @@ function copyObject(value: object, copies: Map<object, unknown>): unknown {
         `an object of the class ${(value.constructor as { name?: string } | undefined)?.name ?? ''}`,
       );
   }
+}
+
+/** Under Jest, `structuredClone` returns objects whose built-in classes are not those of the program. */
+function inThisRealm(prototype: object | null): unknown {
+  if (prototype === Object.prototype || !prototype || prototype instanceof Object) return prototype;
+  const source = String(Reflect.get(prototype, 'constructor'));
+  return [Object, Array, Map, Set, Date].find((type) => String(type) === source)?.prototype ?? prototype;
 }
 
 function copyProperties(value: object, copy: object, copies: Map<object, unknown>): object {

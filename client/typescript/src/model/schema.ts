@@ -9,6 +9,9 @@ export interface Schema<Input = unknown, Output = Input> {
   };
 }
 
+/** The same as `NoInfer`, which compilers before TypeScript 5.4 lack. */
+export type Uninferred<T> = [T][T extends unknown ? 0 : never];
+
 type Validated<Output> =
   { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
 

@@ -151,5 +151,8 @@ function fold<S>(aggregate: Aggregate<S>, selected: Selected, state: S, event: R
     event.type === OwnType.ERASED
       ? `the event at position ${event.position} is erased; set the aggregate's onErased`
       : `events up to position ${event.position} have expired; set the aggregate's onMissing`;
-  throw new VarveError('EVENTS_GONE', `cannot load ${selected.source ?? 'a filter'}: ${why}`);
+  const advice = selected.filter
+    ? ". An expired event with any value of a tag counts: name the filter's types to narrow it"
+    : '';
+  throw new VarveError('EVENTS_GONE', `cannot load ${selected.source ?? 'a filter'}: ${why}${advice}`);
 }

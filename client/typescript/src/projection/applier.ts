@@ -111,7 +111,9 @@ export abstract class Applier<T> {
     if (event.type === OwnType.ERASURE_NOTICE || event.type === OwnType.MISSING || this.options.idempotent) return;
     this.unused = isUsed ? Infinity : this.unused + 1;
     if (this.unused === MAX_UNUSED)
-      this.warnOnce('never uses its connection, so its writes can be repeated: use it, or set idempotent');
+      this.warnOnce(
+        `leaves its connection unused for ${MAX_UNUSED} events; any writes elsewhere can be repeated: use the connection, or set idempotent`,
+      );
   }
 
   /** Returns whether the call may have used its connection. */

@@ -13,6 +13,8 @@ export const CHECKPOINT_DDL = `CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
 )`;
 /** The projection of the rows whose `log` is a projection's name, and whose identity is the digest of its filter. */
 export const FILTER_ROWS = '$filter';
+/** Matches the row with which a starting instance tests its transactions. */
+export const IS_PROBE = "log_position = -1 AND SUBSTR(log, 1, 1) = '_'";
 const SELECT = 'SELECT log, log_identity, log_position FROM varve_log_checkpoint';
 
 /** @internal */

@@ -24,6 +24,8 @@ export class Generation {
     private readonly description: string,
     number: number,
     private readonly handlers: Pick<TypedHandlers<[]>, 'sources' | 'names' | 'known'>,
+    /** A log's name, or a prefix and an asterisk. */
+    private readonly logs: string,
   ) {
     this.number = integer('generation', number, 1, MAX_GENERATION);
   }
@@ -43,7 +45,10 @@ export class Generation {
           `would apply all events again to the tables of generation ${stored.generation}: empty them in onReset`,
         );
       await onReset?.(transaction);
-      stored = { generation: this.number, selection: this.handlers.sources.map((prefix) => `@${prefix}`) };
+      stored = {
+        generation: this.number,
+        selection: [`=${this.logs}`, ...this.handlers.sources.map((prefix) => `@${prefix}`)],
+      };
     }
     await tables.register(transaction, this.merged(stored));
   }
@@ -55,7 +60,12 @@ export class Generation {
       throw this.refusal(`has generation ${this.number}, but its tables have ${generation}: ${remedy}`);
     }
     const { sources, known } = this.handlers;
-    const stored = selection.filter((word) => word.startsWith('@')).map((word) => word.slice(1));
+    const marked = (mark: string) => selection.filter((word) => word.startsWith(mark)).map((word) => word.slice(1));
+    const [[logs], stored] = [marked('='), marked('@')];
+    if (logs !== this.logs)
+      throw this.refusal(
+        `has run on the log ${logs}, and now on ${this.logs}: give each log's read model a name of its own, or use one logPrefix. To move it, raise its generation`,
+      );
     if (stored.length !== sources.length || !stored.every((prefix) => sources.includes(prefix)))
       throw this.changed(
         `has run with the sources ${stored.join(', ') || 'all'}, and now has ${sources.join(', ') || 'all'}`,
@@ -97,7 +107,7 @@ export async function checkReplay<T>(
   const { logPrefix: prefix } = applier.options;
   const logs = prefix === undefined ? [{ name: applier.logName, movedTo: '' }] : client.logs.list({ prefix, signal });
   const refusal = (code: ErrorCode, why: string, cause: unknown) =>
-    new VarveError(code, `${applier.description} was not emptied, because ${why}`, { cause });
+    new VarveError(code, `${applier.description} cannot be built, and keeps its tables: ${why}`, { cause });
   for await (const { name, movedTo } of logs) {
     if (movedTo) continue;
     try {

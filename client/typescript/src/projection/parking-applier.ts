@@ -1,12 +1,13 @@
 import { deferralIn, withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
-import { VarveError } from '../errors.js';
+import { hasCode, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent } from '../events.js';
 import { TypedHandlers } from '../model/typed-handlers.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import { sleep, throwIfAborted } from '../waiting.js';
 import { Applier, type Batch, MAX_BATCH, type ProjectedLog, type Watched } from './applier.js';
 import type { Checkpoint } from './checkpoints.js';
+import { isDatabaseFault } from './database-errors.js';
 import { checkReplay, Generation } from './generation.js';
 import { ParkedSources } from './parked-sources.js';
 import { ReadModelTables } from './read-model-tables.js';
@@ -15,7 +16,7 @@ import type { ParkedReadModelSource as Parked, ReadModelOptions } from './types.
 
 /** The pauses between an event's attempts before it is parked. They outlast a deadlock, and hold up its log. */
 const RETRY_DELAYS_MS = [20, 100];
-/** Per log. So many failures have a common cause, such as a missing table. */
+/** Per log. So many failures have a common cause. */
 const MAX_PARKED = 1_000;
 const MAX_ERROR_LENGTH = 400;
 
@@ -51,7 +52,8 @@ export class ParkingApplier<T> extends Applier<T> {
     readonly handlers: TypedHandlers<[T, string]>,
   ) {
     super(client, name, options, handlers.filter);
-    this.generation = new Generation(this.description, options.generation ?? 1, handlers);
+    const logs = options.logPrefix === undefined ? this.logName : `${options.logPrefix}*`;
+    this.generation = new Generation(this.description, options.generation ?? 1, handlers, logs);
   }
 
   static of<T>(client: ClientContext, name: string, options: ReadModelOptions<T, never>) {
@@ -93,8 +95,10 @@ export class ParkingApplier<T> extends Applier<T> {
         const event = batch.events[0] as RecordedEvent;
         if (event.type === OwnType.MISSING || deferralIn(failure.cause)) throw failure.cause;
         const delayMs = RETRY_DELAYS_MS[attempt];
-        if (delayMs === undefined) return this.park(batch, event, failure.cause);
-        await sleep(delayMs, this.client.cluster.signals());
+        if (delayMs !== undefined) await sleep(delayMs, this.client.cluster.signals());
+        // Parking reorders sources, which a fault of the whole database must not do.
+        else if (this.options.park === false || isDatabaseFault(failure.cause)) throw failure.cause;
+        else return this.park(batch, event, failure.cause);
       }
     }
   }
@@ -242,5 +246,8 @@ export class ParkingApplier<T> extends Applier<T> {
 }
 
 function describe(error: unknown): string {
-  return withCauses(error).slice(0, MAX_ERROR_LENGTH).toWellFormed();
+  const remedy = hasCode(error, 'EVENTS_GONE')
+    ? 'its events have expired; to continue without them, set onMissing: '
+    : '';
+  return `${remedy}${withCauses(error)}`.slice(0, MAX_ERROR_LENGTH).toWellFormed();
 }

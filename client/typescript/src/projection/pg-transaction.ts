@@ -12,10 +12,11 @@ interface Pool<T> {
   connect(callback: never): unknown;
 }
 
+/** An intersection, because from a plain function type the compiler infers `T` only after it has typed the handlers. */
+type PgTransaction<T> = ((work: (connection: T) => Promise<void>) => Promise<void>) & { readonly name: string };
+
 /** Returns the `transaction` option of a read model or projection, for a pool of the `pg` package. */
-export function pgTransaction<T extends PooledConnection>(
-  pool: Pool<T>,
-): (work: (connection: T) => Promise<void>) => Promise<void> {
+export function pgTransaction<T extends PooledConnection>(pool: Pool<T>): PgTransaction<T> {
   return async (work) => {
     const connection = await pool.connect();
     // Without a listener, pg ends the process when the connection is lost. The next statement fails anyway.

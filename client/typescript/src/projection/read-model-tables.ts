@@ -1,4 +1,4 @@
-import { CHECKPOINT_DDL } from './checkpoints.js';
+import { CHECKPOINT_DDL, IS_PROBE } from './checkpoints.js';
 import type { Transaction, Transactions } from './transactions.js';
 import type { ParkedReadModelSource } from './types.js';
 
@@ -29,7 +29,7 @@ const SELECT_PARKED = 'SELECT log, source, first_version, first_position, error 
 /** A read model's row. Generation 0 stands for none. */
 export interface Registration {
   generation: number;
-  /** Words: `@` and each source prefix, `+` and each handled type, `-` and each skipped type. */
+  /** Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type. */
   selection: readonly string[];
 }
 
@@ -52,12 +52,15 @@ export class ReadModelTables {
   /** Looks first, because the application may lack the privilege to create tables. */
   async createIfMissing<T>(transactions: Transactions<T>): Promise<Registration> {
     const read = (sql: Sql) => this.parked(sql).then(() => this.registration(sql));
-    return transactions.run(read).catch(() =>
-      transactions.run(async (sql) => {
-        for (const statement of READ_MODEL_DDL) await sql.rows(statement);
-        return read(sql);
-      }),
-    );
+    const create = async (sql: Sql) => {
+      for (const statement of READ_MODEL_DDL) await sql.rows(statement);
+      return read(sql);
+    };
+    // Twice, because PostgreSQL fails a creation that overlaps another.
+    return transactions
+      .run(read)
+      .catch(() => transactions.run(create))
+      .catch(() => transactions.run(create));
   }
 
   async registration(sql: Sql): Promise<Registration> {
@@ -85,7 +88,9 @@ export class ReadModelTables {
   /** Deletes the parked sources and checkpoints, and returns whether there was a checkpoint. */
   async reset(sql: Sql): Promise<boolean> {
     await sql.rows(`DELETE FROM varve_parked_source ${this.own} RETURNING 1`);
-    return (await sql.rows(`DELETE FROM varve_log_checkpoint ${this.own} RETURNING 1`)).length > 0;
+    return (
+      (await sql.rows(`DELETE FROM varve_log_checkpoint ${this.own} AND NOT (${IS_PROBE}) RETURNING 1`)).length > 0
+    );
   }
 
   async parked(sql: Sql, only?: string): Promise<ParkedReadModelSource[]> {

@@ -44,7 +44,9 @@ export class ReadModel<T> {
 
   /** The sources whose rows are incomplete. Each is retried at the start, and then at least every five minutes. */
   get parked(): readonly ParkedReadModelSource[] {
-    return this.applier.parked.all();
+    const { lag, running } = this.runner;
+    // A dropped log's rows stay in the tables.
+    return this.applier.parked.all().filter(({ log }) => !running || lag.has(log));
   }
 
   /**
@@ -64,11 +66,14 @@ export class ReadModel<T> {
    * events, it waits for the log's head. A read model of a prefix needs the `log`. If this object is not running, it polls
    * the database.
    *
-   * @throws VarveError `DEADLINE_EXCEEDED` after the timeout, or `HANDLER_FAILED` if a source of the result is parked
+   * @throws VarveError `DEADLINE_EXCEEDED` after the timeout, or `HANDLER_FAILED` if a source of the result is parked. The
+   *   append has committed all the same
    */
   async waitFor(result: Appended | bigint | undefined, options: CallOptions & { log?: string } = {}): Promise<void> {
     checkShape('options', options, SHAPES.waitFor);
     if (result instanceof Promise) throw invalid('result', 'is a promise: await it');
+    if (options.log === undefined && this.applier.options.logPrefix !== undefined)
+      throw invalid('log', 'is required, because this read model has many logs');
     const { cluster } = this.client;
     const remaining = cluster.startTimeout(options);
     const deadline = clock.now() + cluster.timeout(options);
@@ -101,7 +106,7 @@ export class ReadModel<T> {
       if (stored.generation === generation.number) generation.merged(stored);
       if (stored.generation >= generation.number) return;
       if (clock.now() >= deadline) {
-        const message = `generation ${generation.number} of ${description} has not started: call run() in one process`;
+        const message = `generation ${generation.number} of ${description} has not started: no process runs it, or its run has failed`;
         throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
       }
       await sleep(POLL_MS, this.client.cluster.signals(options));

@@ -167,7 +167,8 @@ async function select(transaction: Transaction<unknown>, expression: string): Pr
 }
 
 async function queryLikePg(connection: unknown, sql: string): Promise<object[]> {
-  const { rows } = await (connection as { query(sql: string): Promise<{ rows?: object[] }> }).query(sql);
+  const own = connection as { query?(sql: string): Promise<unknown> };
+  const { rows } = (typeof own.query === 'function' ? await own.query(sql) : {}) as { rows?: object[] };
   if (!rows) throw invalid('query', 'is required, because connection.query(sql) does not return { rows }');
   return rows;
 }

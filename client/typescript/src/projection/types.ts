@@ -1,6 +1,7 @@
 import type { ErasureNotice, RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
 import type { ReadableEventType } from '../model/event-type.js';
+import type { Uninferred } from '../model/schema.js';
 import type { TypedHandlerOptions } from '../model/typed-handlers.js';
 
 /** What a projection reads and writes. `T` is the connection or transaction object of your database library. */
@@ -31,7 +32,7 @@ export interface ProjectionOptions<T> {
  */
 export interface ReadModelOptions<T, E extends ReadableEventType>
   extends
-    TypedHandlerOptions<E, [connection: NoInfer<T>, log: string]>,
+    TypedHandlerOptions<E, [connection: Uninferred<T>, log: string]>,
     Omit<ProjectionOptions<T>, 'handler' | 'filter'> {
   /**
    * Raise it to rebuild: `onReset` runs, and all events are applied again. Other `sources`, or another choice of the
@@ -40,6 +41,11 @@ export interface ReadModelOptions<T, E extends ReadableEventType>
   generation?: number;
   /** Empties the tables, for a new generation and at the first start under this name. */
   onReset?: (connection: T) => unknown;
+  /**
+   * Whether to park the source of an event that keeps failing, while others continue. Set it to false if a handler needs
+   * the rows of another source; the event then holds up its log. Default: true.
+   */
+  park?: boolean;
 }
 
 /** A source whose events a read model holds back, because one keeps failing. */

@@ -15,6 +15,8 @@ export interface Specification {
 
 /** Each assertion runs the command in a new log of a real node, and rejects if its outcome differs. Await it. */
 export interface Outcome {
+  /** Returns what the command appends, for assertions of your own, as on generated ids. */
+  events(): Promise<readonly NewEvent[]>;
   /** The command appends exactly these events, timers and shares, or without any, nothing. */
   thenEvents(...expected: readonly NewEvent[]): Promise<void>;
   /** The command throws a `Rejection`: any, one with this message or of this class, or one that equals this. */
@@ -82,11 +84,16 @@ function outcome(result: () => Promise<Result>): Outcome {
     throw actual.error;
   }
 
+  async function events(): Promise<readonly NewEvent[]> {
+    const actual = await result();
+    if ('error' in actual) throw actual.error;
+    return actual.events;
+  }
+
   return {
+    events,
     async thenEvents(...expected) {
-      const actual = await result();
-      if ('error' in actual) throw actual.error;
-      assert.deepEqual(actual.events.map(comparable), expected.map(comparable));
+      assert.deepEqual((await events()).map(comparable), expected.map(comparable));
     },
     async thenRejected(expected) {
       const rejection = await failure(Rejection, 'a rejection');

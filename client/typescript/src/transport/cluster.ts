@@ -62,7 +62,7 @@ export class Cluster {
     this.appendWindow = integer('appendWindow', options.appendWindow ?? 1024, 1, 65_536);
     this.appendQueue = integer('appendQueue', options.appendQueue ?? 16_384, 0, 1_048_576);
     this.timeoutMs = integer('timeoutMs', options.timeoutMs ?? 10_000, 1, DAY_MS);
-    this.warn = options.onWarning ?? process.emitWarning.bind(process);
+    this.warn = options.onWarning ?? emitWarning;
     this.causation = Boolean(options.causation);
     this.tracing = options.tracing ?? NO_TRACING;
     if (typeof this.tracing.append !== 'function')
@@ -211,5 +211,14 @@ export class Cluster {
   private connection(address: string): Connection {
     this.connections.closeIf((one) => one.calls === 0 && !this.nodes.all().includes(one.address));
     return this.connections.take(address);
+  }
+}
+
+function emitWarning(warning: VarveError): void {
+  try {
+    process.emitWarning(warning);
+  } catch {
+    // Under Jest, the program's Error is not the one that Node.js expects.
+    process.emitWarning(warning.message, { type: warning.name, code: warning.code });
   }
 }

@@ -1,0 +1,10 @@
+import { causes } from '../causes.js';
+
+/** SQL states: no connection, a rollback, no resources, a timeout or shutdown, a standby, or a missing migration. */
+const POSTGRES = /^(08\d{3}|(40|53|57|58)[\dP]\d\d|55P03|25006|42P01|42703|42501)$/;
+const SQLITE = /database (table )?is locked|disk is full|no such (table|column)|has no column named/;
+
+/** Whether an error or one of its causes comes from the database's condition, and not from an event's content. */
+export function isDatabaseFault(error: unknown): boolean {
+  return causes(error).some(({ code, message }) => POSTGRES.test(String(code)) || SQLITE.test(String(message)));
+}
