@@ -54,7 +54,7 @@ class ThreeBanksTest {
   @Test
   void typeScriptBankDoesWhatItsPageShows(EmbeddedVarve node) throws Exception {
     try (BankServer bank = new BankServer(express, node.target(), "typescript").awaitReady()) {
-      assertAnswersRequests(bank, node.client().log("typescript"));
+      assertAnswers(bank, node.client().log("typescript"), Manual.snippet("typescript-requests"));
       assertThat(bank.run("npm test")).containsPattern("pass 3\\n");
     }
   }
@@ -62,7 +62,7 @@ class ThreeBanksTest {
   @Test
   void pythonBankDoesWhatItsPageShows(EmbeddedVarve node) throws Exception {
     try (BankServer bank = new BankServer(fastApi, node.target(), "python").awaitReady()) {
-      assertAnswersRequests(bank, node.client().log("python"));
+      assertAnswers(bank, node.client().log("python"), Manual.snippet("python-requests"));
       assertThat(bank.run(".venv/bin/python -m pytest -q")).contains("3 passed");
 
       replace(fastApi.resolve("account.py"), "balance + event.amount", "balance + len(event.code)");
@@ -72,9 +72,10 @@ class ThreeBanksTest {
   }
 
   /** The log's name is the language. */
-  private static void assertAnswersRequests(BankServer bank, VarveClient log) throws Exception {
+  private static void assertAnswers(BankServer bank, VarveClient log, String requests)
+      throws Exception {
     Eventually.holds(() -> !log.groups().list().isEmpty());
-    List<String> lines = Manual.snippet(log.logName() + "-requests").lines().toList();
+    List<String> lines = requests.lines().toList();
     StringBuilder printed = new StringBuilder();
     for (String request : lines.subList(1, lines.size())) {
       printed.append(bank.run(lines.get(0) + "\n" + request));
