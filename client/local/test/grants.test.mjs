@@ -93,3 +93,21 @@ scenario('an event that is denied behind an intent is sent again once that has c
   await eventually('the event commits', () => project.state.get('k')?.position === 2);
   assert.deepEqual(answers, []);
 });
+
+scenario('a withdrawal that only a rejection has noticed deletes the data', async (gateway, open) => {
+  Object.assign(gateway, { granted: ['p/own/'] }).setShares('p/shared/');
+  gateway.append({ source: 'p/shared/1', type: 'T', key: 'k' });
+  const varve = await open('a', { keep: ['p/'], whenRejected: 'discard', timing: { ...FAST, backoffMaxMs: 2 ** 30 } });
+  const list = varve.list('p/');
+  await eventually('it is synced', () => varve.status.state === 'online' && list.state.has('p/shared/1'));
+
+  // The stream does not say so, and the share goes only after the denial has refreshed the grants.
+  gateway.fault = ({ path }) => path === '/v1/origin' && { delayMs: 200 };
+  const origins = () => gateway.requests.filter(({ path }) => path === '/v1/origin').length;
+  const before = origins();
+  const appended = ['p/denied/1', 'p/own/1'].map((source) => varve.append([{ source, type: 'T', key: 'k' }]));
+  await eventually('the denial is checked', () => origins() > before);
+  gateway.shares = [];
+  await Promise.all(appended);
+  await eventually('the data is gone', () => !list.state.has('p/shared/1'));
+});

@@ -167,7 +167,7 @@ class Grants {
     this.#isInvalid = false;
     const { awaitingGrants } = intents;
     const release = () => intents.change(awaitingGrants.map((id) => [id, { awaitsGrants: null }]));
-    const readable = await this.fetch().catch((error) => {
+    const readable = await this.#fetch().catch((error) => {
       if (error.status === 404) release();
       throw error;
     });
@@ -175,8 +175,15 @@ class Grants {
     await onRefreshed(readable, logIdentity);
   }
 
-  /** Asks the gateway, with the current login, and resolves with the readable prefixes. */
-  fetch() {
+  /** Asks the gateway, with the current login, and resolves with the readable prefixes. A withdrawal among them is applied. */
+  async fetch() {
+    const before = JSON.stringify(this.readable);
+    const readable = await this.#fetch();
+    if (JSON.stringify(this.readable) !== before) this.invalidate();
+    return readable;
+  }
+
+  #fetch() {
     const { gateway, connection, store, reporter, signal } = this.#deps;
     return this.#requests.run(async () => {
       await gateway.useCurrentLogin(signal);
