@@ -66,13 +66,13 @@ class Client {
   }
 
   async #startSync() {
-    const { tab, writes, outbox, grants } = this.parts;
+    const { tab, writes, outbox, grants, times } = this.parts;
     const { users } = this.options;
     writes.migrate();
     // Listen first, so that nothing is missed between the read and the first message.
     tab.connect();
     await outbox.reload();
-    await grants.readCache();
+    await Promise.all([grants.readCache(), times.load()]);
     if (this.#closing) return;
     this.#sleep.start();
     this.#join();
@@ -109,8 +109,9 @@ class Client {
 
   /** A page that holds a lock is not admitted to the back/forward cache. */
   #suspend() {
-    const { tab, writes, connection } = this.parts;
+    const { tab, writes, connection, times } = this.parts;
     writes.flush();
+    times.save();
     tab.isSuspended = true;
     this.#resigned = tab.resign();
     connection.abortRequests();
@@ -181,6 +182,7 @@ class Client {
     await appends.storing;
     await writes.flush();
     this.#stop.abort();
+    const timesSaved = this.parts.times.save();
     for (const view of views.all) views.close(view);
     for (const part of [keep, feeds, gateway]) part?.close();
     this.#sleep.stop();
@@ -190,6 +192,7 @@ class Client {
     await intents.close();
     tab.leave();
     await outbox.reloading;
+    await timesSaved;
     status.changed();
     await store.close();
     await onClose?.();

@@ -8,6 +8,7 @@
 
 export { VarveError } from './errors.js';
 export { dataJson } from './events/json.js';
+export { eventList } from './events/reducer.js';
 export { SseParser } from './sync/sse-parser.js';
 export { ClientKeys } from './login/identity.js';
 export { readablePrefixes } from './sync/grants.js';

@@ -14,7 +14,7 @@ import { inOwnTask } from './waiting.js';
  */
 function messageHandlers(parts, { users, heardLeader, closeWith }) {
   const { tab, reporter, connection, login, intents, outbox, appends, rejections, sent } = parts;
-  const { writes, replica, grants, subscriptions, keep, feeds, retirement, sync, status } = parts;
+  const { writes, replica, grants, subscriptions, keep, feeds, retirement, sync, status, times } = parts;
 
   /** @type {<M extends {logIdentity: string | null}>(handle: (message: M) => void) => (message: M) => unknown} */
   const inThisLog = (handle) => (message) => message.logIdentity === connection.logIdentity && handle(message);
@@ -22,6 +22,7 @@ function messageHandlers(parts, { users, heardLeader, closeWith }) {
   const rebase = () => {
     replica.rebase();
     keep.rebase();
+    times.clear();
     sync.stream?.forget();
     for (const subscription of subscriptions.all) subscription.rebase();
     feeds.update();
@@ -95,11 +96,12 @@ function messageHandlers(parts, { users, heardLeader, closeWith }) {
     pulled: inThisLog((chunk) => {
       for (const subscription of subscriptions.of(chunk.sources)) subscription.receive(chunk);
       keep.streamed(chunk);
+      if (chunk.caughtUp || tab.leader.idle) times.reached(chunk.to);
     }),
+    heartbeat: inThisLog(({ position }) => times.reached(position)),
     refused: ({ sources }) => subscriptions.catchUp(subscriptions.of(sources)),
     reconnected: () => subscriptions.all.forEach(({ expiry }) => expiry.checkNow()),
     stored: inThisLog((message) => replica.stored(message)),
-    reduced: inThisLog((message) => replica.reduced(message)),
     withdrawn({ scopes: ids, readable }) {
       const scopes = ids.map(Scope.of);
       writes.run(retirement.withdraw(readable));

@@ -5,6 +5,7 @@ import { Appends } from './outbox/appends.js';
 import { Outbox } from './outbox/outbox.js';
 import { Rejections } from './outbox/rejections.js';
 import { Replica } from './replica/replica.js';
+import { SyncTimes } from './replica/sync-times.js';
 import { WriteQueue } from './replica/write-queue.js';
 import { Status } from './status.js';
 import { Connection } from './sync/connection.js';
@@ -22,7 +23,7 @@ import { deleteWithdrawn } from './sync/withdrawals.js';
 import { Reporter } from './tabs/reporter.js';
 import { Views } from './views/views.js';
 /** @import { VarveError } from './errors.js' */
-/** @import { KeptReducer } from './events/reducer.js' */
+/** @import { Kept } from './keep-option.js' */
 /** @import { DEFAULT_TIMING, LOG_LIMITS } from './limits.js' */
 /** @import { ClientKeys } from './login/identity.js' */
 /** @import { Users } from './login/users.js' */
@@ -44,7 +45,7 @@ import { Views } from './views/views.js';
  * @property {typeof DEFAULT_TIMING} timing
  * @property {typeof LOG_LIMITS} limits
  * @property {boolean} overlay
- * @property {{prefixes: string[], reducers: KeptReducer[]}} [keep]
+ * @property {Kept} [keep]
  * @property {number} [maxSentBytes]
  * @property {(error: VarveError) => void} [onError]
  * @property {(rejected: object) => void} [onRejected]
@@ -66,7 +67,7 @@ class Parts {
   constructor(options, { tab, closing, signal, requireWritable }) {
     const { store, gateway, timing, limits, users, places, insecure, overlay, maxSentBytes } = options;
     const { onError, onRejected, whenRejected, onLog } = options;
-    const { prefixes = [], reducers = [] } = options.keep ?? {};
+    const { prefixes = [], histories = [] } = options.keep ?? {};
     /** @type {string} */
     const clientId = options.identity?.clientId ?? '';
     /** @type {Views['replaceOwn']} */
@@ -120,18 +121,20 @@ class Parts {
       intents,
       beginRetirement: () => this.retirement.begin(),
     }));
+    const times = (this.times = new SyncTimes({ store, log: connection }));
     const replica = (this.replica = new Replica({
       ...common,
       log: connection,
       writes,
       outbox,
-      keptReducers: reducers,
+      keptHistories: histories,
       onChange,
       onRead: (open) => this.feeds.hasRead(open),
     }));
     const views = (this.views = new Views({
       reporter,
       replica,
+      times,
       outbox,
       appends,
       intents,
@@ -155,12 +158,13 @@ class Parts {
       connection,
       gateway,
       writes,
+      times,
       onProgress: (scope) => this.feeds.progressed(scope),
       onDenied: () => login.denied(),
       observe: (events) => events.length > 0 && [intents, verdicts, outbox].forEach((part) => part.pulled(events)),
     }));
     const forSinks = { ...common, connection, intents, writes, replica, grants, subscriptions };
-    const keep = (this.keep = new Keep({ ...forSinks, prefixes, reducers, onChange }));
+    const keep = (this.keep = new Keep({ ...forSinks, prefixes, histories, onChange }));
     const feeds = (this.feeds = new Feeds({ ...forSinks, keep }));
     this.retirement = new Retirement({ ...common, outbox, replica, grants, subscriptions, maxSentBytes });
 

@@ -12,6 +12,9 @@ export interface Shown<S> extends Pick<Source<S>, 'pending' | 'position' | 'caug
   /** False until the first state is there: the cached one, the log's, or offline the buffer's alone. */
   readonly ready: boolean;
   readonly error: Source<S>['error'];
+  readonly synced: boolean;
+  /** As of the last render: like `position`, it causes none. */
+  readonly syncedAt: number | undefined;
 }
 
 export type ShownSource<S> = Shown<S> & Pick<Source<S>, 'append'>;

@@ -65,10 +65,12 @@ function storeOf(open, initial, copy) {
     caughtUp: false,
     loaded: 0,
     error: undefined,
+    synced: false,
+    syncedAt: undefined,
     append,
   };
   /** @type {(opened: any, state: unknown, ready: boolean) => typeof first} */
-  const shown = ({ pending, position, caughtUp, loaded, error }, state, ready) => ({
+  const shown = ({ pending, position, caughtUp, loaded, error, synced, syncedAt }, state, ready) => ({
     state,
     ready,
     pending,
@@ -76,6 +78,8 @@ function storeOf(open, initial, copy) {
     caughtUp,
     loaded,
     error,
+    synced,
+    syncedAt,
     append,
   });
   /** What other views have in memory. A view that is closed at once reads and requests nothing. */

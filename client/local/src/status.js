@@ -100,7 +100,7 @@ class Status {
       views,
     } = this.#deps;
     if (counts.pending + counts.void > 0 || !leader.started || !leader.idle || leader.error !== undefined) return true;
-    if (keep.isBusy || subscriptions.behind.length > 0) return true;
+    if (keep.isWaiting || subscriptions.behind.length > 0) return true;
     return (
       replica.all.some((open) => open.isBehind && !open.feed?.error) ||
       [...views.all].some(({ fold }) => fold.isUpdating)

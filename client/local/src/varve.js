@@ -55,6 +55,12 @@ const openPublicView = (client, field, given, { keyPrefix = '', ...reducer }) =>
     get error() {
       return view.progress.error;
     },
+    get synced() {
+      return view.progress.synced;
+    },
+    get syncedAt() {
+      return view.progress.syncedAt;
+    },
     ready: view.ready,
     // For the hooks' first render.
     get [Symbol.for('varve.isReady')]() {

@@ -5,7 +5,7 @@ import test, { describe } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Scope } from '../src/events/scope.js';
-import { KeptStates } from '../src/store/kept-states.js';
+import { reduceHistory } from '../src/store/history-states.js';
 import * as library from '../target/varve-local.js';
 import { DeviceModel, lineOf, linesOf } from './device-model.mjs';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';
@@ -16,14 +16,18 @@ const STEPS = 150;
 const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
 const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
-const KEEP_REDUCERS = ['own/', 'p/'].map((prefix) => ({ prefix, ...KEPT }));
+/** Over a kept history, views have any of these: a changed one, or one without a cache. */
+const OVER_HISTORY = [KEPT, { ...KEPT, cacheAs: 'changed' }, { ...KEPT, cacheAs: undefined }];
+const THROWING = { ...KEPT, cacheAs: 'throwing', reduce: (lines, event) => (event.key === 'y' ? assert.fail() : KEPT.reduce(lines, event)) };
+const KEEP_HISTORIES = ['own/', 'p/'].map((prefix) => ({ prefix, history: true }));
+const OF_HISTORY = /^(opened|while online|inside append|the (kept|throwing))/;
 const MAX_SENT_BYTES = 8_000;
 const MANY_VIEWS = 40;
 
 const isPhoto = ({ source }) => source.startsWith('photos/');
 
 function shown({ kind, view: { state } }) {
-  if (kind === 'reducer' || kind === 'kept') return [...state].sort();
+  if (['reducer', 'kept', 'throwing'].includes(kind)) return [...state].sort();
   return (kind === 'list' ? [...state.values()] : [state]).flatMap((keys) => [...keys.values()].map(lineOf)).sort();
 }
 
@@ -44,14 +48,14 @@ class Device {
   constructor({ openVarve, memoryStore }, options) {
     this.store = memoryStore();
     this.keep = options.keep;
-    this.keepsReducers = options.keep === KEEP_REDUCERS;
+    this.keepsHistory = options.keep === KEEP_HISTORIES;
     const tab = browserOf(this.store);
     const send = (url, init) => {
       if (/latest|events/.test(url)) this.reads.push(new URL(url).searchParams.get('source'));
       return this.isOnline ? fetch(url, init) : Promise.reject(new Error('offline'));
     };
     this.openTab = async () => {
-      this.tabs.push(await openVarve({ ...options, ...tab(), fetch: send, ...(this.keepsReducers && { maxSentBytes: MAX_SENT_BYTES }) }));
+      this.tabs.push(await openVarve({ ...options, ...tab(), fetch: send, ...(this.keepsHistory && { maxSentBytes: MAX_SENT_BYTES }) }));
       this.tabs.at(-1).grants();
       this.clocks.set(this.tabs.at(-1), this.tabs.at(-1).source('own/clock'));
     };
@@ -85,9 +89,9 @@ class Device {
     }
   }
 
-  open(tab, kind, name, keyPrefix = '') {
-    const reducer = { reducer: REDUCER, kept: KEPT }[kind];
-    this.views.push({ tab, kind, name, keyPrefix, view: reducer ? tab.source(name, reducer) : tab[kind](name, { keyPrefix }) });
+  open(tab, kind, name, keyPrefix = '', kept = KEPT) {
+    const reducer = { reducer: REDUCER, kept, throwing: THROWING }[kind];
+    this.views.push({ tab, kind, name, keyPrefix, view: reducer ? tab.source(name, { ...reducer, keyPrefix }) : tab[kind](name, { keyPrefix }) });
     return this.views.at(-1).view;
   }
 
@@ -97,12 +101,12 @@ class Device {
     const expected = model.units.flat().map(({ data, superseded }) => [data, Boolean(superseded)]);
     await becomes('the outbox', async () => (await store.load()).entries.map(({ body, superseded }) => [JSON.parse(body).data, Boolean(superseded)]), expected);
     await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)].filter((event) => !isPhoto(event)))), linesOf(model.known.filter((event) => !isPhoto(event))));
-    for (const name of this.keepsReducers ? PREFIXES.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
+    for (const name of this.keepsHistory ? PREFIXES.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
       const committed = model.view({ kind: 'kept', name, keyPrefix: '' }).filter((line) => !/[!?]$/.test(line));
-      await becomes(`the kept state of ${name}`, async () => (await new KeptStates(store, KEPT).read(new Scope(name))).state.sort(), committed);
+      await becomes(`the kept state of ${name}`, async () => (await reduceHistory(store, new Scope(name), KEPT, assert.ifError))?.state.sort() ?? [], committed);
     }
     // Its photos would evict the events that wait for this reducer.
-    if (this.keepsReducers) return;
+    if (this.keepsHistory) return;
     await becomes('the reducer', () => store.reducers.read(new Scope('own/0'), 'lines').then(({ state = [], sent }) => [...state, ...events(sent).map(lineOf)]), model.reduced.map(lineOf));
   }
 }
@@ -122,9 +126,9 @@ function stepsOf(pick, gateway, devices) {
       await stored;
     },
     async openView(device, tab) {
-      const kind = pick(['source', 'list', 'list', ...(device.keepsReducers ? ['kept', 'kept'] : ['reducer'])]);
-      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' ? pick(device.keep ? [...PREFIXES, 'p/'] : PREFIXES) : pick(PREFIXES) + pick([0, 1]), pick(kind === 'kept' ? [''] : ['', '', 'x'])];
-      const view = device.open(tab, kind, name, keyPrefix);
+      const kind = pick(['source', 'list', 'list', ...(device.keepsHistory ? ['kept', 'kept', 'throwing'] : ['reducer'])]);
+      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' ? pick(device.keep ? [...PREFIXES, 'p/'] : PREFIXES) : pick(PREFIXES) + pick([0, 1]), pick(['', '', 'x'])];
+      const view = device.open(tab, kind, name, keyPrefix, pick(OVER_HISTORY));
       await setImmediate();
       // The last step has left nothing in flight.
       if (tab.status.state === 'online' && gateway.allows(name)) device.checkAtOnce('opened while online', device.views.slice(-1));
@@ -134,7 +138,7 @@ function stepsOf(pick, gateway, devices) {
     /** Under `keep` even different scopes need no request. */
     async openManyViews(device, tab) {
       if (!device.isOnline) return;
-      const kind = pick(['source', device.keepsReducers ? 'kept' : 'reducer']);
+      const kind = pick(['source', device.keepsHistory ? 'kept' : 'reducer']);
       const first = device.open(tab, kind, 'own/0');
       await eventually('the first catches up', () => first.caughtUp);
       device.reads = [];
@@ -146,10 +150,18 @@ function stepsOf(pick, gateway, devices) {
       for (const { view } of device.views.splice(1 - MANY_VIEWS)) view.close();
     },
     async upload(device, tab) {
-      if (!device.keepsReducers) return;
+      if (!device.keepsHistory) return;
       const unit = [{ source: `photos/${++count}`, key: 'image', type: 'T', data: `${count}`.padEnd(MAX_SENT_BYTES / 3) }];
       device.model.append(unit);
       await tab.append(unit);
+    },
+    /** A cached state is only a cache. */
+    async dropStates({ store, keepsHistory }) {
+      if (!keepsHistory) return;
+      await store.transaction('cache', async (tx) => {
+        const dropped = (await tx.scan('reducers', '', undefined, 999)).filter(([key]) => !key.includes('_varve/') && key.length % 2 === count % 2);
+        for (const [key] of dropped) for (const table of ['reducers', 'reducerData']) tx.delete(table, key);
+      });
     },
     closeView: ({ views }) => views.splice(views.indexOf(pick(views)), 1)[0]?.view.close(),
     async reloadTabs(device, tab) {
@@ -198,7 +210,7 @@ async function run(tested, seed, often = ['append', 'append', 'append', 'append'
   gateway.refuse = ({ type }) => type === 'Invalid' && { status: 400, code: 'INVALID_ARGUMENT' };
   gateway.fault = () => ['cut-before', 'cut-after', { status: 503 }, { delayMs: 20 }][Math.floor(network() * 30)];
   const [log, history, errors] = [[], [], new Set()];
-  const devices = [seed % 3 === 0 ? 'all' : KEEP_REDUCERS, undefined].map((keep) => new Device(tested, { gateway: gateway.url, timing: FAST, keep, onError: ({ code }) => errors.add(code) }));
+  const devices = [seed % 3 === 0 ? 'all' : KEEP_HISTORIES, undefined].map((keep) => new Device(tested, { gateway: gateway.url, timing: FAST, keep, onError: ({ code }) => errors.add(code) }));
   const steps = stepsOf(pick, gateway, devices);
   try {
     for (const { store } of devices) await store.open().then(() => store.reducers.read(new Scope('own/0'), 'lines'));
@@ -215,7 +227,7 @@ async function run(tested, seed, often = ['append', 'append', 'append', 'append'
         await device.check(gateway);
       }
     }
-    assert.deepEqual([...errors].filter((code) => !['NETWORK', 'HTTP_503', 'PERMISSION_DENIED', 'REJECTED'].includes(code)), []);
+    assert.deepEqual([...errors].filter((code) => !['NETWORK', 'HTTP_503', 'PERMISSION_DENIED', 'REJECTED', 'REDUCE_FAILED'].includes(code)), []);
   } catch (cause) {
     throw new Error(`${cause.message}\nat step ${history.length}, after: ${history.slice(-12).join(', ')}`, { cause });
   } finally {
@@ -229,7 +241,10 @@ describe('each view equals the model', { concurrency: 8 }, () => {
 
   for (const [bug, right, wrong, message, ...steps] of [
     ['a view omits sent events', 'if (sent) this.overlay.addAll(sent);', '', /^(opened|while online|the (source|list|reducer))/, 'append', 'openView', 'reloadTabs', 'toggleNetwork'],
-    ['a kept reducer starts again', 'data ? data.state : this.#reducer.initial', 'this.#reducer.initial', /^(opened|while online|the kept)/, 'append', 'reloadTabs'],
+    ['a cached state misses the events since', 'readHistory(tx, scope.name, start.position)', 'readHistory(tx, scope.name, start.position && history.position)', OF_HISTORY, 'append', 'openView', 'reloadTabs'],
+    ['changed reducers share a cache', '${encodeURIComponent(cacheAs)}\\0`;', "${encodeURIComponent(cacheAs === 'throwing' ? 'changed' : cacheAs)}\\0`;", OF_HISTORY, 'append', 'openView', 'openView', 'reloadTabs'],
+    ['a dropped state starts at the end of the history', '{ position: 0, state: copyState(reducer.initial) }', '{ position: history.position, state: copyState(reducer.initial) }', OF_HISTORY, 'append', 'openView', 'dropStates'],
+    ['a reducer that throws loses its state', /\n {6}return before;\n {4}}\n {2}}, state/, ' return []; } }, state', OF_HISTORY, 'append', 'openView'],
     ['the status ignores the views', 'else if (this.#isSyncing)', 'else if (pending > 0)', /while online/, 'append', 'openView', 'reconnectAndDiscardAll'],
     ['kept views sync for themselves', /this.#kept\(open\) \?\?[^;]*/, 'subscribe(open)', /^many views/, 'openManyViews'],
     ['sent events are not evicted', 'total > maxBytes ?', 'false ?', /^the sent events/, 'upload', 'reloadTabs'],

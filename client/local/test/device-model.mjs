@@ -14,7 +14,7 @@ export class DeviceModel {
   #known = new Map();
   /** The events in the state of the reducer of own/0. */
   reduced = [];
-  /** All events that the kept reducer has synced. */
+  /** All events of the kept history. */
   #history = [];
 
   get known() {
@@ -76,7 +76,9 @@ export class DeviceModel {
 
   view(scope) {
     const own = this.units.flat().filter((event) => selects(scope, event) && !event.superseded);
-    if (scope.kind === 'kept') return [...this.#history.filter((event) => selects(scope, event)), ...own].map(lineOf).sort();
+    const all = [...this.#history.filter((event) => selects(scope, event)), ...own];
+    if (scope.kind === 'kept') return all.map(lineOf).sort();
+    if (scope.kind === 'throwing') return all.filter(({ key }) => key !== 'y').map(lineOf).sort();
     if (scope.kind === 'reducer') return [...this.reduced, ...own].map(lineOf).sort();
     return linesOf([...this.known.filter((event) => selects(scope, event)), ...own]);
   }

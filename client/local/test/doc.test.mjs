@@ -40,6 +40,7 @@ async function run(part, scope) {
   const given = {
     openVarve,
     dataJson: module.dataJson,
+    eventList: module.eventList,
     fileStore: (dir) => module.fileStore(join(directory, dir)),
     console: { log: (...what) => printed.push(what.join(' ')) },
     ...scope,
@@ -90,7 +91,7 @@ test('keep, a move and a deletion', async () => {
   await opened.at(-1).close();
 });
 
-test('a kept reducer', async () => {
+test('a kept history', async () => {
   for (const data of [10, 5]) gateway.append({ source: 'shop/tea', type: 'Booked', data });
   const syncedOffline = async (options) => {
     const varve = await openVarve(options);
@@ -98,7 +99,7 @@ test('a kept reducer', async () => {
     varve.simulateOffline(true);
     return varve;
   };
-  assert.deepEqual(await run('counter', { openVarve: syncedOffline }), ['15']);
+  assert.deepEqual(await run('counter', { openVarve: syncedOffline }), ['15 after 2 bookings']);
   await opened.at(-1).close();
 });
 

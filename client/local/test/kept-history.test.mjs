@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { Scope } from '../src/events/scope.js';
-import { KeptStates } from '../src/store/kept-states.js';
-import { memoryStore } from '../target/varve-local.js';
+import { eventList, memoryStore } from '../target/varve-local.js';
 import { eventually, FAST } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
 import { journalIn, OFFLINE, scenario } from './scenario.mjs';
 
 const ITEMS = { reduce: (items, { data }) => [...items, data], initial: [], cacheAs: 'items' };
-const KEEP = { keep: [{ prefix: 'shop/', ...ITEMS }] };
+const KEEP = { keep: [{ prefix: 'shop/', history: true }] };
 
 const book = (article, data) => ({ source: `shop/${article}`, type: 'Booked', data });
 const online = (varve) => eventually('online', () => varve.status.state === 'online');
@@ -57,10 +55,12 @@ scenario('a sent event counts although the stream never brought its copy', async
 
 scenario('a reducer that changes its argument neither mixes sources nor repeats own events', async (gateway, open) => {
   for (const event of [book('tea', 1), book('rice', 2)]) gateway.append(event);
-  const varve = await open('a', { keep: [{ ...KEEP.keep[0], initial: [], reduce: (items, { data }) => items.push(data) && items }] });
+  const varve = await open('a', KEEP);
   await online(varve);
-  assert.deepEqual(await firstStates(varve, 'tea', 'rice', 'new'), ['1', '2', '']);
-  const tea = varve.source('shop/tea', ITEMS);
+  const pushing = { ...ITEMS, initial: [], reduce: (items, { data }) => items.push(data) && items };
+  const [tea, ...others] = ['tea', 'rice', 'new'].map((article) => varve.source(`shop/${article}`, pushing));
+  await Promise.all([tea, ...others].map(({ ready }) => ready));
+  assert.deepEqual([tea, ...others].map(({ state }) => state), [[1], [2], []]);
   await tea.append({ type: 'Booked', data: 3 });
   await eventually('its copy arrives', () => tea.position === 3);
   assert.deepEqual(tea.state, [1, 3]);
@@ -82,44 +82,95 @@ for (const removal of ['erase', 'expire']) {
 
       await shows(varve.source('shop/tea', ITEMS), 'stays,later');
       await stored(root, /^(?!.*secret).*later/s);
+      assert.deepEqual(readsBySource(gateway), []);
     });
   }
 }
 
-scenario('a source that is written while it is read again is read once', async (gateway, open) => {
-  const erased = gateway.append(book('tea', 'secret'));
-  const store = memoryStore();
-  const overtaken = async (url, init) => {
-    const response = await fetch(url, init);
-    if (!url.includes('/events?source=shop')) return response;
-    const position = gateway.append(book('tea', 'meanwhile'));
-    await eventually('it is skipped', async () => (await new KeptStates(store, ITEMS).progress(new Scope('shop/', true))).position >= position);
-    return response;
-  };
-  const tea = (await open('a', { ...KEEP, store, fetch: overtaken })).source('shop/tea', ITEMS);
-  await shows(tea, 'secret');
-  gateway.erase(erased);
-  await shows(tea, 'meanwhile');
+scenario('a new reducer, a key prefix and the list of events are right offline', async (gateway, open) => {
+  for (const [key, data] of [['a', 1], ['b', 2], ['a', 4]]) gateway.append({ ...book('tea', data), key });
+  const before = Date.now();
+  const synced = await open('a', { keep: [{ prefix: 'shop/', ...ITEMS }] });
+  await online(synced).then(synced.close);
+
+  const varve = await open('a', { ...KEEP, ...OFFLINE });
+  await varve.append([book('tea', 8)]);
+  const sum = { reduce: (total, { data }) => total + data, initial: 0 };
+  const views = [{ ...sum, cacheAs: 'new' }, { ...sum, keyPrefix: 'a' }, eventList].map((options) => varve.source('shop/tea', options));
+  await Promise.all(views.map(({ ready }) => ready));
+  assert.deepEqual([views[0].state, views[1].state, views[2].state.map(({ version }) => version)], [15, 5, [1, 2, 3, undefined]]);
+  assert.ok(views.every(({ synced, syncedAt }) => synced && syncedAt >= before && syncedAt <= Date.now()));
 });
 
-scenario('the states of a former name lose expired events, and go after a month', async (gateway, open) => {
-  const [expired] = [book('tea', 'secret'), book('rice', 'stays')].map((event) => gateway.append(event));
+scenario('a view is not synced while the history is incomplete', async (gateway, open) => {
+  gateway.pageEvents = 1;
+  for (const data of [1, 2, 3]) gateway.append(book('tea', data));
+  gateway.fault = ({ path, parameters }) => path === '/v1/events' && parameters.prefix && parameters.after === '2' && 'cut-before';
+  const first = await open('a', KEEP);
+  await eventually('the last page fails', () => first.status.error).then(first.close);
+
+  const varve = await open('a', KEEP);
+  const tea = varve.source('shop/tea', ITEMS);
+  await tea.ready;
+  assert.deepEqual([tea.state, tea.synced, tea.syncedAt], [[], false, undefined]);
+  gateway.fault = () => null;
+  await eventually('it is synced', () => tea.synced);
+  assert.deepEqual(tea.state, [1, 2, 3]);
+});
+
+scenario('an empty list says whether it was ever synced', async (gateway, open) => {
+  Object.assign(gateway, { granted: [] }).setShares('shop/a/', 'shop/b/');
+  const offlineList = async () => {
+    const varve = await open('a', { ...KEEP, ...OFFLINE });
+    const list = varve.list('shop/');
+    await list.ready;
+    const { state, synced } = list;
+    await varve.close();
+    return [state.size, synced];
+  };
+  assert.deepEqual(await offlineList(), [0, false]);
+  const varve = await open('a', KEEP);
+  await online(varve).then(varve.close);
+  assert.deepEqual(await offlineList(), [0, true]);
+});
+
+scenario('a view hears only of its own changes', async (gateway, open) => {
+  const varve = await open('a', KEEP);
+  const views = [varve.source('shop/rice'), varve.source('shop/rice', ITEMS), varve.list('shop/r')];
+  await online(varve);
+  await eventually('they catch up', () => views.every(({ caughtUp }) => caughtUp));
+  let calls = 0;
+  for (const view of views) view.onChange(() => calls++);
+  const tea = varve.source('shop/tea', ITEMS);
+  for (const data of [1, 2]) gateway.append(book('tea', data));
+  await shows(tea, '1,2');
+  assert.deepEqual([calls, views.map(({ position }) => position)], [0, [2, 2, 2]]);
+});
+
+scenario('a reducer that throws says so only in the views of that source', async (gateway, open) => {
+  for (const event of [book('tea', 'bad'), book('tea', 1), book('rice', 2)]) gateway.append(event);
+  const picky = { ...ITEMS, reduce: (items, { data }) => [...items, data.toFixed()] };
+  for (let start = 0; start < 2; start++) {
+    const varve = await open('a', KEEP);
+    await online(varve);
+    const views = ['tea', 'rice'].map((article) => varve.source(`shop/${article}`, picky));
+    await Promise.all(views.map(({ ready }) => ready));
+    assert.deepEqual(views.map(({ state, error }) => [state.join(), error?.code]), [['1', 'REDUCE_FAILED'], ['2', undefined]]);
+    await varve.close();
+  }
+});
+
+scenario('a history that no page keeps goes after a month', async (gateway, open) => {
+  gateway.append(book('tea', 'unused'));
   const store = memoryStore();
   const records = () => store.transaction('read', (tx) => tx.scan('reducerData', '', undefined, 99));
-  const lacks = (text) => eventually(`the store lacks '${text}'`, async () => !JSON.stringify(await records()).includes(text));
-  const first = await open('a', { store, keep: [{ ...KEEP.keep[0], cacheAs: 'former' }] });
-  await online(first).then(first.close);
-  const second = await open('a', { store, ...KEEP, timing: { ...FAST, expiryCheckMs: 20 } });
-  await online(second);
-  gateway.expire(expired);
-  await lacks('secret');
-
-  const [key, record] = (await records()).find(([, { cacheAs }]) => cacheAs === 'former');
+  const first = await open('a', { store, ...KEEP });
+  await online(first);
+  const [key, record] = (await records()).find(([, { writtenAt }]) => writtenAt);
   await store.transaction('cache', async (tx) => tx.put('reducerData', key, { ...record, writtenAt: 0 }));
-  await second.close();
-  const third = await open('a', { store, ...KEEP });
-  await lacks('former');
-  assert.deepEqual(await firstStates(third, 'rice'), ['stays']);
+  await first.close();
+  await open('a', { store, keep: ['shop/'] });
+  await eventually('it is deleted', async () => !JSON.stringify(await records()).includes('unused'));
 });
 
 scenario('a view that starts from the state of an earlier view drops its expired events', async (gateway, open) => {
@@ -141,7 +192,7 @@ scenario('a state that JSON would change is reported, and not stored', async (ga
     const errors = [];
     const varve = await open('a', { keep: [{ prefix: 'shop/', ...reducer }], onError: ({ detail }) => errors.push(detail) });
     const tea = varve.source('shop/tea', reducer);
-    await eventually('it shows, and is reported', () => tea.state.has(1) && /'seen'.*a Set/.test(errors[0]));
+    await eventually('it shows, and is reported', () => tea.state.has(1) && /'seen'.*a Set/.test(errors[0]) && tea.error?.field === 'cacheAs');
     await varve.close();
   }
 });
@@ -154,22 +205,10 @@ scenario('an event that a page without the entry has sent counts offline', async
   assert.deepEqual(await firstStates(await open('a', { ...KEEP, ...OFFLINE }), 'tea'), ['1']);
 });
 
-scenario('a state with an expired event stays until it has been read again', async (gateway, open) => {
-  const [expired] = [1, 2].map((data) => gateway.append(book('tea', data)));
-  const varve = await open('a', { ...KEEP, timing: { ...FAST, expiryCheckMs: 20 } });
-  await online(varve);
-  gateway.fault = ({ parameters }) => parameters.source === 'shop/tea' && 'cut-before';
-  gateway.expire(expired);
-  await eventually('the read fails', () => readsBySource(gateway).length > 0);
-  assert.deepEqual(await firstStates(varve, 'tea'), ['1,2']);
-  gateway.fault = () => null;
-  await shows(varve.source('shop/tea', ITEMS), '2');
-});
-
-scenario('an erasure that a snapshot hides leaves the state of a former name', async (gateway, open, root) => {
+scenario('an erasure beside expired events leaves the history and all states', async (gateway, open, root) => {
   const [erased] = ['secret', 'stays'].map((data) => gateway.append(book('tea', data)));
-  const former = await open('a', { keep: [{ ...KEEP.keep[0], cacheAs: 'former' }] });
-  await online(former).then(former.close);
+  const former = await open('a', KEEP);
+  await shows(former.source('shop/tea', { ...ITEMS, cacheAs: 'former' }), 'secret,stays').then(former.close);
   gateway.expire(gateway.append(book('rice', 'missed')));
   gateway.erase(erased);
   await open('a', KEEP);
@@ -201,7 +240,7 @@ scenario('states follow a withdrawal, a new share and a restore', async (gateway
   await shows(b, 'stays');
 });
 
-scenario('a tab keeps its reducer although the leading tab does not', async (gateway, open) => {
+scenario('a tab keeps the history although the leading tab does not', async (gateway, open) => {
   gateway.append(book('tea', 1));
   const tab = browserOf(memoryStore());
   await online(await open('a', { keep: ['shop/'], ...tab() }));
@@ -213,9 +252,7 @@ scenario('a tab keeps its reducer although the leading tab does not', async (gat
 
 scenario('an incomplete entry is refused by field', async (gateway, open) => {
   const [entry] = KEEP.keep;
-  for (const field of ['prefix', 'reduce', 'cacheAs', 'keyPrefix']) {
+  for (const field of ['prefix', 'history', 'keyPrefix']) {
     await assert.rejects(open('a', { keep: [{ ...entry, [field]: undefined }] }), { field: `keep[0].${field}` });
   }
-  await assert.rejects(open('a', { keep: [{ ...entry, initial: new (class {})() }] }), { field: 'keep[0].initial' });
-  await assert.rejects(open('a', { keep: [entry, { ...entry, prefix: 'shop/a/' }] }), { field: 'keep[1].cacheAs' });
 });

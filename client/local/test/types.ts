@@ -1,5 +1,5 @@
 // Type-checked, not run: what an application in TypeScript writes against varve-local.d.ts.
-import { ClientKeys, dataJson, openVarve, memoryStore, fileStore, indexedDbStore, SseParser, VarveError } from 'varve-local';
+import { ClientKeys, dataJson, eventList, openVarve, memoryStore, fileStore, indexedDbStore, SseParser, VarveError } from 'varve-local';
 import { useIntent, useIntents, useList, useSource, useStatus } from 'varve-local/react';
 import type { NewEvent, SeenEvent, Source, Varve, VarveStatus } from 'varve-local';
 
@@ -43,6 +43,8 @@ varve.grants().onChange(({ state: grants, error }) => console.log(grants?.shares
 
 const stock = { reduce: (sum: number) => sum + 1, initial: 0, cacheAs: 'stock' };
 await openVarve({ keep: ['job/', { prefix: 'shop/', ...stock }], maxSentBytes: 1e8 });
+await openVarve({ keep: ['job/', { prefix: 'shop/', history: true }] });
+console.log(varve.source('shop/tea', eventList).state[0]?.type, useSource(varve, 'shop/tea', eventList).synced);
 await varve.discard(varve.rejected().map(({ clientSeq }) => clientSeq));
 
 // @ts-expect-error a kept reducer needs a name

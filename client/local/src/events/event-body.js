@@ -1,7 +1,7 @@
 import { base64, utf8Length } from '../encoding.js';
 import { invalid, VarveError } from '../errors.js';
 import { LIMITS, LOG_LIMITS } from '../limits.js';
-import { HALF, isBlob, isBytes, JsonWriter, LONE_SURROGATE } from './json.js';
+import { dataJson, HALF, isBlob, isBytes, JsonWriter, LONE_SURROGATE } from './json.js';
 import { EXACT, parseEvents, seenEvent } from './numbers.js';
 
 const NAMES = ['type', 'sourceType', 'streamType', 'streamId', 'key', 'contentType', 'id'];
@@ -131,4 +131,16 @@ function eventBody(source, event, limits) {
   return typeof data === 'string' ? whole(data) : data.then(whole);
 }
 
-export { name, eventBody };
+/** The body with which one of this device's events in the log can be sent again, if any. The gateway adds its own tags. */
+function bodyOf(logged) {
+  const event = Object.fromEntries([...NAMES, 'occurred', 'tombstone', 'metadata', 'dataBase64'].map((field) => [field, logged[field]]));
+  event.tags = logged.tags?.filter((tag) => !tag.startsWith('_varve/'));
+  try {
+    event.dataJson = dataJson(seenEvent(logged));
+    return eventBody(logged.source, event, Object.fromEntries(Object.keys(LOG_LIMITS).map((limit) => [limit, Infinity])));
+  } catch {
+    return undefined; // it is then reported as lost
+  }
+}
+
+export { name, eventBody, bodyOf };

@@ -3,7 +3,10 @@
 /** The type of the event that follows an erasure in its source; its data has the erased `positions`, and may have `upToVersion`. */
 const NOTICE = '_varve/ErasureNotice';
 
-/** @typedef {{source: string, upToVersion: number}} Expired */
+/**
+ * @typedef {import('../varve-local.js').SeenEvent & {position: number, version: number}} LogEvent
+ * @typedef {{source: string, upToVersion: number}} Expired
+ */
 
 const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);
 

@@ -1,6 +1,7 @@
 // @ts-check
 import { VarveError } from '../errors.js';
 import { copyEvent } from './copies.js';
+/** @import { SeenEvent } from '../varve-local.js' */
 
 /**
  * @typedef {object} Reducer
@@ -8,16 +9,22 @@ import { copyEvent } from './copies.js';
  * @property {unknown} initial
  * @property {string} [cacheAs]
  * @property {boolean} [holdsEvents] false if its state needs no expiry checks
- *
- * @typedef {Reducer & {prefix: string, cacheAs: string}} KeptReducer an entry of the option `keep`
  */
+
+/** The reducer whose state is a source's events, oldest first. */
+export const eventList = Object.freeze({
+  reduce: (/** @type {unknown[]} */ events, /** @type {unknown} */ event) => [...events, event],
+  initial: Object.freeze([]),
+});
 
 /**
  * Skips an event on which the reducer throws: alike on every client, because it is pure.
- * @type {(reducer: Reducer, state: unknown, events: any[], onError?: (error: VarveError) => void) => unknown}
+ * @type {(reducer: Reducer, state: unknown, events: SeenEvent[], onError?: (error: VarveError) => void) => unknown}
  */
-const reduceEvents = ({ reduce }, state, events, onError) =>
-  events.reduce((before, event) => {
+const reduceEvents = ({ reduce }, state, events, onError) => {
+  // One copy of the list, instead of one for each event.
+  if (reduce === eventList.reduce && events.length > 0) return [state, events.map(copyEvent)].flat();
+  return events.reduce((before, event) => {
     try {
       return reduce(before, copyEvent(event));
     } catch (/** @type {any} */ cause) {
@@ -32,5 +39,6 @@ const reduceEvents = ({ reduce }, state, events, onError) =>
       return before;
     }
   }, state);
+};
 
 export { reduceEvents };

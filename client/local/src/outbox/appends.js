@@ -158,10 +158,13 @@ class Appends {
     }
   }
 
-  /** Own work cannot be downloaded again. Offline, neither can the replica. */
+  /** Own work cannot be downloaded again. Offline, neither can the replica, so only its histories go then. */
   async #makeSpace() {
     const { store, reporter, network } = this.#deps;
-    if (network.isOffline) return;
+    if (network.isOffline) {
+      if (await store.replica.dropHistories()) reporter.reportFull('the kept history');
+      return;
+    }
     await store.replica.clear();
     reporter.reportFull('the replica');
   }

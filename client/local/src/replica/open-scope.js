@@ -15,7 +15,7 @@ import { Backoff } from '../waiting.js';
  * @property {boolean} caughtUp
  * @property {number} loaded
  * @property {PlainError | undefined} [error]
- * @property {boolean} [isPartial] it syncs only the shares under a list
+ * @property {Scope[]} [parts] the shares under a list, if it syncs only those
  *
  * @typedef {object} Update how an open scope has changed; empty if only its progress has
  * @property {any[]} [events] the rows that were added or removed, or the events that a reducer has added
@@ -60,6 +60,8 @@ class OpenScope {
   sent = [];
   /** @type {Feed | undefined} */
   feed;
+  /** @type {PlainError | undefined} what is wrong with its own data */
+  error;
 
   /**
    * @param {ScopeDeps} deps
@@ -114,7 +116,13 @@ class OpenScope {
   }
 
   get caughtUp() {
-    return this.feed?.caughtUp === true && !this.isBehind && (this.position >= 0 || this.feed.isPartial === true);
+    return this.feed?.caughtUp === true && !this.isBehind && (this.position >= 0 || this.feed.parts !== undefined);
+  }
+
+  /** Up to where it has all events that the user may read; negative if it has never been synced as a whole. */
+  get syncedTo() {
+    const parts = this.feed?.parts;
+    return parts ? Math.min(...parts.map((part) => this.positionOf(part))) : this.position;
   }
 
   /** @param {Update} update */

@@ -1,16 +1,20 @@
 // @ts-check
+import { plainError } from '../errors.js';
 import { copyState } from '../events/copies.js';
 import { ownEntry, ownRow } from '../events/own-event.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { reduceEvents } from '../events/reducer.js';
 import { NOT_LOADED } from '../store/coverage.js';
-import { KeptStates } from '../store/kept-states.js';
+import { reduceHistory } from '../store/history-states.js';
 import { UNCACHED } from '../store/stored-reducers.js';
 import { OpenScope } from './open-scope.js';
-/** @import { KeptReducer, Reducer } from '../events/reducer.js' */
+/** @import { VarveError } from '../errors.js' */
+/** @import { Expired } from '../events/own-types.js' */
+/** @import { Reducer } from '../events/reducer.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { Reduced } from '../store/stored-reducers.js' */
 /** @import { Change } from '../store/stored-replica.js' */
+/** @import { ErrorInfo } from '../varve-local.js' */
 /** @import { ScopeDeps } from './open-scope.js' */
 
 /** A reducer's state of the log's events in one source. All views with the same reducer and `cacheAs` share it. */
@@ -22,8 +26,6 @@ class OpenState extends OpenScope {
   loadedScopes = [];
   /** The state includes an event that is gone. It shows until it is replaced, but is never stored again. */
   isStale = false;
-  /** It is kept, but has started from what a view stored earlier, which may include expired events. */
-  isOfView = false;
   /** @type {{events: any[] | undefined} | undefined} all events in the state, while they are few */
   history;
 
@@ -31,12 +33,12 @@ class OpenState extends OpenScope {
    * @param {ScopeDeps} deps
    * @param {Scope} scope
    * @param {Reducer} reducer
-   * @param {KeptReducer} [kept] the entry of `keep` that holds this state
+   * @param {boolean} isKept whether `keep` has the source's history
    */
-  constructor(deps, scope, reducer, kept) {
+  constructor(deps, scope, reducer, isKept) {
     super(deps, scope);
-    this.kept = kept;
-    this.reducer = kept ?? reducer;
+    this.isKept = isKept;
+    this.reducer = reducer;
     /** @type {unknown} */
     this.state = this.initial;
   }
@@ -50,9 +52,20 @@ class OpenState extends OpenScope {
     return this.#position;
   }
 
-  /** @type {(state: unknown, events: any[]) => unknown} */
-  reduce(state, events) {
-    return reduceEvents(this.reducer, state, events, this.deps.reporter.notify);
+  get isBehind() {
+    return super.isBehind || this.isStale;
+  }
+
+  /**
+   * @param {unknown} state
+   * @param {any[]} events
+   * @param {{error?: ErrorInfo | undefined}} [outcome] gets the first error
+   */
+  reduce(state, events, outcome = {}) {
+    return reduceEvents(this.reducer, state, events, (/** @type {VarveError} */ error) => {
+      outcome.error ??= plainError(error);
+      this.deps.reporter.notify(error);
+    });
   }
 
   /**
@@ -67,36 +80,31 @@ class OpenState extends OpenScope {
     if (other === undefined || events === undefined) return false;
     this.feed = other.feed;
     this.wasStored = true;
-    this.install({
-      position: other.position,
-      state: this.reduce(this.initial, events),
-      firstVersion: other.firstVersion,
-    });
-    if (!this.kept) this.history = other.history;
+    /** @type {Reduced} */
+    const reduced = { position: other.position, firstVersion: other.firstVersion };
+    reduced.state = this.reduce(this.initial, events, reduced);
+    this.install(reduced);
+    this.history = other.history;
     return true;
   }
 
   /** @type {OpenScope['read']} */
   async read(scope) {
-    const { store, outbox } = this.deps;
+    const { store, outbox, reporter } = this.deps;
     const { cacheAs = UNCACHED } = this.reducer;
-    const stored = await (this.kept
-      ? new KeptStates(store, this.kept).read(scope)
-      : store.reducers.read(scope, cacheAs));
+    const stored =
+      (this.isKept && (await reduceHistory(store, scope, this.reducer, reporter.notify))) ||
+      (await store.reducers.read(scope, cacheAs));
     const sent = [
       ...stored.sent.map((entry) => ownEntry(outbox, entry)),
       ...(stored.position < 0 ? await this.#ownInRows() : []),
     ];
     const install = () => {
-      this.isOfView = 'isOfView' in stored && stored.isOfView;
       if (!this.hasRead) this.wasStored = stored.position >= 0;
-      // A kept state that was reduced again may be at any position.
-      const isReplaced =
-        this.kept &&
-        stored.position >= 0 &&
-        Number(this.firstVersion) > 0 &&
-        (stored.firstVersion ?? Infinity) > Number(this.firstVersion);
-      if (stored.position > this.#position || isReplaced) this.install(stored);
+      // After an expiry, the store's state may be at any position.
+      const hasLostOldest = this.firstVersion !== null && (stored.firstVersion ?? Infinity) > this.firstVersion;
+      if (stored.position > this.#position || (this.isKept && stored.position >= 0 && hasLostOldest))
+        this.install(stored);
     };
     return { logIdentity: stored.logIdentity, sent, install };
   }
@@ -110,7 +118,8 @@ class OpenState extends OpenScope {
   }
 
   /** @param {Reduced} reduced */
-  install({ position, state, firstVersion = null }) {
+  install({ position, state, firstVersion = null, error }) {
+    this.error = error;
     this.#position = position;
     this.state = state;
     this.firstVersion = firstVersion;
@@ -125,12 +134,19 @@ class OpenState extends OpenScope {
   advance({ to, events: all }) {
     const news = all.filter(({ position }) => position > this.#position);
     this.isStale ||= news.some(({ type }) => type === NOTICE);
-    if (this.isStale) return;
+    if (this.isStale) return void (this.isKept && this.reread(this.scope, to));
     const events = news.filter((event) => !isOwnType(event));
-    this.state = this.reduce(this.state, events);
+    this.state = this.reduce(this.state, events, this);
     this.firstVersion ??= events[0]?.version ?? null;
     this.#position = to;
     this.notify({ events });
+  }
+
+  /** @param {Expired[]} expired which have left the store */
+  dropExpired(expired) {
+    const { scope, firstVersion } = this;
+    if (firstVersion !== null && expired.some((gone) => gone.source === scope.name && gone.upToVersion >= firstVersion))
+      this.reread();
   }
 
   /** The log has been replaced. */

@@ -4,7 +4,7 @@ import { isUnder, Scope } from '../events/scope.js';
 import { OpenRows } from './open-rows.js';
 import { OpenState } from './open-state.js';
 /** @import { Expired } from '../events/own-types.js' */
-/** @import { KeptReducer, Reducer } from '../events/reducer.js' */
+/** @import { Reducer } from '../events/reducer.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { Messages } from '../tabs/messages.js' */
 /** @import { OpenScope, Reader, ScopeDeps } from './open-scope.js' */
@@ -19,7 +19,7 @@ class Replica {
   /** @type {Map<string, {rows: OpenRows[], states: OpenState[]}>} memoized, because every chunk asks for every prefix */
   #overlapping = new Map();
 
-  /** @param {ScopeDeps & {keptReducers: KeptReducer[], onChange: () => void}} deps */
+  /** @param {ScopeDeps & {keptHistories: string[], onChange: () => void}} deps */
   constructor(deps) {
     this.#deps = deps;
   }
@@ -46,13 +46,10 @@ class Replica {
     const siblings = [...this.states].filter((open) => open.scope.id === scope.id && open.reducer.cacheAs === cacheAs);
     // By their text, because each render creates an inline reducer again.
     const shared = siblings.find(
-      (open) => cacheAs !== undefined && (open.kept || String(open.reducer.reduce) === String(reducer.reduce)),
+      (open) => cacheAs !== undefined && String(open.reducer.reduce) === String(reducer.reduce),
     );
     if (shared) return this.#addReader(shared, reader);
-    const kept = this.#deps.keptReducers.find(
-      (entry) => scope.isWholeSource && entry.cacheAs === cacheAs && scope.name.startsWith(entry.prefix),
-    );
-    const state = new OpenState(this.#deps, scope, reducer, kept);
+    const state = new OpenState(this.#deps, scope, reducer, isUnder(this.#deps.keptHistories, scope.name));
     state.hasRead = state.replay(siblings);
     this.states.add(state);
     this.#changed();
@@ -106,12 +103,12 @@ class Replica {
   }
 
   /**
-   * What a scope's changes apply to. A reducer that is not kept has a subscription to its history instead.
+   * What a scope's changes apply to. A reducer without a kept history has a subscription of its own instead.
    * @param {Scope} scope
    */
   #followers(scope) {
     const { rows, states } = this.overlapping(scope);
-    return [...rows, ...states.filter((open) => open.kept && scope.contains(open.scope))];
+    return [...rows, ...states.filter((open) => open.isKept && scope.contains(open.scope))];
   }
 
   /** @param {Change} change */
@@ -131,7 +128,7 @@ class Replica {
 
   /** @type {(scope: Scope, expired: Expired[]) => void} */
   dropExpired(scope, expired) {
-    for (const open of this.overlapping(scope).rows) open.dropExpired(expired);
+    for (const open of this.#followers(scope)) open.dropExpired(expired);
   }
 
   /** @param {Scope} scope whose feed has made progress */
@@ -143,16 +140,15 @@ class Replica {
   stored({ id, from, to, events }) {
     const scope = Scope.of(id);
     if (events && from !== undefined) this.apply({ scope, from, to, events });
-    for (const open of this.overlapping(scope).rows) {
+    for (const open of this.#followers(scope)) {
       const part = open.scope.intersect(scope);
       if (part) open.reread(part, events ? to : Infinity);
     }
   }
 
-  /** @param {Messages['reduced']} message */
-  reduced({ id, cacheAs, to }) {
-    for (const open of this.overlapping(Scope.of(id)).states)
-      if (open.kept?.cacheAs === cacheAs) open.reread(open.scope, open.isOfView ? Infinity : to);
+  /** @param {Scope} scope whose history has become complete in the store */
+  historyStored(scope) {
+    for (const open of this.overlapping(scope).states) if (open.isKept) open.reread();
   }
 
   /** This tab may have missed what others have stored. */

@@ -13,7 +13,6 @@ import { TaskQueue } from '../task-queue.js';
  * @typedef {object} Writer
  * @property {Scope} scope
  * @property {boolean} [isKept]
- * @property {(logIdentity: string | null, change: Change) => Promise<boolean>} [write] stores a change, if not as rows
  * @property {(logIdentity: string | null, change: Change) => void} [written]
  * @property {(error?: unknown) => void} [writeFailed] the store cannot take the changes that follow. Without an error, it
  *   lacked earlier events
@@ -153,15 +152,14 @@ class WriteQueue {
   async #write() {
     const { logIdentity } = this.#deps.log;
     await this.saveOwnMarks();
-    for (const [writer, { save, change }] of this.#writing) {
+    for (const [writer, { save }] of this.#writing) {
       try {
-        if ((await save?.(logIdentity)) === false || (change && (await writer.write?.(logIdentity, change)) === false))
-          this.#fail([writer]);
+        if ((await save?.(logIdentity)) === false) this.#fail([writer]);
       } catch (error) {
         this.#fail([writer], error);
       }
     }
-    const rows = [...this.#writing].flatMap(([writer, { change }]) => (change && !writer.write ? change : []));
+    const rows = [...this.#writing.values()].flatMap(({ change }) => change ?? []);
     const skipped = rows.length === 0 ? [] : await this.#deps.store.replica.apply(logIdentity, rows);
     for (const [writer, { change }] of this.#writing) {
       if (change && skipped.includes(change)) this.#fail([writer]);

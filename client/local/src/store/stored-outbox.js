@@ -13,6 +13,7 @@ import {
 import { changedIntent, intentRecord } from '../events/intent-record.js';
 import { rowKey } from '../events/scope.js';
 import { uuid } from '../runtime.js';
+import { withSentUnits } from './sent-units.js';
 import { recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @import { Entry, NewEntry } from '../events/entries.js' */
 /** @import { IntentChange, IntentRecord } from '../events/intent-record.js' */
@@ -300,7 +301,10 @@ class StoredOutbox {
    */
   rotate({ bufferId: oldId, landedThrough, logIdentity, forgetStates }) {
     return this.#inBuffer(oldId, 'write', async (tx, { nextSeq }) => {
-      const entries = await recordsOf(tx, 'entries', '');
+      const outbox = await recordsOf(tx, 'entries', '');
+      const entries = forgetStates
+        ? await withSentUnits(tx, outbox, { bufferId: oldId, landedThrough, nextSeq })
+        : outbox;
       const held = new Set(entries.map(({ seq }) => seq));
       let [first, last] = [landedThrough + 1, nextSeq - 1];
       while (held.has(first)) first++;

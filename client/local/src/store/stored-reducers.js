@@ -5,13 +5,20 @@ import { committedAt } from '../events/entries.js';
 import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
 import { deleteRecords, recordsOf, seqKey } from './tables.js';
+/** @import { VarveError } from '../errors.js' */
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
-/** @import { StoreTransaction } from '../varve-local.js' */
+/** @import { ErrorInfo, StoreTransaction } from '../varve-local.js' */
 /** @import { SentRecord } from './sent-sizes.js' */
 /** @import { Store } from './store.js' */
 
-/** @typedef {{position: number, state?: unknown, firstVersion?: number | null}} Reduced a reducer's state, from that version of its source on */
+/**
+ * @typedef {object} Reduced a reducer's state
+ * @property {number} position
+ * @property {unknown} [state]
+ * @property {number | null} [firstVersion] of its oldest event
+ * @property {ErrorInfo | undefined} [error] why it lacks an event, or is not stored
+ */
 
 /** The name of all reducers without `cacheAs`, for which only own events are stored. */
 const UNCACHED = '_varve/uncached';
@@ -20,13 +27,13 @@ const UNCACHED = '_varve/uncached';
 const reducerKey = (scope, cacheAs) => `${scope.name}\0${scope.keyPrefix}\0${encodeURIComponent(cacheAs)}\0`;
 
 /** @type {(tx: StoreTransaction, scope: Scope, cacheAs: string, reduced: Reduced) => Promise<void>} */
-const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion }) => {
+const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion, error }) => {
   const key = reducerKey(scope, cacheAs);
   const before = await tx.get('reducers', key);
   if (before?.position > position) return;
   await deleteRecords(tx, 'reducerData', key, (entry, entryKey) => entryKey !== key && committedAt(entry) <= position);
   tx.put('reducers', key, { key, keyPrefix: scope.keyPrefix, position });
-  tx.put('reducerData', key, { state, firstVersion });
+  tx.put('reducerData', key, { state, firstVersion, error });
   const coverage = await Coverage.read(tx, [scope]);
   coverage.advance(scope, NOT_LOADED);
   coverage.save(tx);
@@ -35,11 +42,11 @@ const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion })
 /**
  * Drops a source's states and own events from before a position: a reducer cannot remove an event from its state.
  * Resolves with whether there were any.
- * @type {(tx: StoreTransaction, source: string, position: number, isSpared?: (reducer: any) => boolean) => Promise<boolean>}
+ * @type {(tx: StoreTransaction, source: string, position: number) => Promise<boolean>}
  */
-const resetReducers = async (tx, source, position, isSpared) => {
+const resetReducers = async (tx, source, position) => {
   const reducers = await recordsOf(tx, 'reducers', `${source}\0`);
-  const spared = reducers.filter((reducer) => reducer.position >= position || isSpared?.(reducer));
+  const spared = reducers.filter((reducer) => reducer.position >= position);
   const reset = reducers.filter((reducer) => !spared.includes(reducer));
   for (const reducer of reset) tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
   return deleteRecords(tx, 'reducerData', `${source}\0`, (record, key) =>
@@ -49,7 +56,10 @@ const resetReducers = async (tx, source, position, isSpared) => {
   );
 };
 
-/** The lengths of all prefixes that kept reducers have synced, by which a source finds its own. */
+/** The name under which histories are stored, among the kept reducers of 0.7. */
+const HISTORY = '_varve/history';
+
+/** The lengths of all prefixes that have a history or kept reducers, by which a source finds its own. */
 const KEPT_LENGTHS_KEY = '\0kept';
 
 /** @type {(source: string, cacheAs: string) => string} */
@@ -62,8 +72,8 @@ const keptKey = (source, cacheAs) => reducerKey(new Scope(source), `_varve/kept/
 const keptPositionKey = (prefix, cacheAs) => `${prefix}\0\0kept:${encodeURIComponent(cacheAs)}`;
 
 /**
- * The positions of all kept reducers whose prefixes cover a source.
- * @type {(tx: StoreTransaction, source: string) => Promise<{cacheAs: string, position: number}[]>}
+ * The positions of all histories and kept reducers whose prefixes cover a source.
+ * @type {(tx: StoreTransaction, source: string) => Promise<{cacheAs: string, position: number, isComplete?: boolean}[]>}
  */
 const keptPositions = async (tx, source) => {
   /** @type {number[]} */
@@ -81,14 +91,17 @@ const keptPositions = async (tx, source) => {
  */
 const sentForReducers = async (tx, source, committed) => {
   const [stored, kept] = await Promise.all([recordsOf(tx, 'reducers', `${source}\0`), keptPositions(tx, source)]);
-  // A kept reducer has no record of a source without events.
+  const inHistory = Math.max(...kept.flatMap(({ position, isComplete }) => (isComplete ? position : [])));
   const all = [
     ...kept.map(({ cacheAs, position }) => ({ key: keptKey(source, cacheAs), keyPrefix: '', position })),
     ...stored,
   ];
   return [...new Map(all.map((reducer) => [reducer.key, reducer])).values()].flatMap((reducer) =>
     committed
-      .filter(({ at, event: { key = '' } }) => at > reducer.position && key.startsWith(reducer.keyPrefix))
+      .filter(
+        ({ at, event: { key = '' } }) =>
+          at > Math.max(reducer.position, inHistory) && key.startsWith(reducer.keyPrefix),
+      )
       .map(({ at, entry }) => ({ table: 'reducerData', key: reducer.key + seqKey(at) + seqKey(entry.seq), entry })),
   );
 };
@@ -96,31 +109,36 @@ const sentForReducers = async (tx, source, committed) => {
 /** @type {(tx: StoreTransaction, key: string) => Promise<Reduced & {sent: Entry[], exists: boolean}>} */
 const getReduced = async (tx, key) => {
   const [reducer, sent] = await Promise.all([tx.get('reducers', key), recordsOf(tx, 'reducerData', key)]);
-  const { state, firstVersion } = reducer?.position >= 0 ? sent.shift() : /** @type {any} */ ({});
+  const { state, firstVersion, error } = reducer?.position >= 0 ? sent.shift() : /** @type {any} */ ({});
   // Memory and file stores hold references.
   return {
     position: reducer?.position ?? NOT_LOADED,
     state: copyState(state),
     firstVersion,
+    error,
     sent,
     exists: reducer !== undefined,
   };
 };
 
 /**
- * Refuses a state that would come back from the store as another.
- * @type {(store: Store, cacheAs: string, state: unknown) => void}
+ * Returns why a state would not come back from the store as it is, if so.
+ * @type {(store: Store, cacheAs: string, state: unknown) => VarveError | undefined}
  */
-const checkStorable = ({ holdsOnlyJson }, cacheAs, state) => {
-  if (!holdsOnlyJson) return;
-  JSON.stringify(state, (_, value) => {
-    const isNumber = typeof value === 'number';
-    if (isNumber ? Number.isFinite(value) : !(value instanceof Map || value instanceof Set)) return value;
-    throw invalid(
-      'cacheAs',
-      `the state of '${cacheAs}' is not stored: this store holds only JSON, and the state has ${isNumber ? value : `a ${value.constructor.name}`}`,
-    );
-  });
+const unstorable = ({ holdsOnlyJson }, cacheAs, state) => {
+  try {
+    if (!holdsOnlyJson) return void globalThis.structuredClone?.(state);
+    JSON.stringify(state, (_, value) => {
+      const isNumber = typeof value === 'number';
+      if (isNumber ? Number.isFinite(value) : !(value instanceof Map || value instanceof Set)) return value;
+      throw new Error(
+        `this store holds only JSON, and the state has ${isNumber ? value : `a ${value.constructor.name}`}`,
+      );
+    });
+    return undefined;
+  } catch (error) {
+    return invalid('cacheAs', `the state of '${cacheAs}' is not stored: ${/** @type {Error} */ (error).message}`);
+  }
 };
 
 /** The states of reducers with `cacheAs`, each with the committed own events that it lacks. */
@@ -150,7 +168,8 @@ class StoredReducers {
 
   /** @type {(logIdentity: string | null, scope: Scope, cacheAs: string, reduced: Reduced) => Promise<unknown>} */
   save(logIdentity, scope, cacheAs, reduced) {
-    checkStorable(this.#store, cacheAs, reduced.state);
+    const error = unstorable(this.#store, cacheAs, reduced.state);
+    if (error) throw error;
     const state = copyState(reduced.state);
     return this.#store.replica.inLog(logIdentity, (tx) => putReduced(tx, scope, cacheAs, { ...reduced, state }));
   }
@@ -165,25 +184,23 @@ class StoredReducers {
     if (await this.#store.transaction('cache', drop)) this.#store.scrubSoon();
   }
 
-  /**
-   * Spares the states of kept reducers, whose own subscriptions find the same events gone.
-   * @type {(source: string, position: number) => Promise<void>}
-   */
+  /** @type {(source: string, position: number) => Promise<void>} */
   async reset(source, position) {
-    if (await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position, ({ isKept }) => isKept)))
-      this.#store.scrubSoon();
+    if (await this.#store.transaction('cache', (tx) => resetReducers(tx, source, position))) this.#store.scrubSoon();
   }
 }
 
 export {
   UNCACHED,
+  HISTORY,
   KEPT_LENGTHS_KEY,
   keptKey,
   keptPositionKey,
   keptPositions,
-  checkStorable,
+  unstorable,
   reducerKey,
   getReduced,
+  putReduced,
   resetReducers,
   sentForReducers,
   StoredReducers,

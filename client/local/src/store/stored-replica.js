@@ -6,16 +6,20 @@ import { isUnder, rowKey, Scope } from '../events/scope.js';
 import { LIMITS } from '../limits.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
 import { putSent } from './sent-sizes.js';
-import { resetReducers, sentForReducers } from './stored-reducers.js';
+import { appendHistory, deleteUnusedHistory, historyProgress, removeFromHistory } from './stored-history.js';
+import { KEPT_LENGTHS_KEY, resetReducers, sentForReducers } from './stored-reducers.js';
+import { recordUnits } from './sent-units.js';
 import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
 /** @import { Expired } from '../events/own-types.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
+/** @import { HistoryProgress } from './stored-history.js' */
 /** @import { Store } from './store.js' */
 
 /**
- * @typedef {{scope: Scope, from: number, to: number, events: any[]}} Change all events of a scope after `from`, up to `to`
+ * @typedef {{scope: Scope, from: number, to: number, events: any[], keepsHistory?: boolean, isComplete?: boolean}} Change
+ *   all events of a scope after `from`, up to `to`. The store says whether its history `isComplete` with them
  *
  * @typedef {object} ReleasedCache what a view of a release before 0.6 has stored
  * @property {string} source the id of its scope
@@ -77,7 +81,27 @@ const applyNotice = async (tx, { source, data, position }) => {
     `${source}\0`,
     (entry) => committedAt(entry) < position && (!entry.exact || isErased({ ...entry, version: 1 })),
   );
-  return (await resetReducers(tx, source, position)) || hadRows || hadSent;
+  const hadEvents = await removeFromHistory(tx, source, data);
+  const hadStates = await resetReducers(tx, source, position);
+  return hadStates || hadEvents || hadRows || hadSent;
+};
+
+/**
+ * Resolves with whether it deleted anything.
+ * @type {(tx: StoreTransaction, expired: Expired) => Promise<boolean>}
+ */
+const applyExpiry = async (tx, expired) => {
+  const { source, upToVersion } = expired;
+  let hadAny = await deleteRecords(tx, 'rows', `${source}\0`, isRemovedBy(expired));
+  hadAny = (await removeFromHistory(tx, source, expired)) || hadAny;
+  for (const reducer of await recordsOf(tx, 'reducers', `${source}\0`)) {
+    const firstVersion = (await tx.get('reducerData', reducer.key))?.firstVersion;
+    if (!firstVersion || firstVersion > upToVersion) continue;
+    tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
+    tx.delete('reducerData', reducer.key);
+    hadAny = true;
+  }
+  return hadAny;
 };
 
 /**
@@ -132,6 +156,28 @@ class StoredReplica {
     return (this.#readingLists ??= this.coverage([]).finally(() => (this.#readingLists = undefined)));
   }
 
+  /** @type {(scope: Scope) => Promise<HistoryProgress>} */
+  historyProgress({ name }) {
+    return this.#store.transaction('read', (tx) => historyProgress(tx, name));
+  }
+
+  /** @param {{scope: Scope, keepsHistory: boolean}[]} kept under which to delete what no page has kept for long */
+  deleteUnusedHistories(kept) {
+    return this.#store.transaction('cache', async (tx) => {
+      if (await tx.get('reducerData', KEPT_LENGTHS_KEY))
+        await Promise.all(kept.map(({ scope, keepsHistory }) => deleteUnusedHistory(tx, scope.name, keepsHistory)));
+    });
+  }
+
+  /** Deletes all histories, and the states that depend on them. Resolves with whether there were any. */
+  dropHistories() {
+    return this.#store.transaction('cache', async (tx) => {
+      const hasAny = (await tx.get('reducerData', KEPT_LENGTHS_KEY)) !== undefined;
+      if (hasAny) for (const table of ['reducers', 'reducerData']) tx.clear(table);
+      return hasAny;
+    });
+  }
+
   /** @param {Scope} scope */
   async oldestPosition(scope) {
     let oldest = Infinity;
@@ -154,7 +200,12 @@ class StoredReplica {
       );
       const hasSent = (await tx.scan('sent', '', undefined, 1)).length > 0;
       const gaps = changes.filter(({ scope, from }) => coverage.of(scope) < from);
-      for (const { scope, to, events } of changes.filter((change) => !gaps.includes(change))) {
+      for (const change of changes.filter((one) => !gaps.includes(one))) {
+        const { scope, to, events, keepsHistory } = change;
+        if (keepsHistory && !(await appendHistory(tx, change, coverage.of(scope)))) {
+          gaps.push(change);
+          continue;
+        }
         await mergeRows(tx, coverage, events);
         for (const notice of events.filter(({ type }) => type === NOTICE)) {
           await applyNotice(tx, notice);
@@ -246,9 +297,7 @@ class StoredReplica {
 
   /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */
   async dropExpired(logIdentity, expired) {
-    const deleted = await this.inLog(logIdentity, (tx) =>
-      Promise.all(expired.map((gone) => deleteRecords(tx, 'rows', `${gone.source}\0`, isRemovedBy(gone)))),
-    );
+    const deleted = await this.inLog(logIdentity, (tx) => Promise.all(expired.map((gone) => applyExpiry(tx, gone))));
     if (deleted?.includes(true)) this.#store.scrubSoon();
   }
 
@@ -263,6 +312,10 @@ class StoredReplica {
         ({ entry }, i) => stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed',
       );
       for (const { entry } of retired) tx.delete('entries', seqKey(entry.seq));
+      await recordUnits(
+        tx,
+        retired.map(({ entry }) => entry),
+      );
       const bySource = groupBy(
         retired.filter(({ entry }) => isShown(entry.source)),
         ({ entry }) => entry.source,

@@ -20,12 +20,13 @@ const seqKey = (seq) => String(seq).padStart(16, '0');
  * @param {string} table
  * @param {string} prefix
  * @param {(value: any, key: string) => void} visit
+ * @param {string} [after] a key with that prefix
  */
-async function forEachRecord(tx, table, prefix, visit) {
+async function forEachRecord(tx, table, prefix, visit, after) {
   /** @type {[string, unknown][]} */
   let page = [];
   do {
-    page = await tx.scan(table, prefix, page.at(-1)?.[0], SCAN_ROWS);
+    page = await tx.scan(table, prefix, page.at(-1)?.[0] ?? after, SCAN_ROWS);
     for (const [key, value] of page) visit(value, key);
   } while (page.length === SCAN_ROWS);
 }

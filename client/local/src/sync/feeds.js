@@ -74,7 +74,7 @@ class Feeds {
       if (feed.scope) viewed.add(feed.scope.id);
       open.feed = feed.scope && subscriptions.leftOut.has(feed.scope.id) ? LEFT_OUT : feed;
       hasOpened ||= !before.has(open);
-      this.#progress.set(open, `${open.feed.caughtUp} ${open.feed.error?.code}`);
+      this.#progress.set(open, `${open.feed.caughtUp} ${open.feed.error?.code} ${open.syncedTo >= 0}`);
       if (this.#progress.get(open) !== before.get(open)) open.notify();
     }
     // The announcement also makes the leading tab store what a new view needs.
@@ -94,7 +94,7 @@ class Feeds {
     const subscribe = ({ scope, position }) => {
       wanted.add(scope.id);
       const { subscription } = getOrCreate(this.#rowSinks, scope.id, () => {
-        const sink = new RowSink(this.#deps, scope, false);
+        const sink = new RowSink(this.#deps, scope);
         sink.start();
         return sink;
       });
@@ -117,7 +117,7 @@ class Feeds {
   #feedStates() {
     const { states } = this.#deps.replica;
     const feeds = new Map();
-    for (const open of states) feeds.set(open, open.kept && this.#kept(open, open.kept.cacheAs));
+    for (const open of states) feeds.set(open, open.isKept && this.#kept(open, true));
     const byScope = groupBy(
       [...states].filter((open) => !feeds.get(open)),
       ({ scope }) => scope.id,
@@ -133,23 +133,24 @@ class Feeds {
 
   /** @type {(open: OpenScope) => Feed | undefined} */
   #spanning({ scope }) {
-    const { keep, tab, subscriptions } = this.#deps;
+    const { keep, tab, subscriptions, grants } = this.#deps;
     if (!keep.spans(scope)) return undefined;
     if ([...subscriptions.leftOut].some((id) => Scope.of(id).overlaps(scope))) return LEFT_OUT;
+    const shares = grants.readable?.flatMap((prefix) => scope.intersect(new Scope(prefix, true)) ?? []);
     return {
-      caughtUp: tab.leader.idle && !keep.isBusy && !subscriptions.behind.some(({ isKept }) => isKept),
+      caughtUp: tab.leader.idle && !keep.isWaiting && !subscriptions.behind.some(({ isKept }) => isKept),
       loaded: 0,
-      isPartial: true,
+      parts: shares ?? [scope],
     };
   }
 
-  /** @type {(open: OpenScope, cacheAs?: string) => Feed | undefined} */
-  #kept({ scope, position, reading }, cacheAs) {
+  /** @type {(open: OpenScope, needsHistory?: boolean) => Feed | undefined} */
+  #kept({ scope, position, reading }, needsHistory) {
     const { keep, grants } = this.#deps;
     if (!isUnder(keep.prefixes, scope.name)) return undefined;
     // A gateway that fails to list the grants may still answer reads.
     if (keep.isWaiting) return grants.error?.status ? undefined : NO_FEED_YET;
-    const kept = keep.serving(scope.name, cacheAs);
+    const kept = keep.serving(scope.name, needsHistory);
     // The store may have failed, or dropped the replica to make space.
     return kept?.caughtUp && !reading && position < 0 ? undefined : kept;
   }

@@ -1,9 +1,11 @@
 // @ts-check
+import { plainError } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { NOT_LOADED } from '../store/coverage.js';
 /** @import { Expired } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { OpenState } from '../replica/open-state.js' */
+/** @import { Reduced } from '../store/stored-reducers.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { Load, Sink } from './subscription.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
@@ -89,7 +91,8 @@ class HistorySink {
   /** @returns {Load} */
   beginLoad() {
     const { writes, store } = this.#deps;
-    const folds = new Map(this.#states.map((open) => [open, open.initial]));
+    /** @type {Map<OpenState, Omit<Reduced, 'position'>>} */
+    const folds = new Map(this.#states.map((open) => [open, { state: open.initial }]));
     const history = (this.#history = this.#states.some(({ reducer }) => reducer.cacheAs === undefined)
       ? new ShortHistory()
       : undefined);
@@ -99,14 +102,14 @@ class HistorySink {
       add: (all) => {
         this.#erase(all);
         const events = all.filter((event) => !isOwnType(event));
-        for (const [open, state] of folds) folds.set(open, open.reduce(state, events));
+        for (const [open, fold] of folds) fold.state = open.reduce(fold.state, events, fold);
         history?.add(events);
         first ??= events[0];
       },
       finish: (position) => {
-        for (const [open, state] of folds) {
-          open.install({ position, state, firstVersion: first?.version ?? null });
-          if (!open.kept) open.history = history;
+        for (const [open, fold] of folds) {
+          open.install({ ...fold, position, firstVersion: first?.version ?? null });
+          open.history = history;
           this.#save(open, true);
         }
         if (first?.version !== 1)
@@ -151,10 +154,16 @@ class HistorySink {
     if (cacheAs === undefined) return writes.flushSoon();
     /** @param {string | null} logIdentity */
     const save = async (logIdentity) => {
-      const { position, state, firstVersion, isStale } = open;
+      const { position, state, firstVersion, error, isStale } = open;
       await writes.saveOwnMarks();
-      if (position >= 0 && !isStale)
-        await store.reducers.save(logIdentity, this.scope, cacheAs, { position, state, firstVersion });
+      if (position < 0 || isStale) return;
+      try {
+        await store.reducers.save(logIdentity, this.scope, cacheAs, { position, state, firstVersion, error });
+      } catch (/** @type {any} */ failure) {
+        if (failure.field === 'cacheAs') open.error ??= plainError(failure);
+        open.notify();
+        throw failure;
+      }
     };
     writes.replace(open, save, isUrgent);
   }

@@ -3,11 +3,9 @@ import { closeUnwanted, getOrCreate } from '../collections.js';
 import { invalid } from '../errors.js';
 import { isUnder, outermost, Scope } from '../events/scope.js';
 import { LIMITS } from '../limits.js';
-import { keptId, KeptScope } from './kept-scope.js';
-import { KeptStateSink } from './kept-state-sink.js';
+import { KeptScope } from './kept-scope.js';
 import { RowSink } from './row-sink.js';
 /** @import { VarveError } from '../errors.js' */
-/** @import { KeptReducer } from '../events/reducer.js' */
 /** @import { Chunk, LeaderState } from '../tabs/messages.js' */
 /** @import { Grants } from './grants.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
@@ -29,7 +27,7 @@ class Keep {
   /** @type {VarveError | undefined} */
   error;
 
-  /** @param {SinkDeps & {grants: Grants, signal: AbortSignal, prefixes: string[], reducers: KeptReducer[], onChange: () => void}} deps */
+  /** @param {SinkDeps & {grants: Grants, signal: AbortSignal, prefixes: string[], histories: string[], onChange: () => void}} deps */
   constructor(deps) {
     this.#deps = deps;
     this.prefixes = deps.prefixes;
@@ -44,16 +42,12 @@ class Keep {
     return this.prefixes.length > 0 && !this.#deps.grants.hasAnswer;
   }
 
-  get isBusy() {
-    return this.isWaiting || this.#all.some(({ sink }) => sink instanceof KeptStateSink && sink.isRepairing);
-  }
-
-  /** @returns {Pick<LeaderState, 'keep' | 'keptReducers' | 'serving' | 'unstored'>} */
+  /** @returns {Pick<LeaderState, 'keep' | 'histories' | 'serving' | 'unstored'>} */
   get report() {
     const serving = this.isWaiting ? undefined : this.#all.flatMap((kept) => (kept.isSyncedHere ? kept.id : []));
     return {
       keep: this.prefixes,
-      keptReducers: this.#deps.reducers.map(({ prefix, cacheAs }) => [prefix, cacheAs]),
+      histories: this.#deps.histories,
       serving,
       unstored: this.#all.flatMap(({ id, sink }) => (sink?.isUnstored ? id : [])),
     };
@@ -61,12 +55,13 @@ class Keep {
 
   /**
    * The kept scope that syncs a source or prefix, in this tab or the leading one.
-   * @type {(name: string, cacheAs?: string) => KeptScope | undefined}
+   * @type {(name: string, needsHistory?: boolean) => KeptScope | undefined}
    */
-  serving(name, cacheAs) {
+  serving(name, needsHistory = false) {
     for (const length of this.#lengths) {
-      const kept = this.#kept.get(keptId(new Scope(name.slice(0, length), true).id, cacheAs));
-      if (kept && (kept.sink ? kept.isSyncedHere : (this.#servedByLeader?.has(kept.id) ?? true))) return kept;
+      const kept = this.#kept.get(new Scope(name.slice(0, length), true).id);
+      if (kept === undefined || (needsHistory && !kept.keepsHistory)) continue;
+      if (kept.sink ? kept.isSyncedHere : (this.#servedByLeader?.has(kept.id) ?? true)) return kept;
     }
     return undefined;
   }
@@ -86,7 +81,7 @@ class Keep {
 
   /** Call it when the grants or the leading tab's state have changed. */
   update() {
-    const { grants, tab, reporter, subscriptions, signal, reducers, onChange } = this.#deps;
+    const { grants, tab, reporter, subscriptions, signal, histories, store, writes, onChange } = this.#deps;
     if (this.prefixes.length === 0 || signal.aborted) return;
     const readable = this.isWaiting ? [] : (grants.readable ?? ['']);
     const isWholeLog = this.prefixes.includes('') && readable.includes('');
@@ -108,22 +103,23 @@ class Keep {
       ];
       return outermost(both.filter(Boolean).map((prefix) => new Scope(prefix, true).id)).map(Scope.of);
     };
+    const rowsOnly = scopesOf(this.prefixes).filter(({ name }) => !isUnder(histories, name));
     const wanted = [
-      ...scopesOf(this.prefixes).map((scope) => new KeptScope(scope)),
-      ...reducers.flatMap((reducer) => scopesOf([reducer.prefix]).map((scope) => new KeptScope(scope, reducer))),
+      ...rowsOnly.map((scope) => new KeptScope(scope, false)),
+      ...scopesOf(histories).map((scope) => new KeptScope(scope, true)),
     ];
     closeUnwanted(this.#kept, new Set(wanted.map(({ id }) => id)));
     this.#lengths = new Set(wanted.map(({ scope }) => scope.name.length));
     this.#servedByLeader = tab.leader.serving && new Set(tab.leader.serving);
+    const added = wanted.filter(({ id }) => !this.#kept.has(id));
+    if (added.length > 0) writes.run(() => store.replica.deleteUnusedHistories(added));
     for (const candidate of wanted) {
       const kept = getOrCreate(this.#kept, candidate.id, () => candidate);
       const isCurrent = tab.leader.idle && (this.#servedByLeader?.has(kept.id) ?? true);
       kept.hasSynced = (kept.hasSynced || isCurrent) && !subscriptions.leftOut.has(kept.scope.id);
       if (!tab.leads && this.#isLeftToLeader(kept)) kept.close();
       else if (kept.sink === undefined) {
-        kept.sink = kept.reducer
-          ? new KeptStateSink(this.#deps, kept.scope, kept.reducer)
-          : new RowSink(this.#deps, kept.scope, true);
+        kept.sink = new RowSink(this.#deps, kept.scope, { isKept: true, keepsHistory: kept.keepsHistory });
         kept.sink.start(tab.leads && wanted.length > MAX_PAGED_PREFIXES);
       }
     }
@@ -131,18 +127,16 @@ class Keep {
   }
 
   /** @param {KeptScope} kept */
-  #isLeftToLeader({ id, scope: { name }, reducer }) {
-    const { keep, keptReducers = [], unstored = [] } = this.#deps.tab.leader;
+  #isLeftToLeader({ id, scope: { name }, keepsHistory }) {
+    const { keep, histories = [], unstored = [] } = this.#deps.tab.leader;
     if (keep === undefined) return true;
     if (unstored.includes(id)) return false;
-    return reducer
-      ? keptReducers.some(([prefix, cacheAs]) => cacheAs === reducer.cacheAs && name.startsWith(prefix))
-      : isUnder(keep, name);
+    return isUnder(keepsHistory ? histories : keep, name);
   }
 
-  /** Reports what the feeds depend on and no message announces: stalled sinks, and states being reduced again. */
+  /** Reports what the feeds depend on and no message announces: stalled sinks. */
   checkProgress() {
-    const progress = [this.isBusy, ...this.#all.flatMap(({ id, sink }) => (sink?.isStalled ? id : []))].join();
+    const progress = [this.isWaiting, ...this.#all.flatMap(({ id, sink }) => (sink?.isStalled ? id : []))].join();
     if (progress !== this.#progress) this.#deps.onChange();
     this.#progress = progress;
   }

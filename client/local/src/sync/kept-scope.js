@@ -1,32 +1,27 @@
 // @ts-check
 import { refusesSource } from '../errors.js';
-/** @import { KeptReducer } from '../events/reducer.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { Feed } from '../replica/open-scope.js' */
-/** @import { KeptStateSink } from './kept-state-sink.js' */
 /** @import { RowSink } from './row-sink.js' */
 
-/** @type {(scopeId: string, cacheAs?: string) => string} */
-const keptId = (scopeId, cacheAs) => (cacheAs === undefined ? scopeId : `${scopeId}\0${cacheAs}`);
-
 /**
- * One grant, share or prefix under `keep`: its rows, or the states of one reducer. It feeds the views under it.
+ * One grant, share or prefix under `keep`: its rows, and perhaps its history. It feeds the views under it.
  * @implements {Feed}
  */
 class KeptScope {
-  /** @type {RowSink | KeptStateSink | undefined} unless the leading tab syncs it for this one */
+  /** @type {RowSink | undefined} unless the leading tab syncs it for this one */
   sink;
   /** The leading tab has been idle since it began to sync this. */
   hasSynced = false;
 
   /**
    * @param {Scope} scope
-   * @param {KeptReducer} [reducer]
+   * @param {boolean} keepsHistory
    */
-  constructor(scope, reducer) {
+  constructor(scope, keepsHistory) {
     this.scope = scope;
-    this.reducer = reducer;
-    this.id = keptId(scope.id, reducer?.cacheAs);
+    this.keepsHistory = keepsHistory;
+    this.id = scope.id;
   }
 
   get isSyncedHere() {
@@ -52,4 +47,4 @@ class KeptScope {
   }
 }
 
-export { keptId, KeptScope };
+export { KeptScope };

@@ -3,17 +3,22 @@ import { plainError } from '../errors.js';
 import { decidedFor } from '../events/intent-record.js';
 import { isOwnType } from '../events/own-types.js';
 import { LIMITS } from '../limits.js';
-import { Coverage } from '../store/coverage.js';
+import { Coverage, NOT_LOADED } from '../store/coverage.js';
 import { StoredSink } from './stored-sink.js';
 /** @import { Expired } from '../events/own-types.js' */
+/** @import { Scope } from '../events/scope.js' */
+/** @import { HistoryProgress } from '../store/stored-history.js' */
+/** @import { SinkDeps } from './subscriptions.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { Load, Sink } from './subscription.js' */
+
+const NO_HISTORY = { position: NOT_LOADED, isComplete: false };
 
 const OLDEST_SCAN_INTERVAL_MS = 3_600_000;
 
 /**
  * Syncs the newest event per key of one scope into the replica, for views or for `keep`. While open rows hold the whole scope,
- * it does not wait for the store; otherwise it holds no events in memory.
+ * it does not wait for the store; otherwise it holds no events in memory. It stores a kept history in the same transactions.
  * @implements {Sink}
  */
 class RowSink extends StoredSink {
@@ -21,6 +26,23 @@ class RowSink extends StoredSink {
   #expired = new Map();
   #scannedAt = 0;
   #oldestStored = 1;
+  /** @type {HistoryProgress | undefined} as stored, if it keeps the history */
+  #history;
+
+  /**
+   * @param {SinkDeps} deps
+   * @param {Scope} scope
+   * @param {{isKept?: boolean, keepsHistory?: boolean}} options
+   */
+  constructor(deps, scope, { isKept = false, keepsHistory = false } = {}) {
+    super(deps, scope, isKept);
+    if (keepsHistory) this.#history = NO_HISTORY;
+  }
+
+  /** After a snapshot, a history goes on from where it is. */
+  get historyPosition() {
+    return this.#history && Math.max(this.#history.position, 0);
+  }
 
   /** The open rows that have all that it has delivered. */
   get #holder() {
@@ -36,17 +58,20 @@ class RowSink extends StoredSink {
     const position = holder?.positionOf(scope) ?? (await store.replica.listCoverage()).of(scope);
     // Another tab may have stored more than this one has in memory.
     if (position >= 0) replica.apply({ scope, from: position, to: position, events: [] });
-    return { position, viaStream: true };
+    if (this.#history === undefined) return { position, viaStream: true };
+    this.#history = await store.replica.historyProgress(scope);
+    return { position: Math.min(position, Number(this.historyPosition)), viaStream: this.#history.isComplete };
   }
 
   rebase() {
     this.deps.writes.cancel((writer) => writer === this);
+    this.#history &&= NO_HISTORY;
   }
 
   /** @returns {Load} */
   beginLoad() {
     const { replica, intents } = this.deps;
-    this.rebase();
+    this.deps.writes.cancel((writer) => writer === this);
     this.#oldestStored = 1;
     this.#expired.clear();
     const load = replica.holderOf(this.scope) ? this.#loadIntoMemory() : this.#loadIntoStore();
@@ -129,22 +154,34 @@ class RowSink extends StoredSink {
 
   /** @param {Change} change */
   apply(change) {
-    this.deps.writes.append(this, change);
+    this.deps.writes.append(this, { ...change, keepsHistory: this.#history !== undefined });
     this.deps.replica.apply(change);
   }
 
-  /** @type {(logIdentity: string | null, change: {to: number, from?: number, events?: any[]}) => void} */
-  written(logIdentity, { from, to, events }) {
+  /** @type {(logIdentity: string | null, change: Partial<Change> & {to: number}) => void} */
+  written(logIdentity, change) {
+    const { from, to, events } = change;
     this.recovered();
     this.deps.intents.cached(this.scope.selects, to);
     // Only one tab syncs a kept prefix.
     if (this.isKept) this.deps.tab.post({ t: 'stored', logIdentity, id: this.scope.id, from, to, events });
+    if (this.#history === undefined || !change.keepsHistory) return;
+    const { isComplete = false } = change;
+    if (isComplete && !this.#history.isComplete) this.deps.replica.historyStored(this.scope);
+    this.#history = { position: to, isComplete };
+  }
+
+  /** Kept events must not pile up in memory. A page without events may complete the history. */
+  async backpressure() {
+    const isBuilding = this.#history?.isComplete === false;
+    if (this.isKept)
+      await this.deps.writes.flush((writer, { isUrgent }) => writer === this && (isUrgent || isBuilding));
   }
 
   /** @param {unknown} [error] */
   writeFailed(error) {
     // A closed sink does not learn of restores and withdrawals.
-    const holder = this.subscription.isClosed ? undefined : this.#holder;
+    const holder = this.subscription.isClosed || this.#history ? undefined : this.#holder;
     if (holder === undefined) return this.restart(error);
     this.isUnstored ||= error !== undefined;
     this.deps.reporter.changed();
@@ -152,6 +189,7 @@ class RowSink extends StoredSink {
   }
 
   get oldestPosition() {
+    if (this.#history) return 1;
     return (
       this.#holder?.rows(this.scope).reduce((oldest, { position }) => Math.min(oldest, position), Infinity) ??
       this.#oldestStored

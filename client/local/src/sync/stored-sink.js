@@ -65,11 +65,6 @@ class StoredSink {
     this.isStalled = this.isUnstored = false;
   }
 
-  /** Kept events must not pile up in memory. */
-  async backpressure() {
-    if (this.isKept) await this.deps.writes.flush((writer, { isUrgent }) => writer === this && isUrgent);
-  }
-
   changed() {
     this.deps.replica.progressed(this.scope);
   }

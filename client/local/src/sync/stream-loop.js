@@ -224,7 +224,7 @@ class StreamLoop {
     if (intents.records.has(chunk.lastDecidedFor) && this.#streaming.includes(verdicts.source)) return;
     const { events, to, caughtUp } = chunk.drain();
     if (caughtUp) this.#caughtUp(this.#connection);
-    if (to === 0) return;
+    if (to === 0) return void (this.#connection.caughtUp && this.#host.tab.publish({ t: 'heartbeat', logIdentity, position: this.#cursor }));
     const from = this.#cursor;
     this.#cursor = Math.max(this.#cursor, to);
     const pulled = { logIdentity, from, to: this.#cursor, events, caughtUp, at: Date.now() };

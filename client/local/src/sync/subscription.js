@@ -10,6 +10,7 @@ import { mayBeTooLarge } from './pace.js';
 /** @import { Expired } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { DEFAULT_TIMING } from '../limits.js' */
+/** @import { SyncTimes } from '../replica/sync-times.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { PlainError } from '../tabs/messages.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
@@ -23,6 +24,7 @@ import { mayBeTooLarge } from './pace.js';
  * @property {Gateway} gateway
  * @property {Reporter} reporter
  * @property {Subscriptions} subscriptions
+ * @property {SyncTimes} times
  * @property {typeof DEFAULT_TIMING} timing
  * @property {(events: any[]) => void} observe gets the log's events before any sink
  * @property {() => void} onDenied
@@ -32,7 +34,8 @@ import { mayBeTooLarge } from './pace.js';
  * @property {Scope} scope
  * @property {boolean} [needsHistory] it loads all events, not the newest per key
  * @property {boolean} [isKept] it syncs for the option `keep`
- * @property {() => Load} [beginLoad] without it, the sink starts at position 0 and skips expired events
+ * @property {number | undefined} [historyPosition] it keeps all events, and needs those from here on, without the expired ones
+ * @property {() => Load} beginLoad
  * @property {(change: Change) => void} apply
  * @property {() => void} [invalidate] it may hold events that are gone, and will be loaded again
  * @property {() => Promise<void>} [backpressure] resolves once it can take another page
@@ -66,8 +69,6 @@ class Subscription {
   caughtUp = false;
   /** The stream is to bring what it has missed, so only the stream's state says whether it is current. */
   isViaStream = false;
-  /** The log's head when it began to read from position 0. */
-  firstHead = 0;
   /** @type {PlainError | undefined} */
   error;
 
@@ -107,6 +108,10 @@ class Subscription {
     return !this.#isPaused && connection.mayPull && !waits;
   }
 
+  get #keepsHistory() {
+    return this.#sink.historyPosition !== undefined;
+  }
+
   get loaded() {
     return this.#load?.count ?? 0;
   }
@@ -126,7 +131,6 @@ class Subscription {
     const epoch = ++this.#epoch;
     this.#isPaused = true;
     this.#load = undefined;
-    this.firstHead = 0;
     this.caughtUp = false;
     return (/** @type {number} */ position, head = 0, viaStream = false) => {
       if (epoch !== this.#epoch) return;
@@ -151,7 +155,7 @@ class Subscription {
   rebase() {
     this.#head = 0;
     this.#sink.rebase();
-    this.pause()(this.#sink.beginLoad ? NOT_LOADED : 0);
+    this.pause()(NOT_LOADED);
   }
 
   /** @param {{from: number, to: number, events: any[], caughtUp: boolean}} chunk of the stream */
@@ -202,6 +206,7 @@ class Subscription {
         if (this.error && this.isKept) connection.retryReads();
         this.error = undefined;
         this.caughtUp = this.position >= this.#head;
+        if (this.caughtUp) this.#deps.times.reached(this.position);
         this.#sink.changed();
         this.#deps.onProgress(this.scope);
       } catch (/** @type {any} */ error) {
@@ -222,7 +227,7 @@ class Subscription {
     if (error.code === 'ABORTED') return false;
     if (error.code === 'EVENTS_MISSING') {
       this.#skipsMissing = true;
-      if (this.#sink.beginLoad) this.reload();
+      if (!this.#keepsHistory) this.reload();
       return false;
     }
     if (mayBeTooLarge(error)) this.#pageEvents = Math.ceil(this.#pageEvents / 2);
@@ -240,7 +245,7 @@ class Subscription {
 
   /** @param {() => boolean} isCurrent */
   async #loadAll(isCurrent) {
-    if (!isCurrent() || !this.#sink.beginLoad) return;
+    if (!isCurrent()) return;
     const load = (this.#load ??= { target: this.#sink.beginLoad(), count: 0 });
     while (load.last?.more !== false) {
       const { asOf, lastSource, lastKey, next = 0 } = load.last ?? {};
@@ -261,19 +266,21 @@ class Subscription {
     const position = load.last.asOf ?? load.last.next;
     this.#load = undefined;
     await load.target.finish(position);
-    if (isCurrent()) this.position = position;
+    if (!isCurrent()) return;
+    this.#head = Math.max(this.#head, position);
+    this.position = Math.min(position, this.#sink.historyPosition ?? position);
+    if (this.#keepsHistory) await this.#readPages(isCurrent);
   }
 
   /** @param {() => boolean} isCurrent */
   async #readPages(isCurrent) {
     for (let more = true, replayed = 0; more && isCurrent();) {
-      if (this.scope.isList && this.#sink.beginLoad && replayed >= LIMITS.listReplay) return this.reload();
+      if (this.scope.isList && !this.#keepsHistory && replayed >= LIMITS.listReplay) return this.reload();
       const page = await this.#pullEvents({
         after: this.position,
-        missing: (this.#skipsMissing && !this.#sink.beginLoad) || undefined,
+        missing: (this.#skipsMissing && this.#keepsHistory) || undefined,
       });
       if (!isCurrent()) return;
-      if (this.position === 0) this.#head = Math.max(this.#head, (this.firstHead = page.head));
       this.#deliver(page.events, page.next);
       more = page.more;
       replayed += page.events.length;

@@ -109,7 +109,7 @@ class Sync {
     const sync = {
       offline: Boolean(error) && !isOpen,
       started: this.#hasStarted,
-      idle: isIdle && !keep.isBusy && !subscriptions.behind.some(({ isKept }) => isKept),
+      idle: isIdle && !keep.isWaiting && !subscriptions.behind.some(({ isKept }) => isKept),
       error: plainError(error ?? (leftOut.length > 0 ? leftOutError(leftOut.length) : undefined)),
       knowsScopes: true,
       grantsTag,

@@ -13,7 +13,7 @@
  * @property {boolean} [knowsScopes] without it, released tabs take over
  * @property {string | undefined} [grantsTag] as its stream reports it
  * @property {string[]} [keep] absent if the leader is of a release before 0.6
- * @property {[prefix: string, cacheAs: string][]} [keptReducers]
+ * @property {string[]} [histories] the kept prefixes whose events it stores; absent before 0.8
  * @property {string[] | undefined} [serving] the kept scopes that it can sync; absent while unknown, and before 0.7
  * @property {string[]} [unstored] the kept scopes that it cannot store, so that each tab must sync them itself
  * @property {string[]} [leftOut] the scopes that its stream has no capacity for
@@ -53,11 +53,11 @@
  * @property {{changes: IntentChange[]}} intents
  *
  * @property {Chunk} pulled from the stream
+ * @property {{logIdentity: string | null, position: number}} heartbeat the stream has had nothing after that position
  * @property {{sources: string[]}} refused the stream has failed for these scopes
  * @property {{}} reconnected
  * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: any[] | undefined}} stored
  *   a kept prefix has been written; without `events`, it must be read again
- * @property {{logIdentity: string | null, id: string, cacheAs: string, to: number}} reduced a kept reducer has been written
  * @property {{scopes: string[], readable: string[]}} withdrawn
  *
  * @property {{expires: number | undefined}} denied with the end of the leader's login, for a tab with a later one

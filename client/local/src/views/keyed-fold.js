@@ -23,6 +23,8 @@ class KeyedFold {
   #changed = new Set();
   /** @type {KeyOrderedMap<any>} */
   state = new KeyOrderedMap();
+  /** Counts the changes of `state`. */
+  revision = 0;
 
   /**
    * @param {OpenRows} rows
@@ -98,6 +100,7 @@ class KeyedFold {
       originals.set(key, event);
       shown.set(key, copyEvent(event));
     }
+    this.revision++;
     this.#changed.add(isList ? source : key);
     if (!isList) return;
     if (shown.size === 0) this.state.delete(source);

@@ -19,6 +19,8 @@ class Overlay {
   /** @type {Map<unknown, Own>} by event */
   #intents = new Map();
   pending = 0;
+  /** Counts the changes of `pendingEvents`. */
+  revision = 0;
 
   /**
    * @param {{outbox: Origin, intents: Intents}} deps
@@ -57,6 +59,7 @@ class Overlay {
     if (after?.id !== id) this.#own.delete(id);
     if (after) this.#own.set(after.id, after);
     this.pending += Number(after?.event.pending ?? 0) - Number(before?.event.pending ?? 0);
+    this.revision++;
     this.#fold?.replaceOwn(before, after);
   }
 

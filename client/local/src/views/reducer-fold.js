@@ -21,6 +21,8 @@ class ReducerFold {
   /** @type {Set<string> | undefined} the event types that have left their argument unchanged; undefined once one has not */
   #pureTypes = new Set();
   isUpdating = false;
+  /** Counts the changes of `state`. */
+  revision = 0;
 
   /** @param {OpenState} open */
   constructor(open) {
@@ -36,6 +38,7 @@ class ReducerFold {
     else this.#base = reducer.cacheAs === undefined ? state : copyState(state);
     this.#isCopy = !Object.is(this.#base, state);
     this.#memos = [];
+    this.revision++;
   }
 
   get state() {
@@ -67,6 +70,7 @@ class ReducerFold {
   replaceOwn(before, after) {
     const index = replaceInOrder(this.#own, before, after);
     this.#memos = this.#memos.filter(({ count }) => count <= index);
+    this.revision++;
   }
 
   takeChanged() {

@@ -1,6 +1,7 @@
 // @ts-check
 import { isUnder } from '../events/scope.js';
 import { coalesced, Listeners } from '../listeners.js';
+import { NOT_LOADED } from '../store/coverage.js';
 import { KeyedFold } from './keyed-fold.js';
 import { Overlay } from './overlay.js';
 import { ReducerFold } from './reducer-fold.js';
@@ -12,11 +13,13 @@ import { ReducerFold } from './reducer-fold.js';
 /** @import { Outbox } from '../outbox/outbox.js' */
 /** @import { OpenScope, Update } from '../replica/open-scope.js' */
 /** @import { Replica } from '../replica/replica.js' */
+/** @import { SyncTimes } from '../replica/sync-times.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
 
 /**
  * @typedef {object} ViewDeps
  * @property {Replica} replica
+ * @property {SyncTimes} times
  * @property {Outbox} outbox
  * @property {Appends} appends
  * @property {Intents} intents
@@ -38,6 +41,9 @@ class View {
   #isKept;
   /** The position of the state that it shows. */
   #shownAt = 0;
+  #syncedTo = NOT_LOADED;
+  /** @type {Map<Listeners, string>} what they were last told of */
+  #told = new Map();
   #listeners = new Listeners();
   #immediateListeners = new Listeners();
   /** @type {Set<string> | undefined} since the last batched notification */
@@ -62,7 +68,7 @@ class View {
       const state = (this.#open = deps.replica.openState(scope, reducer, this.#update));
       /** @type {KeyedFold | ReducerFold} */
       this.fold = new ReducerFold(state);
-      this.#isKept = state.kept !== undefined;
+      this.#isKept = state.isKept;
     } else {
       const rows = (this.#open = deps.replica.openRows(scope, this.#update));
       this.fold = new KeyedFold(rows, () => {
@@ -77,14 +83,16 @@ class View {
   }
 
   get progress() {
-    const { position, caughtUp, feed } = this.#open;
+    const { position, syncedTo, caughtUp, feed, error } = this.#open;
     const { isUpdating } = this.fold;
-    if (!isUpdating && !this.isClosed) this.#shownAt = Math.max(position, 0);
+    if (!isUpdating && !this.isClosed) [this.#shownAt, this.#syncedTo] = [Math.max(position, 0), syncedTo];
     return {
       position: this.#shownAt,
       caughtUp: caughtUp && !isUpdating,
       loaded: feed?.loaded ?? 0,
-      error: feed?.error,
+      error: feed?.error ?? error,
+      synced: this.#syncedTo >= 0,
+      syncedAt: this.#deps.times.of(this.#syncedTo),
     };
   }
 
@@ -135,9 +143,29 @@ class View {
   }
 
   notifyImmediately() {
-    if (this.#immediateListeners.isEmpty) return;
+    if (this.#immediateListeners.isEmpty || !this.#hasNewsFor(this.#immediateListeners)) return;
     const changed = this.#takeChanged();
     this.#immediateListeners.emit(this.#change(changed && new Set(changed)));
+  }
+
+  /**
+   * `position` and `syncedAt` advance with any event of the log, so they are no news.
+   * @param {Listeners} listeners
+   */
+  #hasNewsFor(listeners) {
+    const { caughtUp, loaded, error, synced } = this.progress;
+    const now = JSON.stringify([
+      this.fold.revision,
+      this.overlay.revision,
+      this.isReady,
+      caughtUp,
+      loaded,
+      error,
+      synced,
+    ]);
+    const isNews = now !== this.#told.get(listeners);
+    this.#told.set(listeners, now);
+    return isNews;
   }
 
   #takeChanged() {
@@ -153,6 +181,7 @@ class View {
 
   emit() {
     this.notifyImmediately();
+    if (!this.#hasNewsFor(this.#listeners)) return;
     this.#takeChanged();
     const change = this.#change(this.#changed);
     this.#changed = undefined;

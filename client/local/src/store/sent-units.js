@@ -1,0 +1,75 @@
+// @ts-check
+import { asUnit, pushedBytes } from '../events/entries.js';
+import { bodyOf } from '../events/event-body.js';
+import { LIMITS } from '../limits.js';
+import { forEachRecord, recordsOf, seqKey } from './tables.js';
+/** @import { Entry } from '../events/entries.js' */
+/** @import { LogEvent } from '../events/own-types.js' */
+/** @import { StoreTransaction } from '../varve-local.js' */
+
+// Finds the committed own events that can be sent again after a restore. The log does not know units, so the device
+// records where they begin.
+
+/** @typedef {{bufferId: string, starts: number[]}} UnitStarts the sequence numbers at which a unit begins, or after which one has ended */
+
+const UNITS_KEY = '\0units';
+
+/** Older events, and those that 0.7 has sent, are resent only where none between two known units is missing. */
+const RECORDED_EVENTS = 10_000;
+
+/** @type {(entry: Entry) => number[]} */
+const boundsOf = ({ seq, unit: { index, size } = { id: '', index: 0, size: 1 } }) => [seq - index, seq - index + size];
+
+/** @type {(tx: StoreTransaction, retired: Entry[]) => Promise<void>} */
+const recordUnits = async (tx, retired) => {
+  if (retired.length === 0) return;
+  const [{ bufferId, seq }] = retired;
+  /** @type {[string, UnitStarts][]} */
+  const oldest = await tx.scan('reducerData', UNITS_KEY, undefined, 2);
+  for (const [key, record] of oldest)
+    if (record.bufferId !== bufferId || record.starts[0] < seq - RECORDED_EVENTS) tx.delete('reducerData', key);
+  tx.put('reducerData', UNITS_KEY + seqKey(seq), { bufferId, starts: [...new Set(retired.flatMap(boundsOf))] });
+};
+
+/**
+ * The outbox with the whole units after `landedThrough` that only the replica still holds, in order.
+ * @param {StoreTransaction} tx
+ * @param {Entry[]} outbox
+ * @param {{bufferId: string, landedThrough: number, nextSeq: number}} buffer
+ */
+const withSentUnits = async (tx, outbox, { bufferId, landedThrough, nextSeq }) => {
+  const inOutbox = new Map(outbox.map((entry) => [entry.seq, entry]));
+  const starts = new Set([landedThrough + 1, nextSeq, ...outbox.flatMap(boundsOf)]);
+  for (const record of await recordsOf(tx, 'reducerData', UNITS_KEY))
+    if (record.bufferId === bufferId) for (const seq of record.starts) starts.add(seq);
+
+  /** @type {Map<number, Entry>} */
+  const held = new Map();
+  /** @param {Entry | LogEvent} copy */
+  const add = (copy) => {
+    const seq = Number('body' in copy ? copy.seq : copy.clientSeq);
+    if (copy.bufferId !== bufferId || !(seq > landedThrough) || 'intent' in copy) return;
+    const body = 'body' in copy ? copy.body : bodyOf(copy);
+    if (body !== undefined) held.set(seq, { bufferId, seq, state: 'landed', source: copy.source, body });
+  };
+  for (const table of ['rows', 'reducerData', 'sent'])
+    await forEachRecord(tx, table, '', (record) => [record].flat().forEach((copy) => copy.source && add(copy)));
+
+  const entries = new Map(inOutbox);
+  const sorted = [...starts].filter((seq) => seq > landedThrough).sort((a, b) => a - b);
+  sorted.slice(1).forEach((end, i) => {
+    const unit = [];
+    for (let seq = sorted[i]; seq < end; seq++) {
+      const entry = inOutbox.get(seq) ?? held.get(seq);
+      if (entry === undefined) return;
+      unit.push(entry);
+    }
+    if (unit.every(({ seq }) => inOutbox.has(seq))) return;
+    const bytes = unit.reduce((sum, { body }) => sum + pushedBytes(body), 0);
+    const fitsOnePush = unit.length <= LIMITS.batchEvents && bytes <= LIMITS.batchBytes;
+    for (const entry of fitsOnePush ? /** @type {Entry[]} */ (asUnit(unit)) : unit) entries.set(entry.seq, entry);
+  });
+  return [...entries.values()].sort((a, b) => a.seq - b.seq);
+};
+
+export { recordUnits, withSentUnits };

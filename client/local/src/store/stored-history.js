@@ -1,0 +1,141 @@
+// @ts-check
+import { groupBy } from '../collections.js';
+import { committedAt } from '../events/entries.js';
+import { isOwnType, isRemovedBy } from '../events/own-types.js';
+import { NOT_LOADED } from './coverage.js';
+import { HISTORY, KEPT_LENGTHS_KEY, keptKey, keptPositionKey, keptPositions } from './stored-reducers.js';
+import { deleteRecords, forEachRecord, recordsOf, seqKey } from './tables.js';
+/** @import { Entry } from '../events/entries.js' */
+/** @import { LogEvent } from '../events/own-types.js' */
+/** @import { StoreTransaction } from '../varve-local.js' */
+/** @import { Change } from './stored-replica.js' */
+
+// All events under a kept prefix, in chunks by source. The keys are those of a kept reducer of 0.7, so that a tab of that
+// release deletes them too, at a withdrawal, a restore or a sign-out. Chunks overlap if their prefixes do.
+
+/** @typedef {{position: number, isComplete: boolean}} HistoryProgress it is complete once it has reached the log's head */
+
+/** What this page does not keep may be another page's, so it stays for this long. */
+const UNUSED_HISTORY_MS = 30 * 86_400_000;
+
+/** @param {string} source */
+const chunksKey = (source) => `${keptKey(source, HISTORY)}events`;
+
+/**
+ * The keys of committed own events that the history lacks begin with a position, and so with a zero.
+ * @param {string} source
+ */
+const sentKey = (source) => `${keptKey(source, HISTORY)}0`;
+
+/** @type {(tx: StoreTransaction, name: string) => Promise<HistoryProgress>} */
+const historyProgress = async (tx, name) => {
+  const histories = (await keptPositions(tx, name)).filter(({ cacheAs }) => cacheAs === HISTORY);
+  return {
+    position: Math.max(NOT_LOADED, ...histories.map(({ position }) => position)),
+    isComplete: histories.some(({ isComplete }) => isComplete),
+  };
+};
+
+/**
+ * Deletes the states of a prefix's kept reducers, or its history.
+ * @type {(tx: StoreTransaction, prefix: string, matches: (record: {cacheAs: string, writtenAt: number}) => boolean) => Promise<void>}
+ */
+const deleteKept = async (tx, prefix, matches) => {
+  for (const { cacheAs } of (await recordsOf(tx, 'reducerData', keptPositionKey(prefix, ''))).filter(matches)) {
+    const [ofSource, ofPrefix] = [keptKey('', cacheAs), keptPositionKey('', cacheAs)];
+    for (const table of ['reducers', 'reducerData'])
+      await deleteRecords(tx, table, prefix, (_, key) => key.includes(ofSource) || key.endsWith(ofPrefix));
+    // The position of a wider prefix would say that these sources have no events.
+    for (const length of await tx.get('reducerData', KEPT_LENGTHS_KEY))
+      tx.delete('reducerData', keptPositionKey(prefix.slice(0, length), cacheAs));
+  }
+};
+
+/** @type {(tx: StoreTransaction, prefix: string, inUse: boolean) => Promise<void>} */
+const deleteUnusedHistory = (tx, prefix, inUse) =>
+  deleteKept(
+    tx,
+    prefix,
+    ({ cacheAs, writtenAt }) => !(inUse && cacheAs === HISTORY) && Date.now() - writtenAt > UNUSED_HISTORY_MS,
+  );
+
+/**
+ * Resolves with false if the history lacks earlier events.
+ * @param {StoreTransaction} tx
+ * @param {Change} change
+ * @param {number} head a position that the log had when the history was begun, or later
+ */
+const appendHistory = async (tx, change, head) => {
+  const {
+    scope: { name },
+    from,
+    to,
+    events,
+  } = change;
+  const before = await historyProgress(tx, name);
+  if (Math.max(before.position, 0) < from) return false;
+  const isComplete = (change.isComplete = before.isComplete || to >= head);
+  if (to <= before.position && isComplete === before.isComplete) return true;
+  const lengths = new Set(await tx.get('reducerData', KEPT_LENGTHS_KEY));
+  if (!lengths.has(name.length)) tx.put('reducerData', KEPT_LENGTHS_KEY, [...lengths, name.length]);
+  const position = Math.max(before.position, to);
+  tx.put('reducerData', keptPositionKey(name, HISTORY), {
+    cacheAs: HISTORY,
+    position,
+    isComplete,
+    writtenAt: Date.now(),
+  });
+
+  /** @type {LogEvent[]} */
+  const news = events.filter((event) => event.position > before.position && !isOwnType(event));
+  const hasSent = news.length > 0 && (await tx.scan('sentSizes', '', undefined, 1)).length > 0;
+  const writes = Array.from(
+    groupBy(news, ({ source }) => source),
+    ([source, chunk]) => {
+      const last = chunk[chunk.length - 1].position;
+      tx.put('reducerData', chunksKey(source) + seqKey(last) + seqKey(chunk[0].position), chunk);
+      /** @param {Entry} entry */
+      const isCopied = (entry) =>
+        committedAt(entry) <= to || chunk.some((one) => one.bufferId === entry.bufferId && one.clientSeq === entry.seq);
+      return hasSent && deleteRecords(tx, 'reducerData', sentKey(source), isCopied);
+    },
+  );
+  await Promise.all(writes);
+  if (isComplete && !before.isComplete) await deleteKept(tx, name, ({ cacheAs }) => cacheAs !== HISTORY);
+  return true;
+};
+
+/**
+ * Removes erased or expired events. Resolves with whether there were any.
+ * @type {(tx: StoreTransaction, source: string, gone: Parameters<typeof isRemovedBy>[0]) => Promise<boolean>}
+ */
+const removeFromHistory = async (tx, source, gone) => {
+  const isGone = isRemovedBy(gone);
+  let any = false;
+  await forEachRecord(tx, 'reducerData', chunksKey(source), (/** @type {LogEvent[]} */ chunk, key) => {
+    const rest = chunk.filter((event) => !isGone(event));
+    if (rest.length === chunk.length) return;
+    any = true;
+    if (rest.length === 0) tx.delete('reducerData', key);
+    else tx.put('reducerData', key, rest);
+  });
+  return any;
+};
+
+/**
+ * A source's events after a position, oldest first, and the committed own events that follow them.
+ * @type {(tx: StoreTransaction, source: string, after: number) => Promise<{events: LogEvent[], sent: Entry[]}>}
+ */
+const readHistory = async (tx, source, after) => {
+  /** @type {Map<number, LogEvent>} */
+  const byPosition = new Map();
+  /** @param {LogEvent[]} chunk */
+  const add = (chunk) => chunk.forEach((event) => event.position > after && byPosition.set(event.position, event));
+  const [sent] = await Promise.all([
+    recordsOf(tx, 'reducerData', sentKey(source)),
+    forEachRecord(tx, 'reducerData', chunksKey(source), add, chunksKey(source) + seqKey(Math.max(after, 0) + 1)),
+  ]);
+  return { events: [...byPosition.values()].sort((a, b) => a.position - b.position), sent };
+};
+
+export { historyProgress, deleteUnusedHistory, appendHistory, removeFromHistory, readHistory };

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { eventually } from './fake-gateway.mjs';
+import { scenario } from './scenario.mjs';
+
+const set = (key, data) => ({ source: 'meter/1', type: 'Set', key, data });
+
+/** Sends the units, restores the log to before all but the first, and resolves with what the log then has. */
+async function afterRestore(gateway, open, options, units) {
+  const first = await open('a', options);
+  for (const unit of units) await first.append(unit);
+  await first.drained();
+  await eventually('online', () => first.status.state === 'online').then(first.close);
+  gateway.restore(units[0].length);
+
+  const codes = new Set();
+  const varve = await open('a', { ...options, onError: ({ code }) => codes.add(code) });
+  await eventually('it has resent', () => codes.has('LOG_IDENTITY_CHANGED') && varve.status.state === 'online');
+  return { data: gateway.events.map(({ data }) => data), isLost: codes.has('EVENTS_LOST') };
+}
+
+const UNITS = [[set('a', 1)], [set('b', 2), set('c', 3)], [set('d', 4)], [set('b', 5)], [set('e', 6), set('f', 7)]];
+
+for (const keep of [[], ['meter/']]) {
+  scenario(`a device that keeps [${keep}] resends only whole units, and reports the rest`, async (gateway, open) => {
+    assert.deepEqual(await afterRestore(gateway, open, { keep }, UNITS), { data: [1, 4, 5, 6, 7], isLost: true });
+  });
+}
+
+scenario('a device with the history resends everything in order', async (gateway, open) => {
+  const keep = [{ prefix: 'meter/', history: true }];
+  assert.deepEqual(await afterRestore(gateway, open, { keep }, UNITS), { data: [1, 2, 3, 4, 5, 6, 7], isLost: false });
+});
+
+scenario('a resent event has all its fields', async (gateway, open) => {
+  const events = [{ ...set('b', { n: [1] }), tags: ['t'], metadata: { m: 1 }, id: 'i', occurred: '2026-01-01T00:00:00Z' }, set('c', new Uint8Array([1]))];
+  await afterRestore(gateway, open, { keep: ['meter/'] }, [[set('a', 1)], events]);
+  const pushed = gateway.requests.filter(({ path }) => path === '/v1/push').flatMap(({ text }) => JSON.parse(text).events);
+  const [before, after] = [pushed.slice(-4, -2), pushed.slice(-2)].map((run) => run.map((event) => ({ ...event, clientSeq: 0 })));
+  assert.deepEqual(after, before);
+});
