@@ -1,11 +1,12 @@
-import type { SeenEvent, Varve } from 'varve-local';
+import { useState } from 'react';
+import { eventList, type SeenEvent, type Varve } from 'varve-local';
 import { useList, useSource } from 'varve-local/react';
 import { saveDrafts, useDraft } from './drafts.ts';
 import { createRecord, deleteRecord, type Inspection, moveRecord, type ProjectInfo, setField } from './records.ts';
 import type { Session } from './session.ts';
 
 export function Project({ varve, user, project, others }: Session & { project: ProjectInfo; others: ProjectInfo[] }) {
-  const { state, ready } = useList(varve, `${project.prefix}records/`);
+  const { state, ready, synced } = useList(varve, `${project.prefix}records/`);
   const records = [...state].filter(([, events]) => !events.has('deleted'));
   return (
     <>
@@ -13,7 +14,7 @@ export function Project({ varve, user, project, others }: Session & { project: P
       <Members varve={varve} user={user} project={project} />
       <h3>Records</h3>
       <AddForm label="New record" action="Add" onAdd={(title) => varve.append(createRecord(project, { title }))} />
-      {ready && records.length === 0 && <p className="hint">No records.</p>}
+      {ready && records.length === 0 && <p className="hint">{synced ? 'No records.' : 'Not synced yet.'}</p>}
       <div className="records">
         {records.map(([source, events]) => (
           <Record key={source} varve={varve} project={project} source={source} events={events} others={others} />
@@ -58,6 +59,7 @@ function Record({ varve, project, source, events, others }: RecordProps) {
   const set = (key: string, text: string) => varve.append([setField({ project, source, fields }, key, text)]);
   const title = useDraft(`${source} title`, fields.title ?? '', (text) => set('title', text));
   const notes = useDraft(`${source} notes`, fields.notes ?? '', (text) => set('notes', text));
+  const [showsHistory, setShowsHistory] = useState(false);
   const shown: Inspection = { project, source, fields: { ...fields, title: title.value, notes: notes.value } };
 
   // A tap does not always blur the input, and its draft must precede the tombstones.
@@ -101,7 +103,22 @@ function Record({ varve, project, source, events, others }: RecordProps) {
         <button onClick={() => void remove()}>Delete</button>
         {[...events.values()].some(({ pending }) => pending) && <span className="hint">Unsent</span>}
       </div>
+      <details onToggle={({ currentTarget }) => setShowsHistory(currentTarget.open)}>
+        <summary>History</summary>
+        {showsHistory && <History varve={varve} source={source} />}
+      </details>
     </article>
+  );
+}
+
+function History({ varve, source }: { varve: Varve; source: string }) {
+  const { state: events } = useSource(varve, source, eventList);
+  return (
+    <ol className="history">
+      {events.map(({ key, data, pending }, index) => (
+        <li key={index}>{`${key}: ${data as string}${pending ? ' (unsent)' : ''}`}</li>
+      ))}
+    </ol>
   );
 }
 

@@ -43,7 +43,7 @@ export async function openSession(): Promise<Session | undefined> {
   if (user === undefined) return undefined;
   const varve = await openVarve({
     gateway: GATEWAY,
-    keep: ['projects/'],
+    keep: [{ prefix: 'projects/', history: true }],
     user,
     token,
     onError({ code }) {

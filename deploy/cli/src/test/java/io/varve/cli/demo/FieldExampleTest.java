@@ -237,6 +237,8 @@ class FieldExampleTest {
     bob.restart();
     bob.seesRecords("Pier 3|Needs repair|,Railing||loose bolts,Pump||");
     bob.sees("[role=status]", "offline, 2 unsent");
+    bob.tap("//summary");
+    bob.sees(".history", "title: Pier 3condition: Needs repair (unsent)");
     bob.screenshot("offline");
     bob.close();
   }
