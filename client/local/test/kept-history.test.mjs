@@ -173,6 +173,22 @@ scenario('a history that no page keeps goes after a month', async (gateway, open
   await eventually('it is deleted', async () => !JSON.stringify(await records()).includes('unused'));
 });
 
+scenario('the states that 0.7 has kept go a day after the history has replaced them', async (gateway, open) => {
+  const store = memoryStore();
+  const first = await open('a', { store, ...KEEP });
+  await online(first);
+  const keys = ['shop/\0\0kept:old', 'shop/\0\0kept:recent'];
+  await store.transaction('cache', async (tx) => {
+    tx.put('reducerData', keys[0], { cacheAs: 'old', position: 0, writtenAt: Date.now() - 25 * 3_600_000 });
+    tx.put('reducerData', keys[1], { cacheAs: 'recent', position: 0, writtenAt: Date.now() });
+  });
+  await first.close();
+  await open('a', { store, ...KEEP });
+  const has = (key) => store.transaction('read', (tx) => tx.get('reducerData', key));
+  await eventually('the old ones are deleted', async () => !(await has(keys[0])));
+  assert.ok(await has(keys[1]));
+});
+
 scenario('a view that starts from the state of an earlier view drops its expired events', async (gateway, open) => {
   const [expired] = [1, 2].map((data) => gateway.append(book('tea', data)));
   const earlier = await open('a');
@@ -215,6 +231,63 @@ scenario('an erasure beside expired events leaves the history and all states', a
   await stored(root, /^(?!.*secret).*stays/s);
 });
 
+scenario('an event that arrives while an expiry is applied stays in the view', async (gateway, open) => {
+  const [expired] = [1, 2].map((data) => gateway.append(book('tea', data)));
+  const store = memoryStore();
+  const varve = await open('a', { ...KEEP, store, timing: { ...FAST, expiryCheckMs: 20 } });
+  const tea = varve.source('shop/tea', ITEMS);
+  await shows(tea, '1,2');
+  store.transaction = async (mode, work) => {
+    const result = await Object.getPrototypeOf(store).transaction.call(store, mode, work);
+    if (result?.state?.join() !== '2' || gateway.head > 2) return result;
+    gateway.append(book('tea', 3));
+    return shows(tea, '1,2,3').then(() => result);
+  };
+  gateway.expire(expired);
+  await shows(tea, '2,3');
+});
+
+scenario('an event that expires while its page is on the way is not kept', async (gateway, open) => {
+  const [expired] = [1, 2].map((data) => gateway.append(book('tea', data)));
+  const polls = () => gateway.requests.filter(({ path }) => path === '/v1/sources').length;
+  const overtaken = async (url, init) => {
+    const response = await fetch(url, init);
+    if (!url.includes('/events?prefix=shop') || !response.ok) return response;
+    gateway.expire(expired);
+    const before = polls();
+    return eventually('the expiry is handled', () => polls() > before + 1).then(() => response);
+  };
+  const varve = await open('a', { ...KEEP, fetch: overtaken, timing: { ...FAST, expiryCheckMs: 20 } });
+  await shows(varve.source('shop/tea', ITEMS), '2');
+});
+
+scenario('an expiry reaches another tab, and only the views of its source', async (gateway, open) => {
+  const [expired] = [book('tea', 1), book('tea', 2), book('rice', 3)].map((event) => gateway.append(event));
+  const tab = browserOf(memoryStore());
+  const options = { ...KEEP, timing: { ...FAST, expiryCheckMs: 20 } };
+  await online(await open('a', { ...options, ...tab() }));
+  const follower = await open('a', { ...options, ...tab() });
+  const [tea, rice] = ['tea', 'rice'].map((article) => follower.source(`shop/${article}`, ITEMS));
+  await eventually('they are current', () => follower.status.state === 'online' && tea.caughtUp && rice.caughtUp);
+  let calls = 0;
+  rice.onChange(() => calls++);
+  gateway.expire(expired);
+  await shows(tea, '2');
+  assert.equal(calls, 0);
+});
+
+scenario('a state with a Date is not cached as JSON', async (gateway, open) => {
+  gateway.append(book('tea', 1));
+  for (let start = 0; start < 2; start++) {
+    const varve = await open('a', KEEP);
+    await online(varve);
+    const tea = varve.source('shop/tea', { reduce: (_, { data }) => new Date(data), initial: null, cacheAs: 'date' });
+    await tea.ready;
+    assert.deepEqual([tea.state, tea.error?.field], [new Date(1), 'cacheAs']);
+    await varve.close();
+  }
+});
+
 scenario('a first sync skips erased and expired events without further requests', async (gateway, open) => {
   gateway.pageEvents = 1;
   gateway.expire(gateway.append(book('tea', 1)));
@@ -255,4 +328,5 @@ scenario('an incomplete entry is refused by field', async (gateway, open) => {
   for (const field of ['prefix', 'history', 'keyPrefix']) {
     await assert.rejects(open('a', { keep: [{ ...entry, [field]: undefined }] }), { field: `keep[0].${field}` });
   }
+  await assert.rejects(open('a', { keep: [{ prefix: 'shop/', ...ITEMS, initial: new (class {})() }] }), { field: 'keep[0].initial' });
 });

@@ -14,7 +14,7 @@ async function afterRestore(gateway, open, options, units) {
 
   const codes = new Set();
   const varve = await open('a', { ...options, onError: ({ code }) => codes.add(code) });
-  await eventually('it has resent', () => codes.has('LOG_IDENTITY_CHANGED') && varve.status.state === 'online');
+  await eventually('it has resent', () => codes.has('LOG_IDENTITY_CHANGED') && varve.status.state === 'online').then(varve.close);
   return { data: gateway.events.map(({ data }) => data), isLost: codes.has('EVENTS_LOST') };
 }
 
@@ -37,4 +37,12 @@ scenario('a resent event has all its fields', async (gateway, open) => {
   const pushed = gateway.requests.filter(({ path }) => path === '/v1/push').flatMap(({ text }) => JSON.parse(text).events);
   const [before, after] = [pushed.slice(-4, -2), pushed.slice(-2)].map((run) => run.map((event) => ({ ...event, clientSeq: 0 })));
   assert.deepEqual(after, before);
+});
+
+scenario('a second restore reports what the buffer before the first has lost', async (gateway, open) => {
+  await afterRestore(gateway, open, {}, [[set('a', 1), set('b', 2)], [set('c', 3)]]);
+  gateway.restore(0);
+  const details = [];
+  await open('a', { onError: ({ detail }) => details.push(detail) });
+  await eventually('it is reported', () => /numbers 1 to 2 of the earlier buffer/.test(details.join()));
 });

@@ -103,8 +103,10 @@ class OpenState extends OpenScope {
       if (!this.hasRead) this.wasStored = stored.position >= 0;
       // After an expiry, the store's state may be at any position.
       const hasLostOldest = this.firstVersion !== null && (stored.firstVersion ?? Infinity) > this.firstVersion;
-      if (stored.position > this.#position || (this.isKept && stored.position >= 0 && hasLostOldest))
-        this.install(stored);
+      const before = this.#position;
+      if (stored.position <= before && !(this.isKept && stored.position >= 0 && hasLostOldest)) return;
+      this.install(stored);
+      this.reread(scope, before);
     };
     return { logIdentity: stored.logIdentity, sent, install };
   }

@@ -137,8 +137,9 @@ class Replica {
   }
 
   /** @param {Messages['stored']} message */
-  stored({ id, from, to, events }) {
+  stored({ id, from, to, events, expired }) {
     const scope = Scope.of(id);
+    if (expired) return this.dropExpired(scope, expired);
     if (events && from !== undefined) this.apply({ scope, from, to, events });
     for (const open of this.#followers(scope)) {
       const part = open.scope.intersect(scope);

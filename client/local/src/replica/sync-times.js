@@ -27,19 +27,20 @@ class SyncTimes {
    * @param {number} position
    */
   of(position) {
-    return this.#samples.findLast(([head]) => head <= position)?.[1];
+    return (
+      this.#samples.reduce((latest, [head, time]) => (head <= position && time > latest ? time : latest), 0) ||
+      undefined
+    );
   }
 
-  /** @param {number} position the log's head, as just received */
-  reached(position) {
-    const [samples, now] = [this.#samples, Date.now()];
+  /** @param {number} position the log's head at that time */
+  reached(position, time = Date.now()) {
+    const samples = this.#samples;
     const [beforeLast, last] = [samples.at(-2), samples.at(-1)];
-    if (
-      last &&
-      (last[0] === position || (last[0] < position && beforeLast && now - beforeLast[1] < SAMPLE_INTERVAL_MS))
-    )
-      samples.pop();
-    this.#set([...samples, [position, now]]);
+    if (last?.[0] === position && last[1] >= time) return;
+    const isDense = beforeLast && time - beforeLast[1] < SAMPLE_INTERVAL_MS;
+    if (last && (last[0] === position || (last[0] < position && isDense))) samples.pop();
+    this.#set([...samples, [position, time]]);
     this.#saveTimer ??= setTimeout(() => this.save(), this.#saveDelayMs);
     this.#saveTimer.unref?.();
   }

@@ -68,7 +68,7 @@ const reduceHistory = async (store, scope, reducer, onError) => {
     reduced.state = reduceEvents(reducer, reduced.state, events, failed);
     reduced.firstVersion ??= events[0]?.version ?? null;
     if (tx && cacheAs !== undefined && events.length > 0) {
-      const error = unstorable(store, cacheAs, reduced.state);
+      const error = unstorable(store, cacheAs, reduced.state, true);
       if (error) failed(error);
       else await putReduced(tx, scope, cacheAs, { ...reduced, state: copyState(reduced.state) });
     }

@@ -18,6 +18,9 @@ import { deleteRecords, forEachRecord, recordsOf, seqKey } from './tables.js';
 /** What this page does not keep may be another page's, so it stays for this long. */
 const UNUSED_HISTORY_MS = 30 * 86_400_000;
 
+/** A tab of 0.7 may still use the states that a history has replaced. */
+const REPLACED_STATES_MS = 86_400_000;
+
 /** @param {string} source */
 const chunksKey = (source) => `${keptKey(source, HISTORY)}events`;
 
@@ -37,11 +40,15 @@ const historyProgress = async (tx, name) => {
 };
 
 /**
- * Deletes the states of a prefix's kept reducers, or its history.
- * @type {(tx: StoreTransaction, prefix: string, matches: (record: {cacheAs: string, writtenAt: number}) => boolean) => Promise<void>}
+ * Deletes a prefix's history, or the states of its kept reducers, if nothing has written them for long.
+ * @type {(tx: StoreTransaction, prefix: string, keepsHistory: boolean) => Promise<void>}
  */
-const deleteKept = async (tx, prefix, matches) => {
-  for (const { cacheAs } of (await recordsOf(tx, 'reducerData', keptPositionKey(prefix, ''))).filter(matches)) {
+const deleteUnusedHistory = async (tx, prefix, keepsHistory) => {
+  const records = await recordsOf(tx, 'reducerData', keptPositionKey(prefix, ''));
+  const isReplaced = keepsHistory && records.some(({ isComplete }) => isComplete);
+  for (const { cacheAs, writtenAt } of records) {
+    if (keepsHistory && cacheAs === HISTORY) continue;
+    if (Date.now() - writtenAt < (isReplaced ? REPLACED_STATES_MS : UNUSED_HISTORY_MS)) continue;
     const [ofSource, ofPrefix] = [keptKey('', cacheAs), keptPositionKey('', cacheAs)];
     for (const table of ['reducers', 'reducerData'])
       await deleteRecords(tx, table, prefix, (_, key) => key.includes(ofSource) || key.endsWith(ofPrefix));
@@ -50,14 +57,6 @@ const deleteKept = async (tx, prefix, matches) => {
       tx.delete('reducerData', keptPositionKey(prefix.slice(0, length), cacheAs));
   }
 };
-
-/** @type {(tx: StoreTransaction, prefix: string, inUse: boolean) => Promise<void>} */
-const deleteUnusedHistory = (tx, prefix, inUse) =>
-  deleteKept(
-    tx,
-    prefix,
-    ({ cacheAs, writtenAt }) => !(inUse && cacheAs === HISTORY) && Date.now() - writtenAt > UNUSED_HISTORY_MS,
-  );
 
 /**
  * Resolves with false if the history lacks earlier events.
@@ -101,7 +100,6 @@ const appendHistory = async (tx, change, head) => {
     },
   );
   await Promise.all(writes);
-  if (isComplete && !before.isComplete) await deleteKept(tx, name, ({ cacheAs }) => cacheAs !== HISTORY);
   return true;
 };
 

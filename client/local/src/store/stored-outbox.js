@@ -24,6 +24,7 @@ import { recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
  * @property {string} bufferId
  * @property {number} nextSeq
  * @property {string | null} logIdentity
+ * @property {[bufferId: string, through: number][]} [former] the last buffers before it, and how much of each has landed
  * @property {number | null} [sent] the highest number that may have been pushed; any, if absent
  */
 
@@ -32,6 +33,9 @@ import { recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @type {(bufferId: string, acknowledged?: Acknowledged) => number} */
 const acknowledgedThrough = (bufferId, acknowledged) =>
   acknowledged?.bufferId === bufferId ? acknowledged.through : 0;
+
+/** Each costs a request after a restore. */
+const FORMER_BUFFERS = 8;
 
 const READ_AHEAD_CHARACTERS = 256 * 1024;
 
@@ -297,10 +301,11 @@ class StoredOutbox {
 
   /**
    * Moves what the log lacks into a new buffer. `lost` is the first and last number that neither has.
-   * @param {{bufferId: string, landedThrough: number, logIdentity: string, forgetStates: boolean}} rotation
+   * @param {{bufferId: string, landedThrough: number, logIdentity: string, forgetStates: boolean, former?: BufferRecord['former']}} rotation
    */
-  rotate({ bufferId: oldId, landedThrough, logIdentity, forgetStates }) {
-    return this.#inBuffer(oldId, 'write', async (tx, { nextSeq }) => {
+  rotate({ bufferId: oldId, landedThrough, logIdentity, forgetStates, former }) {
+    return this.#inBuffer(oldId, 'write', async (tx, buffer) => {
+      const { nextSeq } = buffer;
       const outbox = await recordsOf(tx, 'entries', '');
       const entries = forgetStates
         ? await withSentUnits(tx, outbox, { bufferId: oldId, landedThrough, nextSeq })
@@ -312,7 +317,16 @@ class StoredOutbox {
       const [bufferId, moved] = [uuid(), movable(entries, landedThrough)];
       for (const table of ['entries', ...(forgetStates ? REPLICA_TABLES : [])]) tx.clear(table);
       moved.forEach((entry, i) => putEntry(tx, { ...entry, seq: i + 1, bufferId }));
-      tx.put('meta', 'buffer', { bufferId, nextSeq: moved.length + 1, logIdentity, sent: 0 });
+      const landed = [...(former ?? buffer.former ?? []), [oldId, landedThrough]].filter(
+        ([, through]) => through !== 0,
+      );
+      tx.put('meta', 'buffer', {
+        bufferId,
+        nextSeq: moved.length + 1,
+        logIdentity,
+        sent: 0,
+        former: landed.slice(-FORMER_BUFFERS),
+      });
       return { bufferId, moved: moved.length, lost: first <= last ? [first, last] : null };
     });
   }

@@ -122,15 +122,20 @@ const getReduced = async (tx, key) => {
 };
 
 /**
- * Returns why a state would not come back from the store as it is, if so.
- * @type {(store: Store, cacheAs: string, state: unknown) => VarveError | undefined}
+ * Returns why a state would not come back from the store, if so. Unless `exactly`, it may lose the classes of its objects.
+ * @type {(store: Store, cacheAs: string, state: unknown, exactly?: boolean) => VarveError | undefined}
  */
-const unstorable = ({ holdsOnlyJson }, cacheAs, state) => {
+const unstorable = ({ holdsOnlyJson }, cacheAs, state, exactly = false) => {
   try {
     if (!holdsOnlyJson) return void globalThis.structuredClone?.(state);
-    JSON.stringify(state, (_, value) => {
+    JSON.stringify(state, function (key, json) {
+      const value = this[key];
       const isNumber = typeof value === 'number';
-      if (isNumber ? Number.isFinite(value) : !(value instanceof Map || value instanceof Set)) return value;
+      const hasClass =
+        exactly &&
+        value instanceof Object &&
+        ![Object.prototype, Array.prototype].includes(Object.getPrototypeOf(value));
+      if (isNumber ? Number.isFinite(value) : !(hasClass || json instanceof Map || json instanceof Set)) return json;
       throw new Error(
         `this store holds only JSON, and the state has ${isNumber ? value : `a ${value.constructor.name}`}`,
       );

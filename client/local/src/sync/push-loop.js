@@ -77,7 +77,7 @@ class PushLoop {
   /** Learns which log this is and what it has of this buffer. */
   async #check() {
     const { store, clientId } = this.#host;
-    const { bufferId, logIdentity: known } = await store.buffer();
+    const { bufferId, logIdentity: known, former = [] } = await store.buffer();
     const origin = await this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId, clientId } });
     await this.#host.onLog(known, origin.logIdentity).catch((error) => {
       this.#host.tab.publish({ t: 'reload' });
@@ -88,8 +88,10 @@ class PushLoop {
       await store.setLogIdentity(origin.logIdentity);
       this.#host.tab.publish({ t: 'identity', logIdentity: origin.logIdentity });
     } else if (known !== origin.logIdentity) {
+      const ask = (id) => this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId: id, clientId } });
+      const formerNow = await Promise.all(former.map(async ([id, through]) => [id, Math.min(through, (await ask(id)).landedThrough)]));
       const rotated = await store.rotate({
-        bufferId, landedThrough: origin.landedThrough, logIdentity: origin.logIdentity, forgetStates: true,
+        bufferId, landedThrough: origin.landedThrough, logIdentity: origin.logIdentity, forgetStates: true, former: formerNow,
       });
       if (rotated !== null) {
         this.#through = 0;
@@ -98,6 +100,7 @@ class PushLoop {
         const what = `the log is ${origin.logIdentity} now, it was ${known}: everything is read again`;
         this.#host.reporter.report(new VarveError('LOG_IDENTITY_CHANGED', what + this.#moved(rotated)));
         this.#reportLost(rotated.lost);
+        formerNow.forEach(([id, through], i) => through < former[i][1] && this.#reportLost([through + 1, former[i][1]], ` of the earlier buffer ${id}`));
         if (origin.lostEvents > 0) {
           this.#host.reporter.report(new VarveError('EVENTS_LOST', `the restored log lacks ${origin.lostEvents} of the events up to number ${origin.landedThrough}`));
         }
@@ -112,11 +115,11 @@ class PushLoop {
     return moved === 0 ? '' : `; ${moved} buffered events moved to the buffer ${bufferId}`;
   }
 
-  #reportLost(lost) {
+  #reportLost(lost, ofBuffer = '') {
     if (lost === null) return;
     const [first, last] = lost;
     this.#host.reporter.report(
-      new VarveError('EVENTS_LOST', `the log does not have what landed before as numbers ${first} to ${last}, and the buffer no longer holds it`),
+      new VarveError('EVENTS_LOST', `the log does not have what landed before as numbers ${first} to ${last}${ofBuffer}, and the buffer no longer holds it`),
     );
   }
 

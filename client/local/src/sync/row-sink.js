@@ -66,6 +66,7 @@ class RowSink extends StoredSink {
   rebase() {
     this.deps.writes.cancel((writer) => writer === this);
     this.#history &&= NO_HISTORY;
+    this.#expired.clear();
   }
 
   /** @returns {Load} */
@@ -154,17 +155,21 @@ class RowSink extends StoredSink {
 
   /** @param {Change} change */
   apply(change) {
-    this.deps.writes.append(this, { ...change, keepsHistory: this.#history !== undefined });
-    this.deps.replica.apply(change);
+    // A page may arrive after the expiry of its events was handled.
+    const events = change.events.filter(
+      (event) => isOwnType(event) || event.version > (this.#expired.get(event.source) ?? 0),
+    );
+    this.deps.writes.append(this, { ...change, events, keepsHistory: this.#history !== undefined });
+    this.deps.replica.apply({ ...change, events });
   }
 
-  /** @type {(logIdentity: string | null, change: Partial<Change> & {to: number}) => void} */
+  /** @type {(logIdentity: string | null, change: Partial<Change> & {to: number, expired?: Expired[]}) => void} */
   written(logIdentity, change) {
-    const { from, to, events } = change;
+    const { from, to, events, expired } = change;
     this.recovered();
     this.deps.intents.cached(this.scope.selects, to);
     // Only one tab syncs a kept prefix.
-    if (this.isKept) this.deps.tab.post({ t: 'stored', logIdentity, id: this.scope.id, from, to, events });
+    if (this.isKept) this.deps.tab.post({ t: 'stored', logIdentity, id: this.scope.id, from, to, events, expired });
     if (this.#history === undefined || !change.keepsHistory) return;
     const { isComplete = false } = change;
     if (isComplete && !this.#history.isComplete) this.deps.replica.historyStored(this.scope);
@@ -211,7 +216,7 @@ class RowSink extends StoredSink {
       await store.replica
         .dropExpired(logIdentity, news)
         .finally(() => logIdentity === this.deps.connection.logIdentity && replica.dropExpired(this.scope, news));
-      this.written(logIdentity, { to: 0 });
+      this.written(logIdentity, { to: 0, expired: news });
     }
     for (const { source, upToVersion } of news) this.#expired.set(source, upToVersion);
     // Finding the oldest event reads the whole prefix, which pays only if it may shorten a long answer.

@@ -196,7 +196,7 @@ class Subscription {
         await this.#wake.wait(signal);
         continue;
       }
-      const epoch = this.#epoch;
+      const [epoch, askedAt] = [this.#epoch, Date.now()];
       const isCurrent = () => epoch === this.#epoch;
       const read = async () =>
         this.#mayRead && (this.position < 0 ? this.#loadAll(isCurrent) : this.#readPages(isCurrent)).then(() => true);
@@ -206,7 +206,7 @@ class Subscription {
         if (this.error && this.isKept) connection.retryReads();
         this.error = undefined;
         this.caughtUp = this.position >= this.#head;
-        if (this.caughtUp) this.#deps.times.reached(this.position);
+        if (this.caughtUp) this.#deps.times.reached(this.position, askedAt);
         this.#sink.changed();
         this.#deps.onProgress(this.scope);
       } catch (/** @type {any} */ error) {

@@ -1,6 +1,7 @@
 // @ts-check
 /** @import { Entry } from '../events/entries.js' */
 /** @import { IntentChange } from '../events/intent-record.js' */
+/** @import { Expired } from '../events/own-types.js' */
 
 /**
  * @typedef {{code: string, detail: string, status?: number}} PlainError
@@ -56,8 +57,8 @@
  * @property {{logIdentity: string | null, position: number}} heartbeat the stream has had nothing after that position
  * @property {{sources: string[]}} refused the stream has failed for these scopes
  * @property {{}} reconnected
- * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: any[] | undefined}} stored
- *   a kept prefix has been written; without `events`, it must be read again
+ * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: any[] | undefined, expired?: Expired[] | undefined}} stored
+ *   a kept prefix has been written; without `events` or `expired`, it must be read again
  * @property {{scopes: string[], readable: string[]}} withdrawn
  *
  * @property {{expires: number | undefined}} denied with the end of the leader's login, for a tab with a later one
