@@ -75,10 +75,15 @@ const reduceHistory = async (store, scope, reducer, onError) => {
     return reduced;
   };
 
-  const found = await store.transaction('read', read);
-  if (cacheAs === undefined || !found?.events.length) return reduce(undefined, found);
-  // Read again in the writing transaction, so that no erasure comes in between. The cache is not worth a failure.
-  return store.transaction('cache', async (tx) => reduce(tx, await read(tx))).catch(() => reduce(undefined, found));
+  const withoutCaching = async () => reduce(undefined, await store.transaction('read', read));
+  if (cacheAs === undefined) return withoutCaching();
+  /** @param {StoreTransaction} tx */
+  const hasState = async (tx) => (await tx.get('reducers', reducerKey(scope, cacheAs)))?.position >= 0;
+  // Reads run side by side, so look first where there is probably little to reduce.
+  const found = await store.transaction('read', async (tx) => ((await hasState(tx)) ? read(tx) : undefined));
+  if (found?.events.length === 0) return reduce(undefined, found);
+  // One transaction reads and writes, so that no erasure comes in between. The cache is not worth a failure.
+  return store.transaction('cache', async (tx) => reduce(tx, await read(tx))).catch(withoutCaching);
 };
 
 export { reduceHistory };
