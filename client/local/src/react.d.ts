@@ -23,6 +23,7 @@ export type ShownSource<S> = Shown<S> & Pick<Source<S>, 'append'>;
  * Keeps a source open while the component is mounted. It is opened anew when `source`, `keyPrefix` or `cacheAs` changes,
  * not when `reduce` or `initial` does.
  */
+export function useSource<S>(varve: Varve | null | undefined, source: string, options: ReduceOptions<S>): ShownSource<S>;
 export function useSource(varve: Varve, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
 export function useSource(varve: Varve | null | undefined, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
 export function useSource<S>(varve: Varve, source: string, options: ReduceOptions<S>): ShownSource<S>;
