@@ -16,7 +16,9 @@ def members(kind):
 
 def parameters(member):
     found = inspect.signature(member).parameters.values() if inspect.isfunction(member) else []
-    return [one.replace(annotation=one.empty) for one in found if one.name != "self"]
+    # A function's repr has its address.
+    named = [one.replace(default=one.default.__name__) if inspect.isfunction(one.default) else one for one in found]
+    return [one.replace(annotation=one.empty) for one in named if one.name != "self"]
 
 
 if __name__ == "__main__":
