@@ -156,9 +156,10 @@ class RowSink extends StoredSink {
   /** @param {Change} change */
   apply(change) {
     // A page may arrive after the expiry of its events was handled.
-    const events = change.events.filter(
-      (event) => isOwnType(event) || event.version > (this.#expired.get(event.source) ?? 0),
-    );
+    const events = change.events.filter((event) => {
+      const upToVersion = this.#expired.get(event.source);
+      return upToVersion === undefined || isOwnType(event) || event.version > upToVersion;
+    });
     this.deps.writes.append(this, { ...change, events, keepsHistory: this.#history !== undefined });
     this.deps.replica.apply({ ...change, events });
   }
