@@ -14,7 +14,7 @@ from ._events import ERASED, MISSING, Entries, Entry, Event
 from ._filters import Filter, index_names
 from ._log_base import LogBase
 from ._model.aggregate import Aggregate
-from ._model.states import Loaded
+from ._model.states import Loaded, check_loadable
 from ._protocol import pb
 from ._values import integer
 from ._waiting import Backoff, resolve
@@ -188,8 +188,7 @@ async def decide(
             raise invalid("decider", "returned before all of its reads had finished; await them")
         if not events:
             return await check_reads(decision._conditions)
-        for loaded in decision._loads:
-            loaded.check_loadable(events)
+        check_loadable(decision._loads, events)
         return await log._append(events, decision._conditions, append_id, reaction, timeout)
 
     async def retry_conflicts() -> Appended | None:

@@ -167,9 +167,9 @@ class AsyncGroup:
         """
         typed = self._typed(handlers, sources, events, ignore, settings)
         consumer = self.consumer(
-            lambda event, context: typed.handle(event, context, context.log),
-            on_erased=on_erased or (lambda notice, context: None),
-            on_missing=on_missing or (lambda marker, context: typed.warn_of_gap(marker, context.log)),
+            typed.handle,
+            on_erased=on_erased or typed.acknowledge,
+            on_missing=on_missing or typed.warn_of_gap,
             concurrency=concurrency,
             batch_events=batch_events,
             until_idle=until_idle,

@@ -3,10 +3,11 @@
 import contextlib
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
+from typing import Protocol
 from weakref import WeakKeyDictionary
 
 from .._errors import FailedPreconditionError, GroupNotFoundError, invalid
-from .._events import SYSTEM_PREFIXES, Event
+from .._events import SYSTEM_PREFIXES, ErasureNotice, Event
 from .._log import AsyncLog
 from .._model.typed_handlers import TypedHandlers
 from .._protocol import pb, rpc
@@ -14,6 +15,13 @@ from .._transport.cluster import Cluster, logger
 
 # By client, the group and the handled types of each typed consumer that is running.
 _running: WeakKeyDictionary[Cluster, list[tuple[pb.GroupName, set[str]]]] = WeakKeyDictionary()
+
+
+class _Context(Protocol):
+    """A blocking or an async one."""
+
+    @property
+    def log(self) -> str: ...
 
 
 @dataclass(frozen=True)
@@ -25,15 +33,18 @@ class TypedGroup:
     log: AsyncLog | None
     create: Callable[[], Awaitable[None]]
 
-    def handle(self, event: Event, context: object, log: str) -> object:
+    def handle(self, event: Event, context: _Context) -> object:
         if event.is_erased or event.source.startswith(SYSTEM_PREFIXES):
             return None
         call = self.handlers.call_for(event)
-        return call and call(context, log)
+        return call and call(context, context.log)
 
-    def warn_of_gap(self, marker: Event, log: str) -> None:
+    def acknowledge(self, notice: ErasureNotice, context: _Context) -> None:
+        pass
+
+    def warn_of_gap(self, marker: Event, context: _Context) -> None:
         message = "events up to position %d of the log %s expired before the group %s handled them"
-        logger.warning(message, marker.position, log, self.name.name)
+        logger.warning(message, marker.position, context.log, self.name.name)
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
@@ -60,18 +71,14 @@ class TypedGroup:
         except GroupNotFoundError:
             return await self.create()
         stored = status.group.filter
-        if (
-            self.handlers.sources
-            and sorted(stored.prefixed.source_prefixes) != self.handlers.sources
-            and self._is_covered_by(stored)
-        ):
-            logger.warning("the group %s has a wider filter, so its handlers get other sources too", self.name.name)
         if not self._is_covered_by(stored):
             raise invalid(
                 "sources",
                 f"the group {self.name.name} exists with a filter that omits events which this consumer handles:"
                 " widen it first, with 'varve group update --filter'",
             )
+        if self.handlers.sources and sorted(stored.prefixed.source_prefixes) != self.handlers.sources:
+            logger.warning("the group %s has a wider filter, so its handlers get other sources too", self.name.name)
 
     def _is_covered_by(self, filter: pb.Filter) -> bool:
         prefixes = tuple(filter.prefixed.source_prefixes) or ("",)

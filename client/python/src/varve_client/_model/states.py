@@ -1,6 +1,6 @@
 """Loads the states of aggregates, through a cache."""
 
-from collections.abc import AsyncGenerator, Callable, Sequence
+from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
@@ -52,12 +52,10 @@ class Loaded(Generic[S]):
     def state(self) -> S:
         return self.aggregate._copy(self.original)
 
-    def check_loadable(self, entries: Sequence[Entry]) -> None:
-        """Folds a decision's events into a copy, and refuses one that would stop later loads."""
+    def _check_loadable(self, pending: Iterable[tuple[str, Entry, Event]]) -> None:
         state, is_copy = self.original, False
-        for index, entry in enumerate(entries):
-            field = f"append.events[{index}]"
-            if (event := _pending(field, entry)) is None or not self._selects(event):
+        for field, entry, event in pending:
+            if not self._selects(event):
                 continue
             try:
                 if isinstance(entry, NewEvent):
@@ -73,6 +71,14 @@ class Loaded(Generic[S]):
             return event.source == self.selected
         # Only a node can match fields.
         return not index_names(self.selected) and matches_labels(self.selected, event)
+
+
+def check_loadable(loads: Sequence[Loaded[Any]], entries: Sequence[Entry]) -> None:
+    """Folds a decision's events into a copy of each state, and refuses one that would stop later loads."""
+    fields = {f"append.events[{index}]": entry for index, entry in enumerate(entries if loads else ())}
+    pending = [(field, entry, event) for field, entry in fields.items() if (event := _pending(field, entry))]
+    for loaded in loads:
+        loaded._check_loadable(pending)
 
 
 def _pending(field: str, entry: Entry) -> Event | None:
