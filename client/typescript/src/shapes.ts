@@ -226,7 +226,7 @@ export const SHAPES = {
 } as const;
 
 const FLAGS = new Set(
-  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase idempotent'.split(
+  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase idempotent park'.split(
     ' ',
   ),
 );
