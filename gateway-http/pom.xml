@@ -149,7 +149,7 @@
               <target>
                 <property name="local" location="../client/local"/>
                 <!-- The header, and the classes that others extend. -->
-                <property name="first" value="index.js, store/stored-outbox.js, store/memory-store.js, replica/open-scope.js, sync/stored-sink.js"/>
+                <property name="first" value="index.js, store/stored-outbox.js, store/memory-store.js, replica/open-scope.js"/>
                 <concat destfile="${local}/target/varve-local.js" force="false" fixlastline="true"
                         encoding="UTF-8" outputencoding="UTF-8" eol="unix">
                   <filelist dir="${local}/src" files="${first}"/>
@@ -163,8 +163,20 @@
                     </tokenfilter>
                   </filterchain>
                 </concat>
-                <copy todir="${project.build.outputDirectory}/io/varve/gateway/static" overwrite="true" flatten="true">
-                  <filelist dir="${local}" files="target/varve-local.js, src/varve-local.d.ts"/>
+                <property name="served" location="${project.build.outputDirectory}/io/varve/gateway/static"/>
+                <copy file="${local}/src/varve-local.d.ts" todir="${served}" overwrite="true"/>
+                <!--
+                  Drops comments and indentation. The minifiers that know private fields need Node.js or Java 21.
+                  JavaScriptRulesTest checks that the program stays the same.
+                -->
+                <copy file="${local}/target/varve-local.js" todir="${served}" overwrite="true" encoding="UTF-8">
+                  <filterchain>
+                    <tokenfilter>
+                      <filetokenizer/>
+                      <replaceregex pattern="^ *(//[^\n]*|/\*\*.*?\*/)|/\*\* @[^\n]*?\*/ ?" replace="" flags="gms"/>
+                      <replaceregex pattern="^\s+" replace="" flags="gm"/>
+                    </tokenfilter>
+                  </filterchain>
                 </copy>
               </target>
             </configuration>

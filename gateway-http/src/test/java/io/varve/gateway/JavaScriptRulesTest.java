@@ -51,6 +51,19 @@ class JavaScriptRulesTest {
     assertThat(outputOf(directory, "eslint", "--config", RULES, "wrong.mjs")).contains("no-undef");
   }
 
+  @Test
+  void minifiedLibraryIsTheSameProgram() throws IOException, InterruptedException {
+    Path built = CHECKOUT.resolve("client/local/target/varve-local.js");
+    Path served = Path.of("target/classes/io/varve/gateway/static/varve-local.js").toAbsolutePath();
+
+    assertThat(normalized(served)).contains("openVarve").isEqualTo(normalized(built));
+    assertThat(Files.size(served)).isLessThan(Files.size(built) * 3 / 4);
+  }
+
+  private String normalized(Path module) throws IOException, InterruptedException {
+    return outputOf(CHECKOUT, "esbuild", "--minify-whitespace", module.toString());
+  }
+
   /** Exemptions apply to individual files, not to their directories. */
   @Test
   void newLocalBufferModuleIsNotExemptFromEslint() throws IOException, InterruptedException {

@@ -63,11 +63,13 @@ class NpmPackageTest {
   }
 
   @Test
-  void packageMatchesFilesServedByGateway() throws IOException, InterruptedException {
+  void packageHasTheBuiltLibraryAndTheServedTypes() throws IOException, InterruptedException {
     Path installed = application.resolve("node_modules/varve-local");
-    for (String file : List.of("varve-local.js", "varve-local.d.ts")) {
-      assertThat(installed.resolve(file)).hasSameTextualContentAs(SERVED.resolve(file));
-      assertThat(PACKAGE.resolve(file)).as("the copy that was packed").doesNotExist();
+    for (Path file :
+        List.of(
+            PACKAGE.resolveSibling("target/varve-local.js"), SERVED.resolve("varve-local.d.ts"))) {
+      assertThat(installed.resolve(file.getFileName())).hasSameTextualContentAs(file);
+      assertThat(PACKAGE.resolve(file.getFileName())).as("the copy that was packed").doesNotExist();
     }
   }
 
