@@ -24,7 +24,7 @@ const openPublicView = (client, field, given, { keyPrefix = '', ...reducer }) =>
     keyPrefix === '' ? '' : name(keyPrefix, 'keyPrefix', limits),
   );
   const view = views.open(scope, reducer.reduce && reducer);
-  const { fold, overlay } = view;
+  const { fold, overlay, freshness } = view;
   /** @type {(source: unknown, event: unknown) => Promise<unknown>} */
   const append = async (source, event) => {
     if (view.isClosed) throw new VarveError('CLOSED', `the ${scope.isList ? 'list' : 'source'} ${given} was closed`);
@@ -44,22 +44,22 @@ const openPublicView = (client, field, given, { keyPrefix = '', ...reducer }) =>
       return overlay.pendingEvents;
     },
     get position() {
-      return view.progress.position;
+      return freshness.current.position;
     },
     get caughtUp() {
-      return view.progress.caughtUp;
+      return freshness.current.caughtUp;
     },
     get loaded() {
-      return view.progress.loaded;
+      return freshness.current.loaded;
     },
     get error() {
-      return view.progress.error;
+      return freshness.current.error;
     },
     get synced() {
-      return view.progress.synced;
+      return freshness.current.synced;
     },
     get syncedAt() {
-      return view.progress.syncedAt;
+      return freshness.syncedAt;
     },
     ready: view.ready,
     // For the hooks' first render.

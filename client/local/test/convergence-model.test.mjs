@@ -5,7 +5,6 @@ import test, { describe } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Scope } from '../src/events/scope.js';
-import { reduceHistory } from '../src/store/history-states.js';
 import * as library from '../target/varve-local.js';
 import { DeviceModel, lineOf, linesOf } from './device-model.mjs';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';
@@ -16,18 +15,21 @@ const STEPS = 150;
 const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
 const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
-/** Over a kept history, views have any of these: a changed one, or one without a cache. */
-const OVER_HISTORY = [KEPT, { ...KEPT, cacheAs: 'changed' }, { ...KEPT, cacheAs: undefined }];
+/** Its state has another shape, so it cannot continue that of another reducer. */
+const CHANGED = { reduce: (items, event) => [...items, { line: lineOf(event) }], initial: [], cacheAs: 'changed' };
+/** Over a kept history, views have any of these: also a changed one, and one without a cache. */
+const OVER_HISTORY = [KEPT, CHANGED, { ...KEPT, cacheAs: undefined }];
 const THROWING = { ...KEPT, cacheAs: 'throwing', reduce: (lines, event) => (event.key === 'y' ? assert.fail() : KEPT.reduce(lines, event)) };
 const KEEP_HISTORIES = ['own/', 'p/'].map((prefix) => ({ prefix, history: true }));
 const OF_HISTORY = /^(opened|while online|inside append|the (kept|throwing))/;
+const OF_POSITION = new RegExp(`${OF_HISTORY.source}|^the (position|sync ends)`);
 const MAX_SENT_BYTES = 8_000;
 const MANY_VIEWS = 40;
 
 const isPhoto = ({ source }) => source.startsWith('photos/');
 
-function shown({ kind, view: { state } }) {
-  if (['reducer', 'kept', 'throwing'].includes(kind)) return [...state].sort();
+function shown({ kind, reducer, view: { state } }) {
+  if (reducer) return (reducer === CHANGED ? state.map(({ line }) => line) : [...state]).sort();
   return (kind === 'list' ? [...state.values()] : [state]).flatMap((keys) => [...keys.values()].map(lineOf)).sort();
 }
 
@@ -91,7 +93,7 @@ class Device {
 
   open(tab, kind, name, keyPrefix = '', kept = KEPT) {
     const reducer = { reducer: REDUCER, kept, throwing: THROWING }[kind];
-    this.views.push({ tab, kind, name, keyPrefix, view: reducer ? tab.source(name, { ...reducer, keyPrefix }) : tab[kind](name, { keyPrefix }) });
+    this.views.push({ tab, kind, name, keyPrefix, reducer, view: reducer ? tab.source(name, { ...reducer, keyPrefix }) : tab[kind](name, { keyPrefix }) });
     return this.views.at(-1).view;
   }
 
@@ -103,7 +105,7 @@ class Device {
     await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)].filter((event) => !isPhoto(event)))), linesOf(model.known.filter((event) => !isPhoto(event))));
     for (const name of this.keepsHistory ? PREFIXES.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
       const committed = model.view({ kind: 'kept', name, keyPrefix: '' }).filter((line) => !/[!?]$/.test(line));
-      await becomes(`the kept state of ${name}`, async () => (await reduceHistory(store, new Scope(name), KEPT, assert.ifError))?.state.sort() ?? [], committed);
+      await becomes(`the kept state of ${name}`, async () => (await store.histories.reduce({ scope: new Scope(name), reducer: KEPT, onError: assert.ifError }))?.state.sort() ?? [], committed);
     }
     // Its photos would evict the events that wait for this reducer.
     if (this.keepsHistory) return;
@@ -241,9 +243,10 @@ describe('each view equals the model', { concurrency: 8 }, () => {
 
   for (const [bug, right, wrong, message, ...steps] of [
     ['a view omits sent events', 'if (sent) this.overlay.addAll(sent);', '', /^(opened|while online|the (source|list|reducer))/, 'append', 'openView', 'reloadTabs', 'toggleNetwork'],
-    ['a cached state misses the events since', 'readHistory(tx, scope.name, start.position)', 'readHistory(tx, scope.name, start.position && history.position)', OF_HISTORY, 'append', 'openView', 'reloadTabs'],
-    ['changed reducers share a cache', '${encodeURIComponent(cacheAs)}\\0`;', "${encodeURIComponent(cacheAs === 'throwing' ? 'changed' : cacheAs)}\\0`;", OF_HISTORY, 'append', 'openView', 'openView', 'reloadTabs'],
-    ['a dropped state starts at the end of the history', '{ position: 0, state: copyState(reducer.initial) }', '{ position: history.position, state: copyState(reducer.initial) }', OF_HISTORY, 'append', 'openView', 'dropStates'],
+    ['a cached state misses the events since', 'event.position > after && event.position <= history.position', '!after && event.position <= history.position', OF_HISTORY, 'append', 'openView', 'reloadTabs'],
+    ['changed reducers share a cache', '${encodeURIComponent(cacheAs)}\\0`;', "${encodeURIComponent(cacheAs === 'changed' ? 'kept lines' : cacheAs)}\\0`;", OF_HISTORY, 'append', 'openView', 'openView', 'toggleNetwork'],
+    ["only the leading tab's reducers follow the history", 'open.isKept && scope.contains', 'open.isKept && this.#deps.tab.leads && scope.contains', OF_POSITION, 'append', 'openView'],
+    ['a dropped state starts at the end of the history', 'const after = starts[i].position;', 'const after = starts[i].position || history.position;', OF_HISTORY, 'append', 'openView', 'dropStates'],
     ['a reducer that throws loses its state', /\n {6}return before;\n {4}}\n {2}}, state/, ' return []; } }, state', OF_HISTORY, 'append', 'openView'],
     ['the status ignores the views', 'else if (this.#isSyncing)', 'else if (pending > 0)', /while online/, 'append', 'openView', 'reconnectAndDiscardAll'],
     ['kept views sync for themselves', /this.#kept\(open\) \?\?[^;]*/, 'subscribe(open)', /^many views/, 'openManyViews'],
@@ -251,10 +254,12 @@ describe('each view equals the model', { concurrency: 8 }, () => {
     ['an append shows late', 'drafts: ready?.', 'drafts: ready?.slice(0, 0).', /^inside append/, 'append', 'openView'],
   ]) {
     test(`but not if ${bug}`, async () => {
-      const source = Buffer.from(String(file('../target/varve-local.js')).replace(right, wrong));
-      const faulty = await import(`data:text/javascript;base64,${source.toString('base64')}`);
+      const source = String(file('../target/varve-local.js'));
+      assert.notEqual(source.replace(right, wrong), source, 'the code of this bug has changed');
+      const faulty = await import(`data:text/javascript;base64,${Buffer.from(source.replace(right, wrong)).toString('base64')}`);
       await assert.rejects(async () => {
-        for (let seed = 1; seed <= 6; seed++) await run(faulty, seed, Array(10).fill(steps).flat());
+        // A seed fixes the steps but not their timing, so it may miss the bug.
+        for (let seed = 1; seed <= 20; seed++) await run(faulty, seed, Array(10).fill(steps).flat());
       }, { message });
     });
   }

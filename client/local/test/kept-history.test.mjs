@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { Scope } from '../src/events/scope.js';
 import { eventList, memoryStore } from '../target/varve-local.js';
 import { eventually, FAST } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
@@ -34,6 +35,29 @@ scenario('every source opens offline with its state, without a request of its ow
 
   assert.deepEqual(await firstStates(await open('a', { ...KEEP, ...OFFLINE }), 'tea', 'rice', 'salt', 'new'), ['1,3,5', '2', '4', '']);
   assert.deepEqual(readsBySource(gateway), []);
+});
+
+scenario('reducers that open together read the history once, each from its own cached state', async (gateway, open) => {
+  const store = memoryStore();
+  gateway.append(book('tea', 1));
+  const varve = await open('a', { ...KEEP, store });
+  await online(varve);
+  await store.histories.reduce({ scope: new Scope('shop/tea'), reducer: ITEMS });
+  gateway.append({ ...book('tea', 2), key: 'green' });
+  await eventually('it is stored', async () => (await store.replica.historyProgress({ name: 'shop/' })).position === 2);
+  let reads = 0;
+  store.transaction = (mode, work) =>
+    Object.getPrototypeOf(store).transaction.call(store, mode, (tx) => {
+      const scan = tx.scan.bind(tx);
+      tx.scan = (table, prefix, ...rest) => ((reads += prefix.endsWith('events')), scan(table, prefix, ...rest));
+      return work(tx);
+    });
+
+  const views = [ITEMS, { ...ITEMS, cacheAs: 'new' }, { ...ITEMS, keyPrefix: 'g' }, { ...ITEMS, cacheAs: undefined }].map((reducer) => varve.source('shop/tea', reducer));
+  await Promise.all(views.map(({ ready }) => ready));
+
+  assert.deepEqual(views.map(({ state }) => state.join()), ['1,2', '1,2', '2', '1,2']);
+  assert.equal(reads, 1);
 });
 
 scenario('a sent event counts although the stream never brought its copy', async (gateway, open) => {
@@ -239,7 +263,7 @@ scenario('an event that arrives while an expiry is applied stays in the view', a
   await shows(tea, '1,2');
   store.transaction = async (mode, work) => {
     const result = await Object.getPrototypeOf(store).transaction.call(store, mode, work);
-    if (result?.state?.join() !== '2' || gateway.head > 2) return result;
+    if (result?.[0]?.state?.join() !== '2' || gateway.head > 2) return result;
     gateway.append(book('tea', 3));
     return shows(tea, '1,2,3').then(() => result);
   };

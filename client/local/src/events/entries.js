@@ -51,18 +51,21 @@ const movable = (entries, landedThrough) =>
     .filter(({ state, seq }) => state === 'rejected' || (state !== 'void' && seq > landedThrough))
     .map(asUnsent);
 
+/** The position of an own event that is not known to have committed: after all others. */
+const UNCOMMITTED = Infinity;
+
 /**
- * The position from which a state includes the entry; Infinity unless it is known to have committed.
+ * The position from which a state includes the entry.
  * @param {Entry} entry
  */
-const committedAt = ({ state, position = Infinity, seenAt = Infinity }) =>
-  state === 'rejected' ? Infinity : Math.min(position, seenAt);
+const committedAt = ({ state, position = UNCOMMITTED, seenAt = UNCOMMITTED }) =>
+  state === 'rejected' ? UNCOMMITTED : Math.min(position, seenAt);
 
 /**
  * Whether a committed event is newer than a rejected entry of the same source and key.
  * @type {(event: any, entry: Entry) => boolean}
  */
-const supersedes = (event, { voidedAt = Infinity, bufferId, seq }) =>
+const supersedes = (event, { voidedAt = UNCOMMITTED, bufferId, seq }) =>
   event?.position > voidedAt || (event?.bufferId === bufferId && event.clientSeq > seq);
 
 /**
@@ -97,6 +100,7 @@ const asUnit = (entries) => {
 const pushedBytes = (body) => utf8Length(body) + 40;
 
 export {
+  UNCOMMITTED,
   afterPush,
   asUnsent,
   movable,

@@ -43,7 +43,7 @@ const verdictSource = (clientId) => `_varve/verdicts/${clientId}`;
 
 /**
  * The id of the intent that an event was decided for, if any.
- * @param {{tags?: string[]}} event
+ * @param {{tags?: readonly string[] | undefined}} event
  */
 const decidedFor = (event) => event.tags?.find((tag) => tag.startsWith(INTENT_TAG))?.slice(INTENT_TAG.length);
 

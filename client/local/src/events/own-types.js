@@ -6,6 +6,7 @@ const NOTICE = '_varve/ErasureNotice';
 /**
  * @typedef {import('../varve-local.js').SeenEvent & {position: number, version: number}} LogEvent
  * @typedef {{source: string, upToVersion: number}} Expired
+ * @typedef {{positions?: number[], upToVersion?: number}} Removal the data of a notice, or an expiry
  */
 
 const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);
@@ -18,7 +19,7 @@ const isOwnType = (event) => OWN_TYPES.has(event.type);
 
 /**
  * Matches the events of one source that a notice or an expiry removes.
- * @param {{positions?: number[], upToVersion?: number}} gone
+ * @param {Removal} gone
  */
 function isRemovedBy({ positions, upToVersion = 0 }) {
   const listed = new Set(positions);

@@ -1,6 +1,6 @@
 // @ts-check
 import { asVarveError, ifFull, invalid, VarveError } from '../errors.js';
-import { asUnit, pushedBytes } from '../events/entries.js';
+import { asUnit, pushedBytes, UNCOMMITTED } from '../events/entries.js';
 import { eventBody, name } from '../events/event-body.js';
 import { parseEvents } from '../events/numbers.js';
 import { FIRST_DRAFT_ORDER } from '../events/own-event.js';
@@ -139,7 +139,7 @@ class Appends {
     const draft = {
       id: order - FIRST_DRAFT_ORDER,
       order,
-      at: Infinity,
+      at: UNCOMMITTED,
       event: Object.assign(parseEvents(body), { clientId, bufferId: outbox.bufferId, pending: true }),
     };
     this.drafts.add(draft);

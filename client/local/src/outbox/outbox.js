@@ -1,5 +1,5 @@
 // @ts-check
-import { afterPush, committedAt, supersedes } from '../events/entries.js';
+import { afterPush, committedAt, supersedes, UNCOMMITTED } from '../events/entries.js';
 import { ownEntry, sameEvent } from '../events/own-event.js';
 import { rowKey } from '../events/scope.js';
 /** @import { Entry } from '../events/entries.js' */
@@ -149,7 +149,7 @@ class Outbox {
     this.#markSuperseded(
       entries
         .flatMap(({ seq }) => this.#own.get(seq) ?? [])
-        .filter(({ at }) => at < Infinity)
+        .filter(({ at }) => at < UNCOMMITTED)
         .map(({ event }) => event),
     );
     if (this.counts.landed > 0) this.#deps.onCommitted();

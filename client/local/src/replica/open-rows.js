@@ -5,7 +5,7 @@ import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { isUnder, Scope } from '../events/scope.js';
 import { Coverage } from '../store/coverage.js';
 import { OpenScope } from './open-scope.js';
-/** @import { Expired } from '../events/own-types.js' */
+/** @import { Expired, Removal } from '../events/own-types.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 
 /** The newest event per source and key of one scope, for all its default views. It merges by the store's rules. */
@@ -91,7 +91,7 @@ class OpenRows extends OpenScope {
   /** @param {Change} change */
   advance({ scope, to, events }) {
     const changed = events.flatMap((event) => {
-      if (event.type === NOTICE) return this.#removeGone(event.source, event.data);
+      if (event.type === NOTICE) return this.#removeGone(event.source, /** @type {Removal} */ (event.data));
       return event.key !== undefined && !isOwnType(event) && this.#put(event) ? event : [];
     });
     this.#coverage.advance(scope, to);
@@ -141,7 +141,7 @@ class OpenRows extends OpenScope {
     return true;
   }
 
-  /** @type {(source: string, gone: Parameters<typeof isRemovedBy>[0]) => any[]} */
+  /** @type {(source: string, gone: Removal) => any[]} */
   #removeGone(source, gone) {
     const keys = this.#rows.get(source);
     return keys ? this.#remove([...keys.values()].filter(isRemovedBy(gone))) : [];

@@ -2,6 +2,7 @@
 import { DEFAULT_TIMING, LIMITS } from '../limits.js';
 import { Backoff } from '../waiting.js';
 /** @import { Own } from '../events/own-event.js' */
+/** @import { LogEvent } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { Outbox } from '../outbox/outbox.js' */
 /** @import { Store } from '../store/store.js' */
@@ -18,7 +19,7 @@ import { Backoff } from '../waiting.js';
  * @property {Scope[]} [parts] the shares under a list, if it syncs only those
  *
  * @typedef {object} Update how an open scope has changed; empty if only its progress has
- * @property {any[]} [events] the rows that were added or removed, or the events that a reducer has added
+ * @property {LogEvent[]} [events] the rows that were added or removed, or the events that a reducer has added
  * @property {Iterable<Own>} [sent] newly read from the store
  * @property {(source: string) => boolean} [isVoid] the positions of these sources no longer hold
  * @property {boolean} [isReplaced] a reducer's state does not follow from the one before
@@ -34,6 +35,9 @@ import { Backoff } from '../waiting.js';
  * @property {AbortSignal} signal
  * @property {(open: OpenScope) => void} onRead
  */
+
+/** No scope reaches this position, so a read for it is never skipped. */
+const ALWAYS = Infinity;
 
 /**
  * A part of the replica that is in memory, because views read it. It starts from the store and then takes the changes that
@@ -115,16 +119,6 @@ class OpenScope {
     return false;
   }
 
-  get caughtUp() {
-    return this.feed?.caughtUp === true && !this.isBehind && (this.position >= 0 || this.feed.parts !== undefined);
-  }
-
-  /** Up to where it has all events that the user may read; negative if it has never been synced as a whole. */
-  get syncedTo() {
-    const parts = this.feed?.parts;
-    return parts ? Math.min(...parts.map((part) => this.positionOf(part))) : this.position;
-  }
-
   /** @param {Update} update */
   notify(update = {}) {
     for (const reader of this.readers) reader(update);
@@ -142,7 +136,7 @@ class OpenScope {
    * Reads a part from the store, unless it reaches that position in another way.
    * @param {Scope} part
    */
-  reread(part = this.scope, position = Infinity) {
+  reread(part = this.scope, position = ALWAYS) {
     if (this.positionOf(part) >= position) return;
     this.#toRead.set(part.id, { part, position: Math.max(position, this.#toRead.get(part.id)?.position ?? 0) });
     this.reading ??= this.#readAll();
@@ -155,7 +149,7 @@ class OpenScope {
       if (this.readers.size === 0) break;
       this.#toRead.delete(id);
       if (this.positionOf(part) < position) await this.#read(part).catch((error) => this.#retryRead(error));
-      this.hasRead ||= this.#toRead.get(id)?.position !== Infinity;
+      this.hasRead ||= this.#toRead.get(id)?.position !== ALWAYS;
     }
     this.reading = undefined;
     this.notify({ sent: this.sent });

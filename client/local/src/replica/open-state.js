@@ -5,16 +5,15 @@ import { ownEntry, ownRow } from '../events/own-event.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { reduceEvents } from '../events/reducer.js';
 import { NOT_LOADED } from '../store/coverage.js';
-import { reduceHistory } from '../store/history-states.js';
 import { UNCACHED } from '../store/stored-reducers.js';
 import { OpenScope } from './open-scope.js';
 /** @import { VarveError } from '../errors.js' */
-/** @import { Expired } from '../events/own-types.js' */
+/** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { Reducer } from '../events/reducer.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { Reduced } from '../store/stored-reducers.js' */
 /** @import { Change } from '../store/stored-replica.js' */
-/** @import { ErrorInfo } from '../varve-local.js' */
+/** @import { ErrorInfo, SeenEvent } from '../varve-local.js' */
 /** @import { ScopeDeps } from './open-scope.js' */
 
 /** A reducer's state of the log's events in one source. All views with the same reducer and `cacheAs` share it. */
@@ -26,7 +25,7 @@ class OpenState extends OpenScope {
   loadedScopes = [];
   /** The state includes an event that is gone. It shows until it is replaced, but is never stored again. */
   isStale = false;
-  /** @type {{events: any[] | undefined} | undefined} all events in the state, while they are few */
+  /** @type {{events: LogEvent[] | undefined} | undefined} all events in the state, while they are few */
   history;
 
   /**
@@ -58,7 +57,7 @@ class OpenState extends OpenScope {
 
   /**
    * @param {unknown} state
-   * @param {any[]} events
+   * @param {SeenEvent[]} events
    * @param {{error?: ErrorInfo | undefined}} [outcome] gets the first error
    */
   reduce(state, events, outcome = {}) {
@@ -93,7 +92,7 @@ class OpenState extends OpenScope {
     const { store, outbox, reporter } = this.deps;
     const { cacheAs = UNCACHED } = this.reducer;
     const stored =
-      (this.isKept && (await reduceHistory(store, scope, this.reducer, reporter.notify))) ||
+      (this.isKept && (await store.histories.reduce({ scope, reducer: this.reducer, onError: reporter.notify }))) ||
       (await store.reducers.read(scope, cacheAs));
     const sent = [
       ...stored.sent.map((entry) => ownEntry(outbox, entry)),
@@ -102,7 +101,8 @@ class OpenState extends OpenScope {
     const install = () => {
       if (!this.hasRead) this.wasStored = stored.position >= 0;
       // After an expiry, the store's state may be at any position.
-      const hasLostOldest = this.firstVersion !== null && (stored.firstVersion ?? Infinity) > this.firstVersion;
+      const hasLostOldest =
+        this.firstVersion !== null && (!stored.firstVersion || stored.firstVersion > this.firstVersion);
       const before = this.#position;
       if (stored.position <= before && !(this.isKept && stored.position >= 0 && hasLostOldest)) return;
       this.install(stored);

@@ -143,7 +143,7 @@ class Replica {
     if (events && from !== undefined) this.apply({ scope, from, to, events });
     for (const open of this.#followers(scope)) {
       const part = open.scope.intersect(scope);
-      if (part) open.reread(part, events ? to : Infinity);
+      if (part) open.reread(part, events && to);
     }
   }
 

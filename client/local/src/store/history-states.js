@@ -1,4 +1,5 @@
 // @ts-check
+import { getOrCreate } from '../collections.js';
 import { plainError } from '../errors.js';
 import { copyState } from '../events/copies.js';
 import { reduceEvents } from '../events/reducer.js';
@@ -6,22 +7,25 @@ import { historyProgress, readHistory } from './stored-history.js';
 import { getReduced, keptKey, keptPositions, putReduced, reducerKey, unstorable } from './stored-reducers.js';
 /** @import { VarveError } from '../errors.js' */
 /** @import { Entry } from '../events/entries.js' */
-/** @import { LogEvent } from '../events/own-types.js' */
 /** @import { Reducer } from '../events/reducer.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { Store } from './store.js' */
 /** @import { Reduced } from './stored-reducers.js' */
 
-/** @typedef {Reduced & {logIdentity: string | null, sent: Entry[]}} StoredState */
+/**
+ * @typedef {Reduced & {logIdentity: string | null, sent: Entry[]}} StoredState
+ * @typedef {{scope: Scope, reducer: Reducer, onError: (error: VarveError) => void}} Request
+ */
 
 /**
  * The state that a kept reducer of 0.7 has left, if that is newer than a view's.
- * @type {(tx: StoreTransaction, scope: Scope, reducer: Reducer) => Promise<(Reduced & {sent: Entry[]}) | undefined>}
+ * @type {(tx: StoreTransaction, request: Request) => Promise<(Reduced & {sent: Entry[]}) | undefined>}
  */
-const keptState = async (tx, scope, { cacheAs, initial }) => {
+const keptState = async (tx, { scope, reducer: { cacheAs, initial } }) => {
+  if (cacheAs === undefined || !scope.isWholeSource) return undefined;
   const prefixes = (await keptPositions(tx, scope.name)).filter((prefix) => prefix.cacheAs === cacheAs);
-  if (cacheAs === undefined || !scope.isWholeSource || prefixes.length === 0) return undefined;
+  if (prefixes.length === 0) return undefined;
   const [kept, viewed] = await Promise.all(
     [keptKey(scope.name, cacheAs), reducerKey(scope, cacheAs)].map((key) => getReduced(tx, key)),
   );
@@ -30,60 +34,93 @@ const keptState = async (tx, scope, { cacheAs, initial }) => {
   return { ...kept, position, state: kept.exists ? kept.state : copyState(initial) };
 };
 
-/**
- * Reduces a source's stored history, from the cached state if there is one. Resolves with undefined if the device does not
- * have the whole history.
- * @type {(store: Store, scope: Scope, reducer: Reducer, onError: (error: VarveError) => void) => Promise<StoredState | undefined>}
- */
-const reduceHistory = async (store, scope, reducer, onError) => {
-  const { cacheAs } = reducer;
-  /** @param {StoreTransaction} tx */
-  const read = async (tx) => {
-    const [{ logIdentity }, history, cached] = await Promise.all([
-      tx.get('meta', 'buffer'),
-      historyProgress(tx, scope.name),
-      cacheAs === undefined ? undefined : getReduced(tx, reducerKey(scope, cacheAs)),
-    ]);
-    if (!history.isComplete) {
-      const kept = await keptState(tx, scope, reducer);
-      return kept && { ...kept, logIdentity, events: [] };
-    }
-    const start = cached && cached.position >= 0 ? cached : { position: 0, state: copyState(reducer.initial) };
-    const { events, sent } = await readHistory(tx, scope.name, start.position);
-    const position = Math.max(start.position, history.position);
-    const selected = events.filter((event) => event.position <= position && scope.selects(event));
-    return { ...start, logIdentity, position, sent, events: selected };
-  };
-
-  /** @type {(tx: StoreTransaction | undefined, found: Awaited<ReturnType<typeof read>>) => Promise<StoredState | undefined>} */
-  const reduce = async (tx, found) => {
-    if (found === undefined) return undefined;
-    /** @type {StoredState & {events: LogEvent[]}} */
-    const { events, ...reduced } = found;
-    /** @param {VarveError} error */
-    const failed = (error) => {
-      reduced.error ??= plainError(error);
-      onError(error);
-    };
-    reduced.state = reduceEvents(reducer, reduced.state, events, failed);
-    reduced.firstVersion ??= events[0]?.version ?? null;
-    if (tx && cacheAs !== undefined && events.length > 0) {
-      const error = unstorable(store, cacheAs, reduced.state, true);
-      if (error) failed(error);
-      else await putReduced(tx, scope, cacheAs, { ...reduced, state: copyState(reduced.state) });
-    }
-    return reduced;
-  };
-
-  const withoutCaching = async () => reduce(undefined, await store.transaction('read', read));
-  if (cacheAs === undefined) return withoutCaching();
-  /** @param {StoreTransaction} tx */
-  const hasState = async (tx) => (await tx.get('reducers', reducerKey(scope, cacheAs)))?.position >= 0;
-  // Reads run side by side, so look first where there is probably little to reduce.
-  const found = await store.transaction('read', async (tx) => ((await hasState(tx)) ? read(tx) : undefined));
-  if (found?.events.length === 0) return reduce(undefined, found);
-  // One transaction reads and writes, so that no erasure comes in between. The cache is not worth a failure.
-  return store.transaction('cache', async (tx) => reduce(tx, await read(tx))).catch(withoutCaching);
+/** @type {(tx: StoreTransaction, request: Request) => Promise<Reduced>} */
+const cachedState = async (tx, { scope, reducer: { cacheAs, initial } }) => {
+  const cached = cacheAs !== undefined && (await getReduced(tx, reducerKey(scope, cacheAs)));
+  return cached && cached.position >= 0 ? cached : { position: 0, state: copyState(initial) };
 };
 
-export { reduceHistory };
+/** Reduces stored histories, from the cached states where there are any. Reducers of one source that open together share a read. */
+class HistoryStates {
+  #store;
+  /** @type {Map<string, {requests: Request[], states: Promise<(StoredState | undefined)[]>}>} by source, until the store responds */
+  #batches = new Map();
+
+  /** @param {Store} store */
+  constructor(store) {
+    this.#store = store;
+  }
+
+  /**
+   * Resolves with undefined if the device does not have the whole history.
+   * @param {Request} request
+   */
+  async reduce(request) {
+    const { name } = request.scope;
+    const batch = getOrCreate(this.#batches, name, () => {
+      /** @type {Request[]} */
+      const requests = [];
+      return { requests, states: this.#reduceBatch(name, requests) };
+    });
+    const index = batch.requests.push(request) - 1;
+    return (await batch.states)[index];
+  }
+
+  /** @type {(source: string, requests: Request[]) => Promise<(StoredState | undefined)[]>} */
+  async #reduceBatch(source, requests) {
+    /** @type {(mode: 'read' | 'cache', mayGiveUp?: boolean) => Promise<(StoredState | undefined)[]>} */
+    const run = (mode, mayGiveUp = false) =>
+      this.#store.transaction(mode, (tx) => this.#reduceIn(tx, source, requests, mode === 'cache', mayGiveUp));
+    // Reads run side by side, so look first whether the caches are current.
+    const states = await run('read', true).finally(() => this.#close(source, requests));
+    // One transaction reads and writes, so that no erasure comes in between. The cache is not worth a failure.
+    return states.length > 0 ? states : run('cache').catch(() => run('read'));
+  }
+
+  /** @type {(source: string, requests: Request[]) => void} */
+  #close(source, requests) {
+    if (this.#batches.get(source)?.requests === requests) this.#batches.delete(source);
+  }
+
+  /**
+   * If it `mayGiveUp`, it returns no states where a cache is missing or behind.
+   * @type {(tx: StoreTransaction, source: string, requests: Request[], saves: boolean, mayGiveUp: boolean) => Promise<(StoredState | undefined)[]>}
+   */
+  async #reduceIn(tx, source, requests, saves, mayGiveUp) {
+    const [{ logIdentity }, history] = await Promise.all([tx.get('meta', 'buffer'), historyProgress(tx, source)]);
+    this.#close(source, requests);
+    if (!history.isComplete) {
+      const states = await Promise.all(requests.map((request) => keptState(tx, request)));
+      return states.map((kept) => kept && { ...kept, logIdentity });
+    }
+    const starts = await Promise.all(requests.map((request) => cachedState(tx, request)));
+    const oldestCache = Math.min(...starts.flatMap(({ position }, i) => (requests[i].reducer.cacheAs ? position : [])));
+    if (mayGiveUp && oldestCache === 0) return [];
+    const { events, sent } = await readHistory(tx, source, Math.min(...starts.map(({ position }) => position)));
+    if (mayGiveUp && events.some(({ position }) => position > oldestCache)) return [];
+    return Promise.all(
+      requests.map(async ({ scope, reducer, onError }, i) => {
+        const after = starts[i].position;
+        const reduced = { ...starts[i], logIdentity, sent, position: Math.max(after, history.position) };
+        const news = events.filter(
+          (event) => event.position > after && event.position <= history.position && scope.selects(event),
+        );
+        /** @param {VarveError} error */
+        const failed = (error) => {
+          reduced.error ??= plainError(error);
+          onError(error);
+        };
+        reduced.state = reduceEvents(reducer, reduced.state, news, failed);
+        reduced.firstVersion ??= news[0]?.version ?? null;
+        if (saves && reducer.cacheAs !== undefined && news.length > 0) {
+          const error = unstorable(this.#store, reducer.cacheAs, reduced.state, true);
+          if (error) failed(error);
+          else await putReduced(tx, scope, reducer.cacheAs, { ...reduced, state: copyState(reduced.state) });
+        }
+        return reduced;
+      }),
+    );
+  }
+}
+
+export { HistoryStates };

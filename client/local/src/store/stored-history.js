@@ -2,11 +2,10 @@
 import { groupBy } from '../collections.js';
 import { committedAt } from '../events/entries.js';
 import { isOwnType, isRemovedBy } from '../events/own-types.js';
-import { NOT_LOADED } from './coverage.js';
 import { HISTORY, KEPT_LENGTHS_KEY, keptKey, keptPositionKey, keptPositions } from './stored-reducers.js';
 import { deleteRecords, forEachRecord, recordsOf, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
-/** @import { LogEvent } from '../events/own-types.js' */
+/** @import { LogEvent, Removal } from '../events/own-types.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { Change } from './stored-replica.js' */
 
@@ -34,7 +33,7 @@ const sentKey = (source) => `${keptKey(source, HISTORY)}0`;
 const historyProgress = async (tx, name) => {
   const histories = (await keptPositions(tx, name)).filter(({ cacheAs }) => cacheAs === HISTORY);
   return {
-    position: Math.max(NOT_LOADED, ...histories.map(({ position }) => position)),
+    position: Math.max(0, ...histories.map(({ position }) => position)),
     isComplete: histories.some(({ isComplete }) => isComplete),
   };
 };
@@ -60,20 +59,12 @@ const deleteUnusedHistory = async (tx, prefix, keepsHistory) => {
 
 /**
  * Resolves with false if the history lacks earlier events.
- * @param {StoreTransaction} tx
- * @param {Change} change
- * @param {number} head a position that the log had when the history was begun, or later
+ * @type {(tx: StoreTransaction, change: Change, target: number) => Promise<boolean>}
  */
-const appendHistory = async (tx, change, head) => {
-  const {
-    scope: { name },
-    from,
-    to,
-    events,
-  } = change;
+const appendHistory = async (tx, { scope: { name }, from, to, events }, target) => {
   const before = await historyProgress(tx, name);
-  if (Math.max(before.position, 0) < from) return false;
-  const isComplete = (change.isComplete = before.isComplete || to >= head);
+  if (before.position < from) return false;
+  const isComplete = before.isComplete || to >= target;
   if (to <= before.position && isComplete === before.isComplete) return true;
   const lengths = new Set(await tx.get('reducerData', KEPT_LENGTHS_KEY));
   if (!lengths.has(name.length)) tx.put('reducerData', KEPT_LENGTHS_KEY, [...lengths, name.length]);
@@ -85,7 +76,6 @@ const appendHistory = async (tx, change, head) => {
     writtenAt: Date.now(),
   });
 
-  /** @type {LogEvent[]} */
   const news = events.filter((event) => event.position > before.position && !isOwnType(event));
   const hasSent = news.length > 0 && (await tx.scan('sentSizes', '', undefined, 1)).length > 0;
   const writes = Array.from(
@@ -105,7 +95,7 @@ const appendHistory = async (tx, change, head) => {
 
 /**
  * Removes erased or expired events. Resolves with whether there were any.
- * @type {(tx: StoreTransaction, source: string, gone: Parameters<typeof isRemovedBy>[0]) => Promise<boolean>}
+ * @type {(tx: StoreTransaction, source: string, gone: Removal) => Promise<boolean>}
  */
 const removeFromHistory = async (tx, source, gone) => {
   const isGone = isRemovedBy(gone);
@@ -131,7 +121,7 @@ const readHistory = async (tx, source, after) => {
   const add = (chunk) => chunk.forEach((event) => event.position > after && byPosition.set(event.position, event));
   const [sent] = await Promise.all([
     recordsOf(tx, 'reducerData', sentKey(source)),
-    forEachRecord(tx, 'reducerData', chunksKey(source), add, chunksKey(source) + seqKey(Math.max(after, 0) + 1)),
+    forEachRecord(tx, 'reducerData', chunksKey(source), add, chunksKey(source) + seqKey(after + 1)),
   ]);
   return { events: [...byPosition.values()].sort((a, b) => a.position - b.position), sent };
 };

@@ -12,14 +12,14 @@ import { recordUnits } from './sent-units.js';
 import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
-/** @import { Expired } from '../events/own-types.js' */
+/** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { HistoryProgress } from './stored-history.js' */
 /** @import { Store } from './store.js' */
 
 /**
- * @typedef {{scope: Scope, from: number, to: number, events: any[], keepsHistory?: boolean, isComplete?: boolean}} Change
- *   all events of a scope after `from`, up to `to`. The store says whether its history `isComplete` with them
+ * @typedef {{scope: Scope, from: number, to: number, events: LogEvent[], historyTarget?: number | undefined}} Change
+ *   all events of a scope after `from`, up to `to`. A kept history is complete once it has reached the `historyTarget`
  *
  * @typedef {object} ReleasedCache what a view of a release before 0.6 has stored
  * @property {string} source the id of its scope
@@ -202,8 +202,8 @@ class StoredReplica {
       const hasSent = (await tx.scan('sent', '', undefined, 1)).length > 0;
       const gaps = changes.filter(({ scope, from }) => coverage.of(scope) < from);
       for (const change of changes.filter((one) => !gaps.includes(one))) {
-        const { scope, to, events, keepsHistory } = change;
-        if (keepsHistory && !(await appendHistory(tx, change, coverage.of(scope)))) {
+        const { scope, to, events, historyTarget } = change;
+        if (historyTarget !== undefined && !(await appendHistory(tx, change, historyTarget))) {
           gaps.push(change);
           continue;
         }

@@ -60,7 +60,7 @@ class ExpiryChecks {
     if (this.#subscription.isKept && this.#deps.connection.isOffline) return;
     if (signal.aborted || !this.#deps.connection.mayPull || this.#subscription.position < 0) return;
     const { scope, oldestPosition } = this.#sink;
-    if (oldestPosition === Infinity) return;
+    if (oldestPosition === undefined) return;
     const [path, selection] = scope.isList
       ? ['/v1/sources', { prefix: scope.name, expiredFrom: oldestPosition, limit: LIMITS.pageEvents }]
       : ['/v1/source', { source: scope.name }];

@@ -3,6 +3,7 @@ import { closeUnwanted, getOrCreate, groupBy } from '../collections.js';
 import { refusesSource } from '../errors.js';
 import { isUnder, Scope } from '../events/scope.js';
 import { coalesced } from '../listeners.js';
+import { syncedTo } from '../replica/freshness.js';
 import { HistorySink } from './history-sink.js';
 import { RowSink } from './row-sink.js';
 /** @import { Feed, OpenScope } from '../replica/open-scope.js' */
@@ -74,7 +75,7 @@ class Feeds {
       if (feed.scope) viewed.add(feed.scope.id);
       open.feed = feed.scope && subscriptions.leftOut.has(feed.scope.id) ? LEFT_OUT : feed;
       hasOpened ||= !before.has(open);
-      this.#progress.set(open, `${open.feed.caughtUp} ${open.feed.error?.code} ${open.syncedTo >= 0}`);
+      this.#progress.set(open, `${open.feed.caughtUp} ${open.feed.error?.code} ${syncedTo(open) >= 0}`);
       if (this.#progress.get(open) !== before.get(open)) open.notify();
     }
     // The announcement also makes the leading tab store what a new view needs.
@@ -138,7 +139,7 @@ class Feeds {
     if ([...subscriptions.leftOut].some((id) => Scope.of(id).overlaps(scope))) return LEFT_OUT;
     const shares = grants.readable?.flatMap((prefix) => scope.intersect(new Scope(prefix, true)) ?? []);
     return {
-      caughtUp: tab.leader.idle && !keep.isWaiting && !subscriptions.behind.some(({ isKept }) => isKept),
+      caughtUp: tab.leader.idle && !keep.isBehind,
       loaded: 0,
       parts: shares ?? [scope],
     };

@@ -2,7 +2,7 @@
 import { plainError } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { NOT_LOADED } from '../store/coverage.js';
-/** @import { Expired } from '../events/own-types.js' */
+/** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { OpenState } from '../replica/open-state.js' */
 /** @import { Reduced } from '../store/stored-reducers.js' */
@@ -14,11 +14,11 @@ import { NOT_LOADED } from '../store/coverage.js';
 const MAX_HISTORY_CHARACTERS = 1024 * 1024;
 
 class ShortHistory {
-  /** @type {any[] | undefined} */
+  /** @type {LogEvent[] | undefined} */
   events = [];
   #characters = 0;
 
-  /** @param {any[]} events */
+  /** @param {LogEvent[]} events */
   add(events) {
     if (this.events === undefined || events.length === 0) return;
     this.#characters += JSON.stringify(events).length;
@@ -55,15 +55,14 @@ class HistorySink {
    */
   feed(states = this.#states) {
     const { subscription } = this;
+    const isPaused = subscription.phase === 'paused';
     const closed = new Set(this.#states);
     for (const state of (this.#states = states)) closed.delete(state);
     if (closed.size > 0) this.#deps.writes.flush(({ scope }) => scope.id === this.scope.id);
     // States that open together start together, and those that miss a load are looked at after it.
-    if (states.some(({ hasRead }) => !hasRead) || (!subscription.isPaused && subscription.position < 0)) return;
-    const behind = states.filter(
-      (state) => subscription.isPaused || state.isStale || state.position < subscription.position,
-    );
-    const lacking = behind.filter((state) => subscription.isPaused || !state.replay(states));
+    if (states.some(({ hasRead }) => !hasRead) || (!isPaused && subscription.position < 0)) return;
+    const behind = states.filter((state) => isPaused || state.isStale || state.position < subscription.position);
+    const lacking = behind.filter((state) => isPaused || !state.replay(states));
     for (const state of behind) if (state.history) this.#save(state, true);
     if (lacking.length === 0) return;
     const positions = lacking.map(({ isStale, position }) => (isStale ? NOT_LOADED : position));
@@ -132,7 +131,7 @@ class HistorySink {
 
   /**
    * Applies erasures to the stored rows, which may have no subscription. Returns whether there were any.
-   * @param {any[]} events
+   * @param {LogEvent[]} events
    */
   #erase(events) {
     const {
@@ -168,21 +167,19 @@ class HistorySink {
     writes.replace(open, save, isUrgent);
   }
 
-  get #firstVersion() {
-    return Math.min(
-      ...this.#states.map(({ firstVersion, reducer }) =>
-        reducer.holdsEvents === false ? Infinity : (firstVersion ?? Infinity),
-      ),
-    );
+  /** The version of the oldest event in each state that has any. */
+  get #firstVersions() {
+    return this.#states.flatMap(({ firstVersion, reducer }) => (reducer.holdsEvents !== false && firstVersion) || []);
   }
 
   get oldestPosition() {
-    return this.#firstVersion === Infinity ? Infinity : 1;
+    return this.#firstVersions.length > 0 ? 1 : undefined;
   }
 
   /** @param {Expired[]} expired */
   dropExpired(expired) {
-    if (expired.some(({ upToVersion }) => upToVersion >= this.#firstVersion)) this.subscription.reload();
+    const first = Math.min(...this.#firstVersions);
+    if (expired.some(({ upToVersion }) => upToVersion >= first)) this.subscription.reload();
   }
 
   changed() {

@@ -42,6 +42,11 @@ class Keep {
     return this.prefixes.length > 0 && !this.#deps.grants.hasAnswer;
   }
 
+  /** Whether this tab has yet to read any of the prefixes that it syncs. */
+  get isBehind() {
+    return this.isWaiting || this.#deps.subscriptions.behind.some(({ isKept }) => isKept);
+  }
+
   /** @returns {Pick<LeaderState, 'keep' | 'histories' | 'serving' | 'unstored'>} */
   get report() {
     const serving = this.isWaiting ? undefined : this.#all.flatMap((kept) => (kept.isSyncedHere ? kept.id : []));
@@ -49,7 +54,7 @@ class Keep {
       keep: this.prefixes,
       histories: this.#deps.histories,
       serving,
-      unstored: this.#all.flatMap(({ id, sink }) => (sink?.isUnstored ? id : [])),
+      unstored: this.#all.flatMap(({ id, sink }) => (sink?.failure ? id : [])),
     };
   }
 
@@ -119,7 +124,7 @@ class Keep {
       kept.hasSynced = (kept.hasSynced || isCurrent) && !subscriptions.leftOut.has(kept.scope.id);
       if (!tab.leads && this.#isLeftToLeader(kept)) kept.close();
       else if (kept.sink === undefined) {
-        kept.sink = new RowSink(this.#deps, kept.scope, { isKept: true, keepsHistory: kept.keepsHistory });
+        kept.sink = new RowSink(this.#deps, kept.scope, kept);
         kept.sink.start(tab.leads && wanted.length > MAX_PAGED_PREFIXES);
       }
     }
@@ -136,7 +141,10 @@ class Keep {
 
   /** Reports what the feeds depend on and no message announces: stalled sinks. */
   checkProgress() {
-    const progress = [this.isWaiting, ...this.#all.flatMap(({ id, sink }) => (sink?.isStalled ? id : []))].join();
+    const progress = [
+      this.isWaiting,
+      ...this.#all.flatMap(({ id, sink }) => (sink?.failure === 'stalled' ? id : [])),
+    ].join();
     if (progress !== this.#progress) this.#deps.onChange();
     this.#progress = progress;
   }

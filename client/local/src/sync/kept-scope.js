@@ -25,12 +25,12 @@ class KeptScope {
   }
 
   get isSyncedHere() {
-    return this.sink !== undefined && !this.sink.isStalled && !refusesSource(this.error);
+    return this.sink !== undefined && this.sink.failure !== 'stalled' && !refusesSource(this.error);
   }
 
   get caughtUp() {
-    const subscription = this.sink?.subscription;
-    return subscription && !subscription.isViaStream ? subscription.caughtUp : this.hasSynced;
+    const phase = this.sink?.subscription.phase ?? 'resumed';
+    return phase === 'resumed' ? this.hasSynced : phase === 'current';
   }
 
   get loaded() {

@@ -7,12 +7,12 @@ import { Wakeup } from '../waiting.js';
 import { ExpiryChecks } from './expiry-checks.js';
 import { mayBeTooLarge } from './pace.js';
 /** @import { VarveError } from '../errors.js' */
-/** @import { Expired } from '../events/own-types.js' */
+/** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { DEFAULT_TIMING } from '../limits.js' */
 /** @import { SyncTimes } from '../replica/sync-times.js' */
 /** @import { Change } from '../store/stored-replica.js' */
-/** @import { PlainError } from '../tabs/messages.js' */
+/** @import { Chunk, PlainError } from '../tabs/messages.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
 /** @import { Connection } from './connection.js' */
 /** @import { Gateway } from './gateway.js' */
@@ -26,7 +26,7 @@ import { mayBeTooLarge } from './pace.js';
  * @property {Subscriptions} subscriptions
  * @property {SyncTimes} times
  * @property {typeof DEFAULT_TIMING} timing
- * @property {(events: any[]) => void} observe gets the log's events before any sink
+ * @property {(events: LogEvent[]) => void} observe gets the log's events before any sink
  * @property {() => void} onDenied
  * @property {(scope: Scope) => void} onProgress a subscription has loaded, failed or recovered
  *
@@ -40,11 +40,14 @@ import { mayBeTooLarge } from './pace.js';
  * @property {() => void} [invalidate] it may hold events that are gone, and will be loaded again
  * @property {() => Promise<void>} [backpressure] resolves once it can take another page
  * @property {() => void} rebase the log has been replaced
- * @property {number} oldestPosition no event that it holds is older; Infinity if it has none
+ * @property {number | undefined} oldestPosition no event that it holds is older; undefined if it has none
  * @property {(expired: Expired[]) => void | Promise<void>} dropExpired
  * @property {() => void} changed `caughtUp`, `loaded` or `error` has changed
  *
- * @typedef {{add: (events: any[], asOf: number) => unknown, finish: (position: number) => unknown}} Load
+ * @typedef {'paused' | 'reading' | 'resumed' | 'current'} Phase it is `reading` pages until it is `current`. A `resumed` one
+ *   has read none, because the stream is to bring what it has missed
+ *
+ * @typedef {{add: (events: LogEvent[], asOf: number) => unknown, finish: (position: number) => unknown}} Load
  */
 
 /** Delivers one scope of the log: a first load, then pages up to the head, then its part of the browser's stream. */
@@ -53,8 +56,7 @@ class Subscription {
   #sink;
   /** Incremented whenever the responses in flight become obsolete. */
   #epoch = 0;
-  #isPaused = true;
-  #isCatchingUp = false;
+  #isLoopRunning = false;
   /** The log is known to reach this position. */
   #head = 0;
   /** @type {{target: Load, count: number, head?: number, last?: any} | undefined} survives a failed page */
@@ -66,9 +68,8 @@ class Subscription {
   #closed = new AbortController();
   /** Negative until the sink is loaded. */
   position = NOT_LOADED;
-  caughtUp = false;
-  /** The stream is to bring what it has missed, so only the stream's state says whether it is current. */
-  isViaStream = false;
+  /** @type {Phase} */
+  phase = 'paused';
   /** @type {PlainError | undefined} */
   error;
 
@@ -90,12 +91,9 @@ class Subscription {
     return this.#closed.signal.aborted;
   }
 
-  get isLive() {
-    return !this.#isPaused && !this.#isCatchingUp && this.position >= 0;
-  }
-
-  get isPaused() {
-    return this.#isPaused;
+  /** Whether it leaves the rest to the stream. */
+  get caughtUp() {
+    return this.phase === 'resumed' || this.phase === 'current';
   }
 
   /** There may be hundreds of kept prefixes, so they wait while one of them retries. */
@@ -105,7 +103,7 @@ class Subscription {
       this.isKept &&
       !this.error &&
       subscriptions.all.some(({ isKept, error }) => isKept && error && !refusesSource(error));
-    return !this.#isPaused && connection.mayPull && !waits;
+    return this.phase !== 'paused' && connection.mayPull && !waits;
   }
 
   get #keepsHistory() {
@@ -129,17 +127,16 @@ class Subscription {
   /** Returns the function that resumes from a position, with events up to at least `head`. A later pause or reload voids it. */
   pause() {
     const epoch = ++this.#epoch;
-    this.#isPaused = true;
+    this.phase = 'paused';
     this.#load = undefined;
-    this.caughtUp = false;
     return (/** @type {number} */ position, head = 0, viaStream = false) => {
       if (epoch !== this.#epoch) return;
-      this.#isPaused = false;
+      this.phase = 'reading';
       this.position = position;
       this.#head = Math.max(this.#head, head);
       this.wake();
-      if (!viaStream || !this.isLive) return void this.catchUp();
-      this.caughtUp = this.isViaStream = true;
+      if (!viaStream || this.#isLoopRunning || position < 0) return void this.catchUp();
+      this.phase = 'resumed';
       this.#deps.subscriptions.announce();
       this.expiry.checkNow();
     };
@@ -158,17 +155,14 @@ class Subscription {
     this.pause()(NOT_LOADED);
   }
 
-  /** @param {{from: number, to: number, events: any[], caughtUp: boolean}} chunk of the stream */
-  receive({ from, to, events, caughtUp }) {
+  /** @param {Chunk} chunk */
+  receive({ from, to, events }) {
     this.#head = Math.max(this.#head, to);
-    if (this.#isPaused || from > this.position) return void this.catchUp();
-    this.#deliver(events, to);
-    if (!caughtUp || !this.isLive || this.caughtUp) return;
-    this.caughtUp = true;
-    this.#sink.changed();
+    if (this.phase === 'paused' || from > this.position) this.catchUp();
+    else this.#deliver(events, to);
   }
 
-  /** @type {(events: any[], to: number) => void} */
+  /** @type {(events: LogEvent[], to: number) => void} */
   #deliver(events, to) {
     const from = this.position;
     // Position 0 of an empty log is news to a sink that has stored nothing.
@@ -183,11 +177,11 @@ class Subscription {
   async catchUp() {
     const { connection, subscriptions, reporter } = this.#deps;
     const { signal } = this.#closed;
-    this.caughtUp = this.isViaStream = false;
+    if (this.caughtUp) this.phase = 'reading';
     this.#sink.changed();
     reporter.changed();
-    if (this.#isCatchingUp) return;
-    this.#isCatchingUp = true;
+    if (this.#isLoopRunning) return;
+    this.#isLoopRunning = true;
     await null; // the sink may be in the middle of a delivery
     const backoff = connection.backoff();
     while (!signal.aborted && !this.caughtUp) {
@@ -205,15 +199,17 @@ class Subscription {
         if (!hasRead || !isCurrent()) continue;
         if (this.error && this.isKept) connection.retryReads();
         this.error = undefined;
-        this.caughtUp = this.position >= this.#head;
-        if (this.caughtUp) this.#deps.times.reached(this.position, askedAt);
+        if (this.position >= this.#head) {
+          this.phase = 'current';
+          this.#deps.times.reached(this.position, askedAt);
+        }
         this.#sink.changed();
         this.#deps.onProgress(this.scope);
       } catch (/** @type {any} */ error) {
         if (isCurrent() && this.#failed(error)) await this.#wake.wait(signal, connection.delayAfter(error, backoff));
       }
     }
-    this.#isCatchingUp = false;
+    this.#isLoopRunning = false;
     // Hundreds of kept prefixes join the stream together.
     if (!this.isKept || !subscriptions.hasKeptWaiting) subscriptions.announce();
   }
@@ -312,6 +308,6 @@ class Subscription {
   }
 }
 
-/** @typedef {{events: any[], more: boolean, head: number, next: number, asOf: number}} Page */
+/** @typedef {{events: LogEvent[], more: boolean, head: number, next: number, asOf: number}} Page */
 
 export { Subscription };

@@ -123,8 +123,8 @@ class Subscriptions {
     this.isAnnouncing = false;
     /** @type {Map<string, number>} */
     const lowest = new Map();
-    for (const { isLive, scope, position } of this.#all)
-      if (isLive) lowest.set(scope.id, Math.min(position, lowest.get(scope.id) ?? Infinity));
+    for (const { caughtUp, scope, position } of this.#all)
+      if (caughtUp) lowest.set(scope.id, Math.min(position, lowest.get(scope.id) ?? Infinity));
     const scopes = [...lowest];
     const sources = scopes.filter(([id]) => Scope.of(id).isWholeSource);
     tab[tab.leads ? 'emit' : 'post']({ t: 'open', tab: tab.id, scopes, sources, viewed: [...this.viewed] });

@@ -101,7 +101,7 @@ class Sync {
 
   /** Recomputes and broadcasts the state, if this tab leads. */
   refresh() {
-    const { tab, keep, subscriptions } = this.#deps;
+    const { tab, keep } = this.#deps;
     keep.checkProgress();
     if (this.stream === undefined) return;
     const { isOpen, isIdle, leftOut, grantsTag } = this.stream;
@@ -109,7 +109,7 @@ class Sync {
     const sync = {
       offline: Boolean(error) && !isOpen,
       started: this.#hasStarted,
-      idle: isIdle && !keep.isWaiting && !subscriptions.behind.some(({ isKept }) => isKept),
+      idle: isIdle && !keep.isBehind,
       error: plainError(error ?? (leftOut.length > 0 ? leftOutError(leftOut.length) : undefined)),
       knowsScopes: true,
       grantsTag,

@@ -3,6 +3,7 @@ import { ifFull } from '../errors.js';
 import { verdictSource } from '../events/intent-record.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
 import { Scope } from '../events/scope.js';
+import { isCaughtUp } from '../replica/freshness.js';
 import { Wakeup } from '../waiting.js';
 /** @import { VarveError } from '../errors.js' */
 /** @import { IntentChange, IntentRecord } from '../events/intent-record.js' */
@@ -198,7 +199,7 @@ class Verdicts {
 
   /** The next landed intent whose verdict may have been missed, or whose log was replaced. */
   #nextInDoubt() {
-    if (!this.#deps.connection.mayPull || !this.#followed?.caughtUp) return undefined;
+    if (!this.#deps.connection.mayPull || !this.#followed || !isCaughtUp(this.#followed)) return undefined;
     return [...this.#intents.records.values()].find(({ id, state, position, doubted, log }) => {
       if (state !== 'pending' || position === undefined) return false;
       return log === this.#deps.connection.logIdentity

@@ -5,6 +5,7 @@ import { replaceInOrder } from '../events/own-event.js';
 import { LIMITS } from '../limits.js';
 import { inOwnTask } from '../waiting.js';
 import { KeyOrderedMap } from './key-ordered-map.js';
+/** @import { LogEvent } from '../events/own-types.js' */
 /** @import { Own } from '../events/own-event.js' */
 /** @import { OpenRows } from '../replica/open-rows.js' */
 /** @import { Update } from '../replica/open-scope.js' */
@@ -17,7 +18,7 @@ class KeyedFold {
   #onShown;
   /** @type {Map<string, SourceState>} */
   #sources = new Map();
-  /** @type {{source: string, key: string}[]} */
+  /** @type {LogEvent[]} */
   #outdated = [];
   /** @type {Set<string>} sources in a list, otherwise keys */
   #changed = new Set();
@@ -85,8 +86,8 @@ class KeyedFold {
     }));
   }
 
-  /** @param {{source: string, key: string}} changed */
-  #show({ source, key }) {
+  /** @param {{source: string, key?: string}} changed */
+  #show({ source, key = '' }) {
     const { isList } = this.#rows.scope;
     const { own, originals, shown } = this.#source(source);
     const row = this.#rows.get(source, key);

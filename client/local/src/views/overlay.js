@@ -1,5 +1,6 @@
 // @ts-check
 import { copyEvent } from '../events/copies.js';
+import { UNCOMMITTED } from '../events/entries.js';
 import { orderOf } from '../events/own-event.js';
 /** @import { Origin, Own } from '../events/own-event.js' */
 /** @import { Intents } from '../intents/intents.js' */
@@ -55,7 +56,7 @@ class Overlay {
     const after = own && this.#counts(own) ? own : undefined;
     if (before === after) return;
     if (before) this.#committed.delete(before);
-    if (after && after.at < Infinity) this.#committed.add(after);
+    if (after && after.at < UNCOMMITTED) this.#committed.add(after);
     if (after?.id !== id) this.#own.delete(id);
     if (after) this.#own.set(after.id, after);
     this.pending += Number(after?.event.pending ?? 0) - Number(before?.event.pending ?? 0);
@@ -65,7 +66,7 @@ class Overlay {
 
   /** @param {Own} own */
   #counts({ entry, event, at }) {
-    return entry?.state !== 'void' && !entry?.superseded && (at === Infinity || at > this.#open.positionAt(event));
+    return entry?.state !== 'void' && !entry?.superseded && (at === UNCOMMITTED || at > this.#open.positionAt(event));
   }
 
   /** Removes what the view now includes. */
@@ -96,7 +97,7 @@ class Overlay {
       this.#fold?.replaceOwn(own, undefined);
     }
     for (const event of events) {
-      const own = { id: event, event, order: orderOf(outbox, event), at: Infinity };
+      const own = { id: event, event, order: orderOf(outbox, event), at: UNCOMMITTED };
       this.#intents.set(event, own);
       this.#fold?.replaceOwn(undefined, own);
     }

@@ -1,7 +1,7 @@
 // @ts-check
 import { isUnder } from '../events/scope.js';
 import { coalesced, Listeners } from '../listeners.js';
-import { NOT_LOADED } from '../store/coverage.js';
+import { Freshness } from '../replica/freshness.js';
 import { KeyedFold } from './keyed-fold.js';
 import { Overlay } from './overlay.js';
 import { ReducerFold } from './reducer-fold.js';
@@ -39,9 +39,6 @@ class View {
   #open;
   /** `keep` syncs its state, so it does not wait for the network. */
   #isKept;
-  /** The position of the state that it shows. */
-  #shownAt = 0;
-  #syncedTo = NOT_LOADED;
   /** @type {Map<Listeners, string>} what they were last told of */
   #told = new Map();
   #listeners = new Listeners();
@@ -77,23 +74,10 @@ class View {
       });
       this.#isKept = isUnder(deps.keptPrefixes, scope.name);
     }
+    this.freshness = new Freshness(this.#open, this.fold, deps.times);
     this.overlay = new Overlay(deps, this.#open, deps.overlay ? this.fold : undefined);
     for (const own of [deps.outbox.all, deps.appends.drafts]) this.overlay.addAll(own);
     this.#update({ sent: this.#open.sent });
-  }
-
-  get progress() {
-    const { position, syncedTo, caughtUp, feed, error } = this.#open;
-    const { isUpdating } = this.fold;
-    if (!isUpdating && !this.isClosed) [this.#shownAt, this.#syncedTo] = [Math.max(position, 0), syncedTo];
-    return {
-      position: this.#shownAt,
-      caughtUp: caughtUp && !isUpdating,
-      loaded: feed?.loaded ?? 0,
-      error: feed?.error ?? error,
-      synced: this.#syncedTo >= 0,
-      syncedAt: this.#deps.times.of(this.#syncedTo),
-    };
   }
 
   /** @param {Update} update */
@@ -115,10 +99,11 @@ class View {
 
   checkReady() {
     if (this.isReady || !this.#open.hasRead || this.fold.isUpdating) return;
-    const { wasStored, position, caughtUp, feed } = this.#open;
+    const { wasStored, position, feed } = this.#open;
     const { network, keptPrefixes } = this.#deps;
     const hasState = wasStored || (position >= 0 && !this.overlay.isEmpty);
-    if (hasState || caughtUp || feed?.error || this.#isKept || network.isOffline) this.#setReady();
+    if (hasState || feed?.error || this.#isKept || network.isOffline || this.freshness.current.caughtUp)
+      this.#setReady();
     else if (position >= 0 || isUnder(keptPrefixes, this.scope.name))
       this.#graceTimer ??= setTimeout(() => this.#setReady(), READY_GRACE_MS);
   }
@@ -153,7 +138,7 @@ class View {
    * @param {Listeners} listeners
    */
   #hasNewsFor(listeners) {
-    const { caughtUp, loaded, error, synced } = this.progress;
+    const { caughtUp, loaded, error, synced } = this.freshness.current;
     const now = JSON.stringify([
       this.fold.revision,
       this.overlay.revision,
@@ -190,11 +175,12 @@ class View {
 
   /** @param {Set<string> | undefined} changed */
   #change(changed) {
-    return { state: this.fold.state, pending: this.overlay.pending, changed, ...this.progress };
+    const { current, syncedAt } = this.freshness;
+    return { state: this.fold.state, pending: this.overlay.pending, changed, ...current, syncedAt };
   }
 
   close() {
-    this.isClosed = true;
+    this.isClosed = this.freshness.isClosed = true;
     clearTimeout(this.#graceTimer);
     this.#resolveReady();
     this.#deps.replica.close(this.#open, this.#update);
