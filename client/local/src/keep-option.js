@@ -1,6 +1,5 @@
 // @ts-check
 import { invalid } from './errors.js';
-import { copyState } from './events/copies.js';
 import { name } from './events/event-body.js';
 /** @import { LOG_LIMITS } from './limits.js' */
 
@@ -15,10 +14,8 @@ const keepEntry = (entry, field, limits) => {
   const unknown = Object.keys(entry).find((key) => !KEEP_FIELDS.includes(key));
   if (unknown !== undefined)
     throw invalid(`${field}.${unknown}`, `${field} has no option '${unknown}'; it has prefix and history`);
-  const { prefix, reduce, initial, history = reduce && true } = /** @type {Record<string, unknown>} */ (entry);
+  const { prefix, reduce, history = reduce && true } = /** @type {Record<string, unknown>} */ (entry);
   if (typeof history !== 'boolean') throw invalid(`${field}.history`, `${field}.history must be true or false`);
-  if (Object(initial) === initial && copyState(initial) === initial)
-    throw invalid(`${field}.initial`, `${field}.initial must be plain data: a stored state loses its class`);
   return { prefix: name(prefix, `${field}.prefix`, limits), history };
 };
 

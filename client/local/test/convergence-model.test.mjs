@@ -15,8 +15,8 @@ const STEPS = 150;
 const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
 const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
-/** Its state has another shape, so it cannot continue that of another reducer. */
-const CHANGED = { reduce: (items, event) => [...items, { line: lineOf(event) }], initial: [], cacheAs: 'changed' };
+/** It has kept its name, but its state has another shape, so it cannot continue that of the other reducer. */
+const CHANGED = { reduce: (items, event) => [...items, { line: lineOf(event) }], initial: [], cacheAs: KEPT.cacheAs };
 /** Over a kept history, views have any of these: also a changed one, and one without a cache. */
 const OVER_HISTORY = [KEPT, CHANGED, { ...KEPT, cacheAs: undefined }];
 const THROWING = { ...KEPT, cacheAs: 'throwing', reduce: (lines, event) => (event.key === 'y' ? assert.fail() : KEPT.reduce(lines, event)) };
@@ -244,7 +244,7 @@ describe('each view equals the model', { concurrency: 8 }, () => {
   for (const [bug, right, wrong, message, ...steps] of [
     ['a view omits sent events', 'if (sent) this.overlay.addAll(sent);', '', /^(opened|while online|the (source|list|reducer))/, 'append', 'openView', 'reloadTabs', 'toggleNetwork'],
     ['a cached state misses the events since', 'event.position > after && event.position <= history.position', '!after && event.position <= history.position', OF_HISTORY, 'append', 'openView', 'reloadTabs'],
-    ['changed reducers share a cache', '${encodeURIComponent(cacheAs)}\\0`;', "${encodeURIComponent(cacheAs === 'changed' ? 'kept lines' : cacheAs)}\\0`;", OF_HISTORY, 'append', 'openView', 'openView', 'toggleNetwork'],
+    ['changed reducers share a cache', '[...String(reduce)]', '[]', OF_HISTORY, 'append', 'openView', 'openView', 'toggleNetwork'],
     ["only the leading tab's reducers follow the history", 'open.isKept && scope.contains', 'open.isKept && this.#deps.tab.leads && scope.contains', OF_POSITION, 'append', 'openView'],
     ['a dropped state starts at the end of the history', 'const after = starts[i].position;', 'const after = starts[i].position || history.position;', OF_HISTORY, 'append', 'openView', 'dropStates'],
     ['a reducer that throws loses its state', /\n {6}return before;\n {4}}\n {2}}, state/, ' return []; } }, state', OF_HISTORY, 'append', 'openView'],

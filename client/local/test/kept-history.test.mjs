@@ -312,6 +312,38 @@ scenario('a state with a Date is not cached as JSON', async (gateway, open) => {
   }
 });
 
+scenario('a state with an object of a class is not cached, because a clone would lose it', async (gateway, open) => {
+  class Stock {
+    count = 0;
+  }
+  gateway.append(book('tea', 1));
+  const varve = await open('a', { ...KEEP, store: memoryStore() });
+  await online(varve);
+  const [withClass, plain] = [() => [new Stock()], () => new Map([[new Date(1), [new Set([1])]]])].map((reduce, i) => varve.source('shop/tea', { reduce, initial: null, cacheAs: `${i}` }));
+  await Promise.all([withClass.ready, plain.ready]);
+
+  assert.deepEqual([withClass.state, withClass.error?.field, plain.error], [[new Stock()], 'cacheAs', undefined]);
+});
+
+scenario('a changed reducer is right offline although it has kept its cacheAs', async (gateway, open) => {
+  for (const data of [1, 2]) gateway.append(book('tea', data));
+  const before = await open('a', KEEP);
+  await online(before);
+  await firstStates(before, 'tea').then(before.close);
+  const varve = await open('a', { ...KEEP, ...OFFLINE });
+  const changed = { ...ITEMS, reduce: (items, { data }) => [...items, -data] };
+  const tea = varve.source('shop/tea', changed);
+  await tea.ready;
+  assert.deepEqual(tea.state, [-1, -2]);
+  await varve.close();
+
+  const withoutHistory = memoryStore();
+  await open('a', { store: withoutHistory }).then((earlier) => firstStates(earlier, 'tea').then(earlier.close));
+  const unsynced = (await open('a', { ...KEEP, ...OFFLINE, store: withoutHistory })).source('shop/tea', changed);
+  await unsynced.ready;
+  assert.deepEqual([unsynced.state, unsynced.synced], [[], false]);
+});
+
 scenario('a first sync skips erased and expired events without further requests', async (gateway, open) => {
   gateway.pageEvents = 1;
   gateway.expire(gateway.append(book('tea', 1)));
@@ -352,5 +384,4 @@ scenario('an incomplete entry is refused by field', async (gateway, open) => {
   for (const field of ['prefix', 'history', 'keyPrefix']) {
     await assert.rejects(open('a', { keep: [{ ...entry, [field]: undefined }] }), { field: `keep[0].${field}` });
   }
-  await assert.rejects(open('a', { keep: [{ prefix: 'shop/', ...ITEMS, initial: new (class {})() }] }), { field: 'keep[0].initial' });
 });

@@ -9,7 +9,7 @@ import test, { after, describe } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { storeContract as backendContract } from '../src/store-contract.js';
 import { SqliteFile } from '../src/store/sqlite-store.js';
-import { openVarve, sqliteStore } from '../target/varve-local.js';
+import { eventList, openVarve, sqliteStore } from '../target/varve-local.js';
 import { eventually, seeded } from './fake-gateway.mjs';
 import { SAMPLES } from './released-buffer.mjs';
 import { sqliteEnvironment, STORED } from './released-fixtures.mjs';
@@ -89,6 +89,21 @@ for (const driver of [synchronous, asynchronous]) {
       await eventually('it is stored', () => bytesIn(root).includes('secret'));
       gateway.erase(position);
       await eventually('it is gone', () => !bytesIn(root).includes('secret'));
+    });
+
+    scenario('a kept history gives any reducer its state offline, without erased events', async (gateway, open, root) => {
+      const start = (options) => open('', { store: sqliteStore(driver(root)), keep: [{ prefix: 'shop/', history: true }], ...options });
+      gateway.pageEvents = 2;
+      const positions = ['first', 'secret', 'third'].map((data) => gateway.append({ source: 'shop/tea', type: 'T', data }));
+      const varve = await start();
+      await eventually('it is stored', () => varve.status.state === 'online' && bytesIn(root).includes('secret'));
+      gateway.erase(positions[1]);
+      await eventually('it is gone', () => !bytesIn(root).includes('secret'));
+      await varve.close();
+
+      const tea = (await start(OFFLINE)).source('shop/tea', eventList);
+      await tea.ready;
+      assert.deepEqual([tea.state.map(({ data }) => data), tea.synced], [['first', 'third'], true]);
     });
 
     test('a second user of the file, the connection or the store is locked out until close', async () => {

@@ -46,6 +46,8 @@ const copyState = (state) => deepCopy(state, new Map());
 const isUnchanged = (copy, original, seen = new Set()) => {
   if (Object.is(copy, original) || seen.has(copy)) return true;
   if (Object(copy) !== copy || Object(original) !== original) return false;
+  // By name, because a structured clone may be of another realm.
+  if (copy.constructor?.name !== original.constructor?.name) return false;
   seen.add(copy);
   const [now, before] = [copy, original].map((value) =>
     (value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value)).flat(),

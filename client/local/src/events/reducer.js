@@ -5,7 +5,7 @@ import { copyEvent } from './copies.js';
 
 /**
  * @typedef {object} Reducer
- * @property {(state: any, event: any) => unknown} reduce
+ * @property {(state: any, event: SeenEvent) => unknown} reduce
  * @property {unknown} initial
  * @property {string} [cacheAs]
  * @property {boolean} [holdsEvents] false if its state needs no expiry checks
@@ -41,4 +41,11 @@ const reduceEvents = ({ reduce }, state, events, onError) => {
   }, state);
 };
 
-export { reduceEvents };
+/**
+ * A hash of the reducer's source text. Over a kept history, a state is continued only by the code that has made it.
+ * @param {Reducer} reducer
+ */
+const codeHashOf = ({ reduce }) =>
+  [...String(reduce)].reduce((hash, character) => (Math.imul(hash, 31) + character.charCodeAt(0)) | 0, 0);
+
+export { reduceEvents, codeHashOf };

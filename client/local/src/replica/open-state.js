@@ -3,7 +3,7 @@ import { plainError } from '../errors.js';
 import { copyState } from '../events/copies.js';
 import { ownEntry, ownRow } from '../events/own-event.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
-import { reduceEvents } from '../events/reducer.js';
+import { codeHashOf, reduceEvents } from '../events/reducer.js';
 import { NOT_LOADED } from '../store/coverage.js';
 import { UNCACHED } from '../store/stored-reducers.js';
 import { OpenScope } from './open-scope.js';
@@ -94,6 +94,8 @@ class OpenState extends OpenScope {
     const stored =
       (this.isKept && (await store.histories.reduce({ scope, reducer: this.reducer, onError: reporter.notify }))) ||
       (await store.reducers.read(scope, cacheAs));
+    if (this.isKept && stored.codeHash !== undefined && stored.codeHash !== codeHashOf(this.reducer))
+      stored.position = NOT_LOADED;
     const sent = [
       ...stored.sent.map((entry) => ownEntry(outbox, entry)),
       ...(stored.position < 0 ? await this.#ownInRows() : []),

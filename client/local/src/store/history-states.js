@@ -2,7 +2,7 @@
 import { getOrCreate } from '../collections.js';
 import { plainError } from '../errors.js';
 import { copyState } from '../events/copies.js';
-import { reduceEvents } from '../events/reducer.js';
+import { codeHashOf, reduceEvents } from '../events/reducer.js';
 import { historyProgress, readHistory } from './stored-history.js';
 import { getReduced, keptKey, keptPositions, putReduced, reducerKey, unstorable } from './stored-reducers.js';
 /** @import { VarveError } from '../errors.js' */
@@ -35,9 +35,11 @@ const keptState = async (tx, { scope, reducer: { cacheAs, initial } }) => {
 };
 
 /** @type {(tx: StoreTransaction, request: Request) => Promise<Reduced>} */
-const cachedState = async (tx, { scope, reducer: { cacheAs, initial } }) => {
+const cachedState = async (tx, { scope, reducer }) => {
+  const { cacheAs, initial } = reducer;
+  const codeHash = codeHashOf(reducer);
   const cached = cacheAs !== undefined && (await getReduced(tx, reducerKey(scope, cacheAs)));
-  return cached && cached.position >= 0 ? cached : { position: 0, state: copyState(initial) };
+  return cached && cached.codeHash === codeHash ? cached : { position: 0, state: copyState(initial), codeHash };
 };
 
 /** Reduces stored histories, from the cached states where there are any. Reducers of one source that open together share a read. */

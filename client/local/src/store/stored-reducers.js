@@ -1,6 +1,6 @@
 // @ts-check
 import { invalid } from '../errors.js';
-import { copyState } from '../events/copies.js';
+import { copyState, isUnchanged } from '../events/copies.js';
 import { committedAt } from '../events/entries.js';
 import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
@@ -18,6 +18,7 @@ import { deleteRecords, recordsOf, seqKey } from './tables.js';
  * @property {unknown} [state]
  * @property {number | null} [firstVersion] of its oldest event
  * @property {ErrorInfo | undefined} [error] why it lacks an event, or is not stored
+ * @property {number | undefined} [codeHash] of its reducer; absent if 0.7 has stored it
  */
 
 /** The name of all reducers without `cacheAs`, for which only own events are stored. */
@@ -27,13 +28,13 @@ const UNCACHED = '_varve/uncached';
 const reducerKey = (scope, cacheAs) => `${scope.name}\0${scope.keyPrefix}\0${encodeURIComponent(cacheAs)}\0`;
 
 /** @type {(tx: StoreTransaction, scope: Scope, cacheAs: string, reduced: Reduced) => Promise<void>} */
-const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion, error }) => {
+const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion, error, codeHash }) => {
   const key = reducerKey(scope, cacheAs);
   const before = await tx.get('reducers', key);
   if (before?.position > position) return;
   await deleteRecords(tx, 'reducerData', key, (entry, entryKey) => entryKey !== key && committedAt(entry) <= position);
   tx.put('reducers', key, { key, keyPrefix: scope.keyPrefix, position });
-  tx.put('reducerData', key, { state, firstVersion, error });
+  tx.put('reducerData', key, { state, firstVersion, error, codeHash });
   const coverage = await Coverage.read(tx, [scope]);
   coverage.advance(scope, NOT_LOADED);
   coverage.save(tx);
@@ -109,13 +110,12 @@ const sentForReducers = async (tx, source, committed) => {
 /** @type {(tx: StoreTransaction, key: string) => Promise<Reduced & {sent: Entry[], exists: boolean}>} */
 const getReduced = async (tx, key) => {
   const [reducer, sent] = await Promise.all([tx.get('reducers', key), recordsOf(tx, 'reducerData', key)]);
-  const { state, firstVersion, error } = reducer?.position >= 0 ? sent.shift() : /** @type {any} */ ({});
+  const stored = reducer?.position >= 0 ? sent.shift() : {};
   // Memory and file stores hold references.
   return {
+    ...stored,
     position: reducer?.position ?? NOT_LOADED,
-    state: copyState(state),
-    firstVersion,
-    error,
+    state: copyState(stored.state),
     sent,
     exists: reducer !== undefined,
   };
@@ -127,7 +127,11 @@ const getReduced = async (tx, key) => {
  */
 const unstorable = ({ holdsOnlyJson }, cacheAs, state, exactly = false) => {
   try {
-    if (!holdsOnlyJson) return void globalThis.structuredClone?.(state);
+    if (!holdsOnlyJson) {
+      const copy = globalThis.structuredClone?.(state) ?? state;
+      if (!exactly || isUnchanged(copy, state)) return undefined;
+      throw new Error('an object in it would lose its class');
+    }
     JSON.stringify(state, function (key, json) {
       const value = this[key];
       const isNumber = typeof value === 'number';

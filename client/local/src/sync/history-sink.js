@@ -1,6 +1,7 @@
 // @ts-check
 import { plainError } from '../errors.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
+import { codeHashOf } from '../events/reducer.js';
 import { NOT_LOADED } from '../store/coverage.js';
 /** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
@@ -157,7 +158,8 @@ class HistorySink {
       await writes.saveOwnMarks();
       if (position < 0 || isStale) return;
       try {
-        await store.reducers.save(logIdentity, this.scope, cacheAs, { position, state, firstVersion, error });
+        const reduced = { position, state, firstVersion, error, codeHash: codeHashOf(open.reducer) };
+        await store.reducers.save(logIdentity, this.scope, cacheAs, reduced);
       } catch (/** @type {any} */ failure) {
         if (failure.field === 'cacheAs') open.error ??= plainError(failure);
         open.notify();

@@ -1,7 +1,7 @@
 // @ts-check
 /** @import { Entry } from '../events/entries.js' */
 /** @import { IntentChange } from '../events/intent-record.js' */
-/** @import { Expired } from '../events/own-types.js' */
+/** @import { Expired, LogEvent } from '../events/own-types.js' */
 
 /**
  * @typedef {{code: string, detail: string, status?: number}} PlainError
@@ -19,7 +19,7 @@
  * @property {string[]} [unstored] the kept scopes that it cannot store, so that each tab must sync them itself
  * @property {string[]} [leftOut] the scopes that its stream has no capacity for
  *
- * @typedef {{logIdentity: string | null, sources: string[], from: number, to: number, events: any[], caughtUp: boolean}} Chunk
+ * @typedef {{logIdentity: string | null, sources: string[], from: number, to: number, events: LogEvent[], caughtUp: boolean}} Chunk
  * @typedef {{bufferId: string, through: number, head: number, positions: [number, number][]}} Push
  */
 
@@ -57,7 +57,7 @@
  * @property {{logIdentity: string | null, position: number}} heartbeat the stream has had nothing after that position
  * @property {{sources: string[]}} refused the stream has failed for these scopes
  * @property {{}} reconnected
- * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: any[] | undefined, expired?: Expired[] | undefined}} stored
+ * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: LogEvent[] | undefined, expired?: Expired[] | undefined}} stored
  *   a kept prefix has been written; without `events` or `expired`, it must be read again
  * @property {{scopes: string[], readable: string[]}} withdrawn
  *
