@@ -102,11 +102,12 @@ function messageHandlers(parts, { users, heardLeader, closeWith }) {
     refused: ({ sources }) => subscriptions.catchUp(subscriptions.of(sources)),
     reconnected: () => subscriptions.all.forEach(({ expiry }) => expiry.checkNow()),
     stored: inThisLog((message) => replica.stored(message)),
+    evicted: () => keep.restart([new Scope('', true)]),
     withdrawn({ scopes: ids, readable }) {
       const scopes = ids.map(Scope.of);
       writes.run(retirement.withdraw(readable));
       replica.withdraw(scopes, readable);
-      keep.withdraw(scopes);
+      keep.restart(scopes);
       feeds.withdraw(scopes, readable);
     },
 

@@ -70,16 +70,19 @@ function storeOf(open, initial, copy) {
     append,
   };
   /** @type {(opened: any, state: unknown, ready: boolean) => typeof first} */
-  const shown = ({ pending, position, caughtUp, loaded, error, synced, syncedAt }, state, ready) => ({
+  const shown = (opened, state, ready) => ({
     state,
     ready,
-    pending,
-    position,
-    caughtUp,
-    loaded,
-    error,
-    synced,
-    syncedAt,
+    pending: opened.pending,
+    position: opened.position,
+    caughtUp: opened.caughtUp,
+    loaded: opened.loaded,
+    error: opened.error,
+    synced: opened.synced,
+    // It advances without a change, and the component may render for another reason.
+    get syncedAt() {
+      return opened.syncedAt;
+    },
     append,
   });
   /** What other views have in memory. A view that is closed at once reads and requests nothing. */

@@ -69,7 +69,7 @@ class Status {
   #compute() {
     const { tab, outbox, insecure, appends, subscriptions, verdicts, keep, grants, connection } = this.#deps;
     const { pending, rejected } = outbox.counts;
-    const readError = [...subscriptions.all, verdicts, keep].find(({ error }) => error)?.error;
+    const readError = [...subscriptions.all, verdicts, keep, ...keep.stalled].find(({ error }) => error)?.error;
     // A released gateway answers 404, and syncs all the same.
     const grantsError = grants.isFollowed && grants.error?.status !== 404 ? grants.error : undefined;
     const error = plainError(

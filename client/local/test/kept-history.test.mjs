@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Scope } from '../src/events/scope.js';
-import { eventList, memoryStore } from '../target/varve-local.js';
+import { eventList, memoryStore, VarveError } from '../target/varve-local.js';
 import { eventually, FAST } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
 import { journalIn, OFFLINE, scenario } from './scenario.mjs';
@@ -260,12 +260,13 @@ scenario('an event that arrives while an expiry is applied stays in the view', a
   const store = memoryStore();
   const varve = await open('a', { ...KEEP, store, timing: { ...FAST, expiryCheckMs: 20 } });
   const tea = varve.source('shop/tea', ITEMS);
+  const clock = varve.source('shop/clock');
   await shows(tea, '1,2');
   store.transaction = async (mode, work) => {
     const result = await Object.getPrototypeOf(store).transaction.call(store, mode, work);
     if (result?.[0]?.state?.join() !== '2' || gateway.head > 2) return result;
     gateway.append(book('tea', 3));
-    return shows(tea, '1,2,3').then(() => result);
+    return eventually('it has arrived', () => clock.position === 3).then(() => result);
   };
   gateway.expire(expired);
   await shows(tea, '2,3');
@@ -378,6 +379,113 @@ scenario('a tab keeps the history although the leading tab does not', async (gat
   newer.simulateOffline(true);
   assert.deepEqual(await firstStates(newer, 'tea'), ['1']);
 });
+
+scenario('a reducer that only sometimes changes its argument counts own events once', async (gateway, open) => {
+  const reduce = (stock, { data }) => (stock.tea ? ((stock.tea.count += data), { ...stock }) : { tea: { count: data } });
+  const varve = await open('a', KEEP);
+  const tea = varve.source('shop/tea', { reduce, initial: {} });
+  await online(varve);
+  const counts = [];
+  for (const data of [1, 2, 4]) {
+    await tea.append({ type: 'Booked', data });
+    counts.push(tea.state.tea.count);
+  }
+  await varve.drained();
+  assert.deepEqual([...counts, tea.state.tea.count], [1, 3, 7, 7]);
+});
+
+scenario('a history never has a hole where events have expired', async (gateway, open) => {
+  const positions = [1, 2].map((data) => gateway.append(book('tea', data)));
+  await open('a', KEEP).then((first) => online(first).then(first.close));
+  positions.push(...[3, 4].map((data) => gateway.append(book('tea', data))));
+  positions.slice(0, 3).forEach((position) => gateway.expire(position));
+  gateway.fault = ({ path }) => path === '/v1/sources' && { delayMs: 200 };
+
+  const tea = (await open('a', KEEP)).source('shop/tea', ITEMS);
+  const states = new Set();
+  tea.onChange(({ state }) => states.add(state.join()));
+  await shows(tea, '4');
+  assert.equal(states.has('1,2,4'), false);
+});
+
+scenario('a list stays live, and reports a history that does not fit', async (gateway, open) => {
+  gateway.granted = [];
+  gateway.setShares('shop/a/', 'shop/b/');
+  const store = memoryStore();
+  const varve = await open('a', { ...KEEP, store });
+  const list = varve.list('shop/');
+  await online(varve);
+  store.replica.apply = () => Promise.reject(new Error('full'));
+  gateway.append({ ...book('a/tea', 1), key: 'k' });
+  await eventually('both report it', () => list.error && varve.status.error);
+  gateway.append({ ...book('a/tea', 2), key: 'k' });
+  await eventually('the list is live', () => list.state.get('shop/a/tea').get('k').data === 2);
+  delete store.replica.apply;
+  await eventually('it recovers', () => list.caughtUp && !list.error && !varve.status.error);
+});
+
+scenario('a history that an append has evicted is downloaded again', async (gateway, open) => {
+  gateway.append(book('tea', 1));
+  const store = memoryStore();
+  const varve = await open('a', { ...KEEP, store });
+  await online(varve);
+  store.append = () => (delete store.append, Promise.reject(new VarveError('QUOTA_EXCEEDED', 'full')));
+  varve.simulateOffline(true);
+  await varve.append([{ source: 'photos/1', type: 'Taken' }]);
+  const isComplete = async () => (await store.replica.historyProgress({ name: 'shop/' })).isComplete;
+  assert.equal(await isComplete(), false);
+  gateway.refuse = () => ({ status: 400, code: 'INVALID_ARGUMENT' });
+  varve.simulateOffline(false);
+  await eventually('it is stored again', isComplete);
+});
+
+scenario('the cleanup spares an inner history, and states that no history has replaced', async (gateway, open) => {
+  for (const article of ['tea/green', 'rice']) gateway.append(book(article, article));
+  const store = memoryStore();
+  const inner = { keep: ['shop/', { prefix: 'shop/tea/', history: true }] };
+  for (const options of [KEEP, inner]) {
+    gateway.append(book('tea/black', 1));
+    await open('a', { store, ...options }).then((varve) => online(varve).then(varve.close));
+  }
+  await open('a', { store, ...OFFLINE });
+  const age = (key, record) => store.transaction('cache', async (tx) => tx.put('reducerData', key, { ...record, position: 3, writtenAt: 0 }));
+  await age('shop/\0\0kept:_varve%2Fhistory', { cacheAs: '_varve/history', isComplete: true });
+  await age('cafe/\0\0kept:old', { cacheAs: 'old' });
+  await store.replica.deleteUnusedHistories(['shop/', 'cafe/'].map((prefix) => ({ scope: new Scope(prefix, true) })), ['shop/tea/', 'cafe/']);
+
+  const stateOf = async (article) => (await store.histories.reduce({ scope: new Scope(`shop/${article}`), reducer: ITEMS }))?.state;
+  assert.deepEqual([await stateOf('tea/green'), await stateOf('rice')], [['tea/green'], undefined]);
+  assert.ok(await store.transaction('read', (tx) => tx.get('reducerData', 'cafe/\0\0kept:old')));
+});
+
+scenario('views that a sign-out has emptied are not synced', async (gateway, open) => {
+  gateway.append({ ...book('tea', 1), key: 'k' });
+  const varve = await open('a', KEEP);
+  const views = [varve.source('shop/tea', ITEMS), varve.list('shop/')];
+  await eventually('they are synced', () => views.every(({ synced }) => synced));
+  await varve.signOut();
+  assert.deepEqual(views.map(({ synced, syncedAt }) => [synced, syncedAt]), [[false, undefined], [false, undefined]]);
+});
+
+for (const removal of ['withdrawn', 'erased']) {
+  scenario(`an own event leaves the device if it is ${removal} before the response to its push`, async (gateway, open, root) => {
+    gateway.granted = [];
+    gateway.setShares('shop/');
+    let respond;
+    const late = (url, init) => fetch(url, init).then((response) => (url.includes('/push') ? new Promise((resolve) => (respond = () => resolve(response))) : response));
+    const varve = await open('a', { ...KEEP, fetch: late });
+    const tea = varve.source('shop/tea', ITEMS);
+    await online(varve);
+    await varve.append([{ ...book('tea', 'secret'), key: 'k' }]);
+    await eventually('it is stored from the stream', () => respond && /"position":1\b/.test(journalIn(join(root, 'a'))));
+    if (removal === 'erased') gateway.erase(1);
+    else gateway.setShares();
+    await eventually('the copy is gone', () => !/"position":1\b.*secret|secret.*"position":1\b/.test(journalIn(join(root, 'a'))));
+    respond();
+    await varve.drained();
+    await eventually('it is gone', () => tea.state.length === 0 && /^(?!.*secret).+/s.test(journalIn(join(root, 'a'))));
+  });
+}
 
 scenario('an incomplete entry is refused by field', async (gateway, open) => {
   const [entry] = KEEP.keep;

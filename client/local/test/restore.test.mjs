@@ -31,6 +31,31 @@ scenario('a device with the history resends everything in order', async (gateway
   assert.deepEqual(await afterRestore(gateway, open, { keep }, UNITS), { data: [1, 2, 3, 4, 5, 6, 7], isLost: false });
 });
 
+scenario('a discarded event is not reported as lost', async (gateway, open) => {
+  const options = { keep: [{ prefix: 'meter/', history: true }] };
+  gateway.refuse = ({ key }) => key === 'bad' && { status: 400, code: 'INVALID_ARGUMENT' };
+  const first = await open('a', options);
+  await first.append([set('a', 1)]).then(first.drained);
+  await first.append([set('bad', 2)]);
+  await eventually('it is rejected', () => first.status.rejected === 1);
+  await first.discard(2).then(first.drained).then(first.close);
+
+  assert.deepEqual(await afterRestore(gateway, open, options, [[set('b', 3)]]), { data: [1, 3], isLost: false });
+});
+
+scenario('resent events never count twice', async (gateway, open) => {
+  const varve = await open('a', { keep: [{ prefix: 'meter/', history: true }] });
+  const sum = varve.source('meter/1', { reduce: (total, { data }) => total + data, initial: 0 });
+  await varve.append([set('a', 10)]).then(varve.drained);
+  await eventually('the log has it', () => sum.position === 1);
+  const totals = new Set();
+  sum.onChange(({ state }) => totals.add(state));
+  gateway.fault = ({ path }) => path === '/v1/latest' && { delayMs: 200 };
+  gateway.restore(0);
+  await eventually('it is resent and synced', () => gateway.head === 1 && sum.caughtUp && sum.position === 1);
+  assert.deepEqual([sum.state, totals.has(20)], [10, false]);
+});
+
 scenario('a resent event has all its fields', async (gateway, open) => {
   const events = [{ ...set('b', { n: [1] }), tags: ['t'], metadata: { m: 1 }, id: 'i', occurred: '2026-01-01T00:00:00Z' }, set('c', new Uint8Array([1]))];
   await afterRestore(gateway, open, { keep: ['meter/'] }, [[set('a', 1)], events]);

@@ -2,6 +2,7 @@
 
 /** The type of the event that follows an erasure in its source; its data has the erased `positions`, and may have `upToVersion`. */
 const NOTICE = '_varve/ErasureNotice';
+const MISSING = '_varve/Missing';
 
 /**
  * @typedef {import('../varve-local.js').SeenEvent & {position: number, version: number}} LogEvent
@@ -9,7 +10,7 @@ const NOTICE = '_varve/ErasureNotice';
  * @typedef {{positions?: number[], upToVersion?: number}} Removal the data of a notice, or an expiry
  */
 
-const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);
+const OWN_TYPES = new Set([NOTICE, '_varve/Erased', MISSING]);
 
 /**
  * Whether an event is Varve's word of others that are gone, and nothing for an application's state.
@@ -27,4 +28,4 @@ function isRemovedBy({ positions, upToVersion = 0 }) {
     listed.has(event.position) || event.version <= upToVersion;
 }
 
-export { isOwnType, isRemovedBy, NOTICE };
+export { MISSING, isOwnType, isRemovedBy, NOTICE };

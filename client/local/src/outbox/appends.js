@@ -14,6 +14,7 @@ import { LIMITS } from '../limits.js';
 /** @import { Places } from '../store/places.js' */
 /** @import { Store } from '../store/store.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
+/** @import { Tab } from '../tabs/tab.js' */
 /** @import { Outbox } from './outbox.js' */
 
 /**
@@ -50,6 +51,7 @@ class Appends {
    * @param {object} deps
    * @param {Store} deps.store
    * @param {Reporter} deps.reporter
+   * @param {Tab} deps.tab
    * @param {Outbox} deps.outbox
    * @param {Intents} deps.intents
    * @param {Places} deps.places
@@ -160,13 +162,12 @@ class Appends {
 
   /** Own work cannot be downloaded again. Offline, neither can the replica, so only its histories go then. */
   async #makeSpace() {
-    const { store, reporter, network } = this.#deps;
-    if (network.isOffline) {
-      if (await store.replica.dropHistories()) reporter.reportFull('the kept history');
-      return;
-    }
-    await store.replica.clear();
-    reporter.reportFull('the replica');
+    const { store, reporter, network, tab } = this.#deps;
+    const { isOffline } = network;
+    if (!isOffline) await store.replica.clear();
+    else if (!(await store.replica.dropHistories())) return;
+    reporter.reportFull(isOffline ? 'the kept history' : 'the replica');
+    tab.publish({ t: 'evicted' });
   }
 
   async #storeAll() {

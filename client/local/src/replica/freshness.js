@@ -22,7 +22,7 @@ class Freshness {
   #times;
   #position = 0;
   #syncedTo = NOT_LOADED;
-  isClosed = false;
+  #isClosed = false;
 
   /**
    * @param {OpenScope} open
@@ -35,16 +35,29 @@ class Freshness {
     this.#times = times;
   }
 
+  /** Keeps what it says now, because the view keeps its state. */
+  close() {
+    this.#follow();
+    this.#isClosed = true;
+  }
+
+  #follow() {
+    if (this.#isClosed) return;
+    const reached = syncedTo(this.#open);
+    if (this.#fold.isUpdating && reached >= 0) return;
+    [this.#position, this.#syncedTo] = [Math.max(this.#open.position, 0), reached];
+  }
+
   get current() {
-    const { position, feed, error } = this.#open;
+    const { feed, error } = this.#open;
     const { isUpdating } = this.#fold;
-    if (!isUpdating && !this.isClosed) [this.#position, this.#syncedTo] = [Math.max(position, 0), syncedTo(this.#open)];
+    this.#follow();
     return {
       position: this.#position,
       synced: this.#syncedTo >= 0,
       caughtUp: !isUpdating && isCaughtUp(this.#open),
       loaded: feed?.loaded ?? 0,
-      error: feed?.error ?? error,
+      error: error ?? feed?.error,
     };
   }
 

@@ -149,18 +149,26 @@ class OpenState extends OpenScope {
   /** @param {Expired[]} expired which have left the store */
   dropExpired(expired) {
     const { scope, firstVersion } = this;
-    if (firstVersion !== null && expired.some((gone) => gone.source === scope.name && gone.upToVersion >= firstVersion))
-      this.reread();
+    if (!firstVersion || !expired.some((gone) => gone.source === scope.name && gone.upToVersion >= firstVersion))
+      return;
+    this.isStale = true;
+    this.reread();
   }
 
   /** The log has been replaced. */
   rebase() {
     this.#position = NOT_LOADED;
     this.invalidate({ isVoid: () => true });
+    // Own events that are sent again would count twice.
+    if (this.isKept) this.#empty();
   }
 
   withdraw() {
     this.rebase();
+    this.#empty();
+  }
+
+  #empty() {
     this.install({ position: NOT_LOADED, state: this.initial });
   }
 }

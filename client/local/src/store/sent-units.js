@@ -10,7 +10,12 @@ import { forEachRecord, recordsOf, seqKey } from './tables.js';
 // Finds the committed own events that can be sent again after a restore. The log does not know units, so the device
 // records where they begin.
 
-/** @typedef {{bufferId: string, starts: number[]}} UnitStarts the sequence numbers at which a unit begins, or after which one has ended */
+/**
+ * @typedef {object} UnitStarts
+ * @property {string} bufferId
+ * @property {number[]} starts the sequence numbers at which a unit begins, or after which one has ended
+ * @property {number[]} voids those of discarded events, which a restore cannot lose
+ */
 
 const UNITS_KEY = '\0units';
 
@@ -28,7 +33,8 @@ const recordUnits = async (tx, retired) => {
   const oldest = await tx.scan('reducerData', UNITS_KEY, undefined, 2);
   for (const [key, record] of oldest)
     if (record.bufferId !== bufferId || record.starts[0] < seq - RECORDED_EVENTS) tx.delete('reducerData', key);
-  tx.put('reducerData', UNITS_KEY + seqKey(seq), { bufferId, starts: [...new Set(retired.flatMap(boundsOf))] });
+  const voids = retired.flatMap((entry) => (entry.state === 'void' ? entry.seq : []));
+  tx.put('reducerData', UNITS_KEY + seqKey(seq), { bufferId, starts: [...new Set(retired.flatMap(boundsOf))], voids });
 };
 
 /**
@@ -40,8 +46,11 @@ const recordUnits = async (tx, retired) => {
 const withSentUnits = async (tx, outbox, { bufferId, landedThrough, nextSeq }) => {
   const inOutbox = new Map(outbox.map((entry) => [entry.seq, entry]));
   const starts = new Set([landedThrough + 1, nextSeq, ...outbox.flatMap(boundsOf)]);
-  for (const record of await recordsOf(tx, 'reducerData', UNITS_KEY))
-    if (record.bufferId === bufferId) for (const seq of record.starts) starts.add(seq);
+  for (const record of await recordsOf(tx, 'reducerData', UNITS_KEY)) {
+    if (record.bufferId !== bufferId) continue;
+    for (const seq of record.starts) starts.add(seq);
+    for (const seq of record.voids) inOutbox.set(seq, { bufferId, seq, state: 'void', source: '', body: '' });
+  }
 
   /** @type {Map<number, Entry>} */
   const held = new Map();

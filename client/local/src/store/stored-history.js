@@ -2,6 +2,7 @@
 import { groupBy } from '../collections.js';
 import { committedAt } from '../events/entries.js';
 import { isOwnType, isRemovedBy } from '../events/own-types.js';
+import { isUnder } from '../events/scope.js';
 import { HISTORY, KEPT_LENGTHS_KEY, keptKey, keptPositionKey, keptPositions } from './stored-reducers.js';
 import { deleteRecords, forEachRecord, recordsOf, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
@@ -39,18 +40,26 @@ const historyProgress = async (tx, name) => {
 };
 
 /**
- * Deletes a prefix's history, or the states of its kept reducers, if nothing has written them for long.
- * @type {(tx: StoreTransaction, prefix: string, keepsHistory: boolean) => Promise<void>}
+ * Deletes a prefix's history, or the states of its kept reducers, if nothing has written them for long. It spares what the
+ * kept `histories` need.
+ * @type {(tx: StoreTransaction, prefix: string, histories: string[]) => Promise<void>}
  */
-const deleteUnusedHistory = async (tx, prefix, keepsHistory) => {
+const deleteUnusedHistory = async (tx, prefix, histories) => {
   const records = await recordsOf(tx, 'reducerData', keptPositionKey(prefix, ''));
-  const isReplaced = keepsHistory && records.some(({ isComplete }) => isComplete);
+  const keepsHistory = isUnder(histories, prefix);
+  if (keepsHistory && !records.some(({ isComplete }) => isComplete)) return;
+  const spared = keepsHistory ? [] : histories;
   for (const { cacheAs, writtenAt } of records) {
     if (keepsHistory && cacheAs === HISTORY) continue;
-    if (Date.now() - writtenAt < (isReplaced ? REPLACED_STATES_MS : UNUSED_HISTORY_MS)) continue;
+    if (Date.now() - writtenAt < (keepsHistory ? REPLACED_STATES_MS : UNUSED_HISTORY_MS)) continue;
     const [ofSource, ofPrefix] = [keptKey('', cacheAs), keptPositionKey('', cacheAs)];
     for (const table of ['reducers', 'reducerData'])
-      await deleteRecords(tx, table, prefix, (_, key) => key.includes(ofSource) || key.endsWith(ofPrefix));
+      await deleteRecords(
+        tx,
+        table,
+        prefix,
+        (_, key) => !isUnder(spared, key) && (key.includes(ofSource) || key.endsWith(ofPrefix)),
+      );
     // The position of a wider prefix would say that these sources have no events.
     for (const length of await tx.get('reducerData', KEPT_LENGTHS_KEY))
       tx.delete('reducerData', keptPositionKey(prefix.slice(0, length), cacheAs));

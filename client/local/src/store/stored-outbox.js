@@ -13,7 +13,7 @@ import {
 import { changedIntent, intentRecord } from '../events/intent-record.js';
 import { rowKey } from '../events/scope.js';
 import { uuid } from '../runtime.js';
-import { withSentUnits } from './sent-units.js';
+import { recordUnits, withSentUnits } from './sent-units.js';
 import { recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @import { Entry, NewEntry } from '../events/entries.js' */
 /** @import { IntentChange, IntentRecord } from '../events/intent-record.js' */
@@ -192,15 +192,19 @@ class StoredOutbox {
   landed(bufferId, through, positions, head, acknowledged) {
     const known = new Map(positions);
     const record = (isFull = false) =>
-      this.#inBuffer(bufferId, 'cache', (tx) =>
-        visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
+      this.#inBuffer(bufferId, 'cache', async (tx) => {
+        /** @type {Entry[]} */
+        const voids = [];
+        await visitEntries(tx, acknowledgedThrough(bufferId, acknowledged), (entry) => {
           if (entry.seq > through) return false;
           const pushed = afterPush(entry, known, head);
+          if (entry.state === 'void') voids.push(entry);
           if (entry.state === 'void' || (isFull && pushed.state === 'landed')) tx.delete('entries', seqKey(entry.seq));
           else if (pushed !== entry && !isFull) putEntry(tx, pushed);
           return entry.seq < through;
-        }),
-      );
+        });
+        if (!isFull) await recordUnits(tx, voids);
+      });
     // Sending must free a full store, which can only delete.
     return record().then(
       () => true,

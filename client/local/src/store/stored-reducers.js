@@ -134,14 +134,15 @@ const unstorable = ({ holdsOnlyJson }, cacheAs, state, exactly = false) => {
     }
     JSON.stringify(state, function (key, json) {
       const value = this[key];
-      const isNumber = typeof value === 'number';
+      // JSON has null for both.
+      const isScalar = typeof value === 'number' || (exactly && value === undefined && Array.isArray(this));
       const hasClass =
         exactly &&
         value instanceof Object &&
         ![Object.prototype, Array.prototype].includes(Object.getPrototypeOf(value));
-      if (isNumber ? Number.isFinite(value) : !(hasClass || json instanceof Map || json instanceof Set)) return json;
+      if (isScalar ? Number.isFinite(value) : !(hasClass || json instanceof Map || json instanceof Set)) return json;
       throw new Error(
-        `this store holds only JSON, and the state has ${isNumber ? value : `a ${value.constructor.name}`}`,
+        `this store holds only JSON, and the state has ${isScalar ? value : `a ${value.constructor.name}`}`,
       );
     });
     return undefined;

@@ -113,6 +113,8 @@ class StoredReplica {
   #store;
   /** @type {Promise<Coverage> | undefined} */
   #readingLists;
+  /** The position of the last erasure notice. Own events before it may have been in the outbox at that time. */
+  #erasedAt = 0;
 
   /** @param {Store} store */
   constructor(store) {
@@ -162,11 +164,14 @@ class StoredReplica {
     return this.#store.transaction('read', (tx) => historyProgress(tx, name));
   }
 
-  /** @param {{scope: Scope, keepsHistory: boolean}[]} kept under which to delete what no page has kept for long */
-  deleteUnusedHistories(kept) {
+  /**
+   * @param {{scope: Scope}[]} kept under which to delete what no page has kept for long
+   * @param {string[]} histories
+   */
+  deleteUnusedHistories(kept, histories) {
     return this.#store.transaction('cache', async (tx) => {
       if (await tx.get('reducerData', KEPT_LENGTHS_KEY))
-        await Promise.all(kept.map(({ scope, keepsHistory }) => deleteUnusedHistory(tx, scope.name, keepsHistory)));
+        await Promise.all(kept.map(({ scope }) => deleteUnusedHistory(tx, scope.name, histories)));
     });
   }
 
@@ -210,7 +215,7 @@ class StoredReplica {
         await mergeRows(tx, coverage, events);
         for (const notice of events.filter(({ type }) => type === NOTICE)) {
           await applyNotice(tx, notice);
-          hasErased = true;
+          [hasErased, this.#erasedAt] = [true, notice.position];
         }
         coverage.advance(scope, to);
         if (hasSent) await dropSentOf(tx, events, to);
@@ -313,6 +318,7 @@ class StoredReplica {
         ({ entry }, i) => stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed',
       );
       for (const { entry } of retired) tx.delete('entries', seqKey(entry.seq));
+      if (retired.some(({ at }) => at < this.#erasedAt)) this.#store.scrubSoon();
       await recordUnits(
         tx,
         retired.map(({ entry }) => entry),

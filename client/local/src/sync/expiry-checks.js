@@ -45,19 +45,29 @@ class ExpiryChecks {
       /** @type {any} */ (timer).unref?.();
       await this.#wake.wait(signal);
       clearTimeout(timer);
-      // The stream reports lasting failures. A gateway of an earlier release answers 400 for a list.
-      failed = await this.#deps.subscriptions.expiryChecks
-        .run(() => this.#check(signal))
-        .then(
+      // The stream reports lasting failures.
+      const isOffline = this.#subscription.isKept && this.#deps.connection.isOffline;
+      failed =
+        !isOffline &&
+        (await this.check(signal).then(
           () => false,
-          (error) => error.status !== 400,
-        );
+          () => true,
+        ));
     }
   }
 
   /** @param {AbortSignal} signal */
+  async check(signal) {
+    await this.#deps.subscriptions.expiryChecks
+      .run(() => this.#check(signal))
+      .catch((error) => {
+        // A gateway of an earlier release answers 400 for a list.
+        if (error.status !== 400) throw error;
+      });
+  }
+
+  /** @param {AbortSignal} signal */
   async #check(signal) {
-    if (this.#subscription.isKept && this.#deps.connection.isOffline) return;
     if (signal.aborted || !this.#deps.connection.mayPull || this.#subscription.position < 0) return;
     const { scope, oldestPosition } = this.#sink;
     if (oldestPosition === undefined) return;

@@ -91,7 +91,7 @@ class Feeds {
     const wanted = new Set();
     /** @type {Subscription[]} */
     const lists = [];
-    /** @param {OpenScope} open */
+    /** @param {Pick<OpenScope, 'scope' | 'position'>} open */
     const subscribe = ({ scope, position }) => {
       wanted.add(scope.id);
       const { subscription } = getOrCreate(this.#rowSinks, scope.id, () => {
@@ -105,7 +105,7 @@ class Feeds {
     };
     /** @param {OpenScope} open */
     const feedOf = (open) =>
-      this.#spanning(open) ??
+      this.#spanning(open, subscribe) ??
       this.#kept(open) ??
       lists.find(({ scope }) => scope.contains(open.scope)) ??
       subscribe(open);
@@ -132,13 +132,16 @@ class Feeds {
     return feeds;
   }
 
-  /** @type {(open: OpenScope) => Feed | undefined} */
-  #spanning({ scope }) {
+  /** @type {(open: OpenScope, subscribe: (part: Pick<OpenScope, 'scope' | 'position'>) => unknown) => Feed | undefined} */
+  #spanning({ scope, position }, subscribe) {
     const { keep, tab, subscriptions, grants } = this.#deps;
     if (!keep.spans(scope)) return undefined;
     if ([...subscriptions.leftOut].some((id) => Scope.of(id).overlaps(scope))) return LEFT_OUT;
     const shares = grants.readable?.flatMap((prefix) => scope.intersect(new Scope(prefix, true)) ?? []);
+    const stalled = keep.stalled.filter((sink) => sink.scope.overlaps(scope));
+    for (const sink of stalled) subscribe({ scope: scope.intersect(sink.scope) ?? scope, position });
     return {
+      error: stalled[0]?.error,
       caughtUp: tab.leader.idle && !keep.isBehind,
       loaded: 0,
       parts: shares ?? [scope],

@@ -47,6 +47,11 @@ class Keep {
     return this.isWaiting || this.#deps.subscriptions.behind.some(({ isKept }) => isKept);
   }
 
+  /** The sinks that have stopped, because the store fails. */
+  get stalled() {
+    return this.#all.flatMap(({ sink }) => (sink?.error ? sink : []));
+  }
+
   /** @returns {Pick<LeaderState, 'keep' | 'histories' | 'serving' | 'unstored'>} */
   get report() {
     const serving = this.isWaiting ? undefined : this.#all.flatMap((kept) => (kept.isSyncedHere ? kept.id : []));
@@ -54,7 +59,7 @@ class Keep {
       keep: this.prefixes,
       histories: this.#deps.histories,
       serving,
-      unstored: this.#all.flatMap(({ id, sink }) => (sink?.failure ? id : [])),
+      unstored: this.#all.flatMap(({ id, sink }) => (sink?.isUnstored ? id : [])),
     };
   }
 
@@ -117,7 +122,7 @@ class Keep {
     this.#lengths = new Set(wanted.map(({ scope }) => scope.name.length));
     this.#servedByLeader = tab.leader.serving && new Set(tab.leader.serving);
     const added = wanted.filter(({ id }) => !this.#kept.has(id));
-    if (added.length > 0) writes.run(() => store.replica.deleteUnusedHistories(added));
+    if (added.length > 0) writes.run(() => store.replica.deleteUnusedHistories(added, histories));
     for (const candidate of wanted) {
       const kept = getOrCreate(this.#kept, candidate.id, () => candidate);
       const isCurrent = tab.leader.idle && (this.#servedByLeader?.has(kept.id) ?? true);
@@ -141,10 +146,7 @@ class Keep {
 
   /** Reports what the feeds depend on and no message announces: stalled sinks. */
   checkProgress() {
-    const progress = [
-      this.isWaiting,
-      ...this.#all.flatMap(({ id, sink }) => (sink?.failure === 'stalled' ? id : [])),
-    ].join();
+    const progress = [this.isWaiting, ...this.stalled.map(({ scope }) => scope.id)].join();
     if (progress !== this.#progress) this.#deps.onChange();
     this.#progress = progress;
   }
@@ -169,10 +171,9 @@ class Keep {
     for (const kept of this.#kept.values()) kept.hasSynced = false;
   }
 
-  /** @param {Scope[]} scopes */
-  withdraw(scopes) {
-    for (const { scope, sink } of this.#kept.values())
-      if (scopes.some((withdrawn) => withdrawn.overlaps(scope))) sink?.restart();
+  /** @param {Scope[]} scopes whose data has left the store */
+  restart(scopes) {
+    for (const { scope, sink } of this.#kept.values()) if (scopes.some((gone) => gone.overlaps(scope))) sink?.restart();
   }
 
   close() {

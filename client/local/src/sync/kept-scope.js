@@ -25,7 +25,7 @@ class KeptScope {
   }
 
   get isSyncedHere() {
-    return this.sink !== undefined && this.sink.failure !== 'stalled' && !refusesSource(this.error);
+    return this.sink !== undefined && !this.sink.error && !refusesSource(this.error);
   }
 
   get caughtUp() {

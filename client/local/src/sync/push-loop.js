@@ -119,7 +119,7 @@ class PushLoop {
     if (lost === null) return;
     const [first, last] = lost;
     this.#host.reporter.report(
-      new VarveError('EVENTS_LOST', `the log does not have what landed before as numbers ${first} to ${last}${ofBuffer}, and the buffer no longer holds it`),
+      new VarveError('EVENTS_LOST', `among the numbers ${first} to ${last}${ofBuffer} are events that had landed, and that neither the log nor the buffer has now`),
     );
   }
 

@@ -53,6 +53,10 @@ class Retirement {
       );
     const retired = outbox.retired(due);
     for (const open of replica.all) open.addSent(retired);
+    // A share may have been withdrawn while the push was on its way.
+    const { readable = [''] } = grants;
+    if (due.some(({ entry: { source } }) => !isUnder(readable, source) && !grants.isWriteOnly(source)))
+      grants.invalidate();
   }
 
   /**

@@ -6,6 +6,7 @@ import { LIMITS } from '../limits.js';
 import { Coverage } from '../store/coverage.js';
 /** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
+/** @import { PlainError } from '../tabs/messages.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { Load, Sink } from './subscription.js' */
@@ -31,8 +32,10 @@ class RowSink {
   #historyTarget;
   /** @type {number | undefined} how far the store has the history, if it keeps one. It continues there after a snapshot */
   historyPosition;
-  /** @type {'unstored' | 'stalled' | undefined} the store has refused its last write; a stalled one cannot continue in memory */
-  failure;
+  /** The store has refused its last write. */
+  isUnstored = false;
+  /** @type {PlainError | undefined} set if it cannot continue in memory either, so that its views must sync for themselves */
+  error;
 
   /**
    * @param {SinkDeps} deps
@@ -86,7 +89,7 @@ class RowSink {
     if (this.subscription.isClosed) return;
     this.subscription.pause();
     this.#cancelWrites();
-    if (error !== undefined) this.failure = 'stalled';
+    if (error !== undefined) [this.isUnstored, this.error] = [true, plainError(error)];
     this.#deps.subscriptions.announce();
     clearTimeout(this.#restartTimer);
     this.#restartTimer = setTimeout(() => this.start(), this.#backoff.next());
@@ -160,7 +163,7 @@ class RowSink {
         if (await write()) return true;
         this.restart();
       } catch (error) {
-        if (this.failure !== 'stalled') reporter.storeFailed(error);
+        if (!this.error) reporter.storeFailed(error);
         this.subscription.error = plainError(error);
         this.restart(error);
       }
@@ -205,8 +208,8 @@ class RowSink {
   written(logIdentity, change) {
     const { from, to, events, expired, historyTarget } = change;
     this.#backoff.reset();
-    if (this.failure) this.#deps.reporter.changed();
-    this.failure = undefined;
+    if (this.isUnstored) this.#deps.reporter.changed();
+    [this.isUnstored, this.error] = [false, undefined];
     this.#deps.intents.cached(this.scope.selects, to);
     // Only one tab syncs a kept prefix.
     if (this.isKept) this.#deps.tab.post({ t: 'stored', logIdentity, id: this.scope.id, from, to, events, expired });
@@ -229,7 +232,7 @@ class RowSink {
     // A closed sink does not learn of restores and withdrawals.
     const holder = this.subscription.isClosed || this.#keepsHistory ? undefined : this.#holder;
     if (holder === undefined) return this.restart(error);
-    if (error !== undefined) this.failure ??= 'unstored';
+    this.isUnstored ||= error !== undefined;
     this.#deps.reporter.changed();
     this.#save(holder.positionOf(this.scope), holder.rows(this.scope), error === undefined);
   }

@@ -1,6 +1,6 @@
 // @ts-check
 import { plainError, refusesSource } from '../errors.js';
-import { NOTICE } from '../events/own-types.js';
+import { MISSING, NOTICE } from '../events/own-types.js';
 import { LIMITS } from '../limits.js';
 import { NOT_LOADED } from '../store/coverage.js';
 import { Wakeup } from '../waiting.js';
@@ -270,12 +270,18 @@ class Subscription {
 
   /** @param {() => boolean} isCurrent */
   async #readPages(isCurrent) {
+    let mayHoldExpired = this.#keepsHistory && this.position > 0;
     for (let more = true, replayed = 0; more && isCurrent();) {
       if (this.scope.isList && !this.#keepsHistory && replayed >= LIMITS.listReplay) return this.reload();
       const page = await this.#pullEvents({
         after: this.position,
         missing: (this.#skipsMissing && this.#keepsHistory) || undefined,
       });
+      // What precedes a gap has probably expired too, and a history must not have a hole.
+      if (mayHoldExpired && page.hasGap) {
+        await this.expiry.check(this.#closed.signal);
+        mayHoldExpired = false;
+      }
       if (!isCurrent()) return;
       this.#deliver(page.events, page.next);
       more = page.more;
@@ -292,7 +298,8 @@ class Subscription {
       keyPrefix === '' ? {} : { keyPrefix },
       (/** @type {object} */ optional) => this.#pull('/v1/events', { ...events, ...parameters, ...optional }),
     );
-    return { ...page, events: page.events.filter(needs) };
+    const hasGap = page.events.some((/** @type {LogEvent} */ { type }) => type === MISSING);
+    return { ...page, hasGap, events: page.events.filter(needs) };
   }
 
   /** @type {(path: string, parameters: object) => Promise<Page>} */
@@ -308,6 +315,6 @@ class Subscription {
   }
 }
 
-/** @typedef {{events: LogEvent[], more: boolean, head: number, next: number, asOf: number}} Page */
+/** @typedef {{events: LogEvent[], more: boolean, head: number, next: number, asOf: number, hasGap?: boolean}} Page */
 
 export { Subscription };

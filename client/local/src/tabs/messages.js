@@ -59,6 +59,7 @@
  * @property {{}} reconnected
  * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: LogEvent[] | undefined, expired?: Expired[] | undefined}} stored
  *   a kept prefix has been written; without `events` or `expired`, it must be read again
+ * @property {{}} evicted an append has made space in the store
  * @property {{scopes: string[], readable: string[]}} withdrawn
  *
  * @property {{expires: number | undefined}} denied with the end of the leader's login, for a tab with a later one

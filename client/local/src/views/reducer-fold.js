@@ -2,7 +2,7 @@
 import { partitionPoint } from '../collections.js';
 import { copyState, isUnchanged } from '../events/copies.js';
 import { FIRST_DRAFT_ORDER, replaceInOrder } from '../events/own-event.js';
-import { reduceEvents } from '../events/reducer.js';
+import { eventList, reduceEvents } from '../events/reducer.js';
 /** @import { Own } from '../events/own-event.js' */
 /** @import { Update } from '../replica/open-scope.js' */
 /** @import { OpenState } from '../replica/open-state.js' */
@@ -18,8 +18,6 @@ class ReducerFold {
   #own = [];
   /** @type {{count: number, state: unknown}[]} the states after the stored own events and after all, so that an append costs one step */
   #memos = [];
-  /** @type {Set<string> | undefined} the event types that have left their argument unchanged; undefined once one has not */
-  #pureTypes = new Set();
   isUpdating = false;
   /** Counts the changes of `state`. */
   revision = 0;
@@ -52,18 +50,16 @@ class ReducerFold {
   }
 
   /**
-   * Own events are reduced many times, so a reducer that changes its argument would count them many times. It gets a copy.
+   * Own events are reduced many times, so a reducer that changes its argument would count them many times. It is tried on a
+   * copy first. Only the original lets the result share its unchanged parts with the state before.
    * @type {(state: unknown, own: Own[]) => unknown}
    */
   #reduceOwn(state, own) {
     const events = own.map(({ event }) => event);
-    if (events.every(({ type }) => this.#pureTypes?.has(type))) return this.#open.reduce(state, events);
-    const copy = copyState(state);
+    const { reducer } = this.#open;
+    const copy = reducer.reduce === eventList.reduce ? state : copyState(state);
     const result = this.#open.reduce(copy, events);
-    if (!this.#pureTypes || !isUnchanged(copy, state)) this.#pureTypes = undefined;
-    else if (result === copy) return state;
-    else for (const { type } of events) this.#pureTypes.add(type);
-    return result;
+    return copy !== state && isUnchanged(copy, state) ? reduceEvents(reducer, state, events) : result;
   }
 
   /** @type {(before: Own | undefined, after: Own | undefined) => void} */

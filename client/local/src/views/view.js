@@ -180,7 +180,8 @@ class View {
   }
 
   close() {
-    this.isClosed = this.freshness.isClosed = true;
+    this.isClosed = true;
+    this.freshness.close();
     clearTimeout(this.#graceTimer);
     this.#resolveReady();
     this.#deps.replica.close(this.#open, this.#update);
