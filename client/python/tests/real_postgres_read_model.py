@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import os
+import socket
 import uuid
 from functools import partial
 
@@ -13,6 +14,7 @@ from test_read_model import *  # noqa: F403
 from test_read_model import Shop
 
 from varve_client import AsyncClient, FailedPreconditionError
+from varve_client._projection.database_errors import is_database_fault
 
 
 @pytest.fixture
@@ -71,3 +73,15 @@ def test_asyncio_handler_without_await_fails_its_event(shop, settings, database)
     first, second = shop.deposit("ada", 1), shop.deposit("bob", 1)
     asyncio.run(main())
     assert shop.table() == {"ada": [1]}
+
+
+def test_lost_connection_and_driver_timeout_are_faults_of_the_database():
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
+        with pytest.raises(psycopg.Error) as of_event:
+            connection.execute("SELECT 1 / 0")
+        with socket.socket(fileno=os.dup(connection.fileno())) as link:
+            link.shutdown(socket.SHUT_RDWR)
+        with pytest.raises(psycopg.Error) as lost:
+            connection.execute("SELECT 1")
+    errors = (of_event.value, lost.value, asyncio.TimeoutError())
+    assert [is_database_fault(error) for error in errors] == [False, True, True]

@@ -5,6 +5,7 @@ import asyncio
 import pytest
 from conftest import TIMEOUT
 
+from varve_client import LogIdentityMismatchError
 from varve_client._append import appender, stream
 from varve_client._append.leader_search import Found
 from varve_client._protocol import pb
@@ -79,5 +80,17 @@ def test_sequential_caller_moves_to_a_new_stream(log, streams, state: str, old_f
 
         assert await log.append(pb.Append(), None) == APPENDED
         assert [one.call.frames for one in streams] == [old_frames, [1]]
+
+    asyncio.run(main())
+
+
+def test_waiting_conditional_append_does_not_reach_a_log_that_is_accepted_meanwhile(log, streams) -> None:
+    async def main() -> None:
+        log._log.identity = bytes(16)
+        appends = [asyncio.create_task(log.append(pb.Append(conditions=given), None)) for given in ([{}], [])]
+        await asyncio.sleep(0)
+        log._log.identity = bytes([1] * 16)
+        conditional, plain = await asyncio.gather(*appends, return_exceptions=True)
+        assert (type(conditional), plain, streams[0].call.frames) == (LogIdentityMismatchError, APPENDED, [1])
 
     asyncio.run(main())

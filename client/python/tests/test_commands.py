@@ -246,3 +246,32 @@ def test_specification_passes_only_for_the_actual_outcome(client):
             wrong()
     with pytest.raises(Exception, match="a step of given or meanwhile has failed"):
         rich.meanwhile(redeem("c", "x")).when(nothing)
+
+
+def test_event_that_only_outdated_states_cannot_fold_is_decided_again(client):
+    attempts = []
+
+    def command(decision):
+        attempts.append(decision.load(BALANCE, "account/ada") + decision.load(BALANCE, "account/bob"))
+        if len(attempts) > 1:
+            return None
+        with ThreadPoolExecutor() as other:
+            other.submit(client.append, deposit("ada", 5)).result()
+        return NewEvent.of("account/ada", Frozen())
+
+    client.decide(command)
+    assert attempts == [0, 5]
+
+
+def test_decision_is_repeated_if_the_log_identity_is_forgotten_meanwhile(client):
+    head, attempts = client.head(), []
+
+    def command(decision):
+        attempts.append(decision.load(BALANCE, "account/ada"))
+        if len(attempts) > 1:
+            return None
+        client.forget_identity()
+        return deposit("ada", 5)
+
+    client.decide(command)
+    assert (len(attempts), client.head()) == (2, head)

@@ -8,7 +8,7 @@ from typing import Annotated
 
 import pytest
 
-from varve_client import Aggregate, EventTag, NewEvent, event_type
+from varve_client import Aggregate, EventTag, FailedPreconditionError, NewEvent, Rejection, event_type
 from varve_client._events import ERASED, MISSING, NOTICE
 from varve_client._model.states import States, _pending
 from varve_client._transport.log_state import LogState
@@ -163,3 +163,48 @@ def test_warm_load_reads_only_new_events_while_its_state_is_among_the_most_recen
     for source in "bcde":
         read(source)
     assert [read("a"), read(even)] == [0, 8]
+
+
+def test_load_that_a_restore_overtakes_does_not_continue_the_cached_state():
+    log, aggregate = ModelLog(States(), "a"), history()
+    for value in (1, 2, 3, 4):
+        log.add("a", value)
+    asyncio.run(log.load(aggregate, "a"))
+
+    def read_restored(*arguments):
+        if not log.restores:
+            log.restore()
+        return ModelLog.read(log, *arguments)
+
+    log.read = read_restored
+    assert asyncio.run(log.load(aggregate, "a")) == [1, 2]
+
+
+def test_cached_state_is_dropped_if_its_erased_event_makes_the_fold_fail():
+    def evolve(holder, event: Added):
+        if holder and event.value:
+            raise Rejection("held")
+        return holder or event.value
+
+    log, aggregate = ModelLog(States(), "a"), Aggregate(int, evolve, on_erased=lambda holder, stub: holder)
+    log.add("a", 1)
+    asyncio.run(log.load(aggregate, "a"))
+    for value in (2, 0, 0):
+        log.add("a", value)
+    with pytest.raises(FailedPreconditionError, match="only a command can"):
+        asyncio.run(States().load(log.state, log.read, aggregate, "a"))
+    log.erase("a")
+    assert asyncio.run(log.load(aggregate, "a")) == 2
+
+
+def test_constant_that_a_fold_returns_is_not_changed():
+    empty = []
+
+    def evolve(values, event: Added):
+        values.append(event.value)
+        return values if event.value else empty
+
+    log = ModelLog(States(), "a")
+    for value in (0, 1):
+        log.add("a", value)
+    assert (asyncio.run(log.load(Aggregate(lambda: empty, evolve), "a")), empty) == ([1], [])

@@ -73,6 +73,13 @@ export interface DecisionLog extends StateLog {
   getAppend(id: AppendId): Promise<Appended | undefined>;
 }
 
+/** The application has called `forgetIdentity` during an attempt, whose reads may be of the former log. */
+class LogReplaced extends VarveError {
+  constructor() {
+    super('LOG_IDENTITY_MISMATCH', 'the log was replaced during the decision');
+  }
+}
+
 /** The attempt whose decider has started the current code. */
 const deciding = new AsyncLocalStorage<Attempt | undefined>();
 
@@ -205,7 +212,10 @@ export async function decide(
       return await decideOnce(log, decider, new Attempt(number, log, options), options);
     } catch (error) {
       // The id is in use if the same command, decided elsewhere, has just landed.
-      const overtaken = error instanceof ConflictError || (appendId && hasCode(error, 'APPEND_ID_REUSED'));
+      const overtaken =
+        error instanceof ConflictError ||
+        error instanceof LogReplaced ||
+        (appendId && hasCode(error, 'APPEND_ID_REUSED'));
       if (!overtaken || number === attempts) throw error;
       await sleep(number === 1 ? 0 : backoff.next(), log.signals);
     }
@@ -219,6 +229,7 @@ async function decideOnce(
   options: DecideOptions,
 ): Promise<Appended | undefined> {
   const { conditions } = attempt;
+  const { identity } = log.state;
   const call = { conditions, signal: options.signal, timeoutMs: options.timeoutMs };
 
   // Several reads may show different moments, and a repeated command or reaction may have read its own events.
@@ -247,6 +258,13 @@ async function decideOnce(
       `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
     );
   const events = [decided].flat();
-  checkLoadable(attempt.loads, events);
+  if (identity.length > 0 && !identity.equals(log.state.identity)) throw new LogReplaced();
+  try {
+    checkLoadable(attempt.loads, events);
+  } catch (refusal) {
+    const done = await checkReads();
+    if (done) return done;
+    throw refusal;
+  }
   return events.length === 0 ? checkReads() : log.append(events, { ...call, appendId: options.appendId });
 }

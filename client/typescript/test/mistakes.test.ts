@@ -68,6 +68,34 @@ test('an event that would stop later loads is not appended', async (t) => {
   await client.decide(async ({ load }) => (await load(Account, 'b'), [unknown, { source: 'b', type: 'Viewed' }]));
 });
 
+test('an event that only outdated states cannot fold is decided again', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const { onAppend } = node;
+  node.onAppend = () => ((node.onAppend = onAppend), { conflict: { failed: [{ index: 0 }] } });
+  await client.decide(async ({ load, attempt }) => {
+    await Promise.all([load(Account, 'a'), load(Account, 'b')]);
+    return attempt === 1 ? { source: 'a', type: 'Closed' } : Withdrawn('a', { amount: 1 });
+  });
+  assert.deepEqual(
+    node.appends.map(({ events }) => events.length),
+    [0, 1],
+  );
+});
+
+test('a decision is not appended to a log that the application accepts meanwhile', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const restore = (identity: number) => ((node.identity = Buffer.alloc(16, identity)), client.forgetIdentity());
+  restore(1);
+  await client.head();
+  await client.decide(({ attempt }) => (attempt === 1 ? (restore(2), EVENT) : []));
+
+  await client.head();
+  const waiting = client.append(EVENT, { conditions: [{ source: 's', version: 0n }] });
+  restore(3);
+  await assert.rejects(waiting, { code: 'LOG_IDENTITY_MISMATCH' });
+  assert.deepEqual(node.appends, []);
+});
+
 test('an empty source is refused, and an undefined one is warned of once', async (t) => {
   const [node, client] = await MockNode.start(t);
   const ofSource = (source: unknown) => ({ filter: { anyOf: [{ source: source as string, types: ['T'] }] } });

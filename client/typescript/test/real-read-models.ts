@@ -11,6 +11,7 @@ import {
   type ReadModelOptions,
   VarveClient,
 } from '../src/index.js';
+import { isDatabaseFault } from '../src/projection/database-errors.js';
 import { given } from '../src/testing/index.js';
 import { Account, Deposited, events, NotEnoughMoney, redeem, Redeemed, withdraw, Withdrawn } from './bank.js';
 import { until } from './mock-node.js';
@@ -165,6 +166,16 @@ for (const [fault, options, begin, end] of [
     await model.waitFor(last);
     assert.deepEqual((await pool.query('SELECT amount FROM entry ORDER BY id')).rows, [{ amount: 1 }, { amount: 2 }]);
   });
+
+test("a driver's timeout or lost connection is a fault of the database", async () => {
+  const settings = { connectionString: process.env.DATABASE_URL, query_timeout: 1 };
+  const connection = new pg.Client(settings).on('error', () => undefined);
+  await connection.connect();
+  await assert.rejects(connection.query('SELECT pg_sleep(1)'), isDatabaseFault);
+  await connection.end();
+  await assert.rejects(connection.query('SELECT 1'), isDatabaseFault);
+  assert.equal(isDatabaseFault(new Error('no such customer')), false);
+});
 
 test('a dropped log has no parked sources', async (t) => {
   const { client, start, deposit } = await shop(t);

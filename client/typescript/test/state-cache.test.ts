@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OwnType, type RecordedEvent, toRecordedEvent } from '../src/events.js';
 import { RecordedEvent as WireEvent } from '../src/generated/varve/v1/event.js';
-import { aggregate, eventType, typeOnly } from '../src/index.js';
+import { aggregate, eventType, Rejection, typeOnly } from '../src/index.js';
 import { plainCopy } from '../src/model/plain-copy.js';
 import { loadState, type StateLog } from '../src/model/state-loader.js';
 import type { ReadOptions } from '../src/read/read.js';
@@ -212,4 +212,50 @@ test('a copy keeps what the original shares, and refuses getters', () => {
   assert.equal(copy.list[0], copy.byId.get('x'));
   assert.notEqual(copy.list[0], line);
   assert.throws(() => plainCopy(Object.defineProperty({}, 'total', { get: () => 1 })), /getter total/);
+});
+
+test('a load that a restore overtakes does not continue the cached state', async () => {
+  const log = new ModelLog(newCluster(), 'a');
+  const History = history();
+  for (const value of [1, 2, 3, 4]) log.add('a', value);
+  await loadState(log, History, 'a');
+  const read = log.read.bind(log);
+  log.read = (options) => ((log.read = read), log.restore(), read(options));
+  assert.deepEqual((await loadState(log, History, 'a')).state.seen, [1, 2]);
+});
+
+test('a cached state is dropped if its erased event makes the fold fail', async () => {
+  const log = new ModelLog(newCluster(), 'a');
+  const Holder = aggregate({
+    events: [Added],
+    initial: () => 0,
+    evolve(holder, { data }) {
+      if (holder > 0) throw new Rejection('held');
+      return data;
+    },
+    onErased: (holder) => holder,
+  });
+  log.add('a', 1);
+  await loadState(log, Holder, 'a');
+  log.add('a', 2);
+  await assert.rejects(
+    loadState(Object.assign(new ModelLog(newCluster(), 'a'), { rows: log.rows }), Holder, 'a'),
+    /only a command can/,
+  );
+  log.erase('a');
+  assert.equal((await loadState(log, Holder, 'a')).state, 2);
+});
+
+test('a constant that a fold returns for an erased event is not changed', async () => {
+  const log = new ModelLog(newCluster(), 'a');
+  const empty: number[] = [];
+  const Values = aggregate({
+    events: [Added],
+    initial: () => empty,
+    evolve: (values, { data }) => (values.push(data), values),
+    onErased: () => empty,
+  });
+  for (const value of [1, 2]) log.add('a', value);
+  log.erase('a');
+  assert.deepEqual([(await loadState(log, Values, 'a')).state, empty], [[2], []]);
 });

@@ -9,7 +9,15 @@ from ._append.types import Appended, to_entries
 from ._append_id import AppendId
 from ._conditions import Condition, ConflictError, ExpectedVersion, Scope
 from ._deciding import Deciding
-from ._errors import AppendIdReusedError, EventsGoneError, Rejection, VarveError, invalid
+from ._errors import (
+    AppendIdReusedError,
+    EventsGoneError,
+    InvalidArgumentError,
+    LogIdentityMismatchError,
+    Rejection,
+    VarveError,
+    invalid,
+)
 from ._events import ERASED, MISSING, Entries, Entry, Event
 from ._filters import Filter, index_names
 from ._log_base import LogBase
@@ -21,6 +29,10 @@ from ._waiting import Backoff, resolve
 
 S = TypeVar("S")
 T = TypeVar("T")
+
+
+class _LogReplacedError(LogIdentityMismatchError):
+    """The application has called `forget_identity` during an attempt, whose reads may be of the former log."""
 
 
 class Unfinished:
@@ -172,7 +184,7 @@ async def decide(
         return await committed()
 
     async def attempt() -> Appended | None:
-        decision = AsyncDecision(log, timeout)
+        decision, identity = AsyncDecision(log, timeout), log.identity
         try:
             with Deciding(decision):
                 events = decided_entries(await resolve(decider(decision)))
@@ -186,9 +198,16 @@ async def decide(
             raise
         if decision._reads.count:
             raise invalid("decider", "returned before all of its reads had finished; await them")
+        if identity and identity != log.identity:
+            raise _LogReplacedError("the log was replaced during the decision")
         if not events:
             return await check_reads(decision._conditions)
-        check_loadable(decision._loads, events)
+        try:
+            check_loadable(decision._loads, events)
+        except InvalidArgumentError:
+            if earlier := await check_reads(decision._conditions):
+                return earlier
+            raise
         return await log._append(events, decision._conditions, append_id, reaction, timeout)
 
     async def retry_conflicts() -> Appended | None:
@@ -198,7 +217,7 @@ async def decide(
             try:
                 return await committed() or await attempt()
             # The id is in use if the same request, decided elsewhere, has just committed.
-            except (ConflictError, AppendIdReusedError):
+            except (ConflictError, AppendIdReusedError, _LogReplacedError):
                 if (left := left - 1) == 0:
                     raise
             if left < attempts - 1:

@@ -8,7 +8,7 @@ import {
 } from '../generated/varve/v1/log_service.js';
 import type { Cluster } from '../transport/cluster.js';
 import { fromStatus, unavailable } from '../transport/failure.js';
-import type { LogState } from '../transport/log-state.js';
+import { type LogState, mismatch } from '../transport/log-state.js';
 import { header } from '../transport/nodes.js';
 import type { PendingAppend } from './pending-append.js';
 
@@ -62,6 +62,11 @@ export class AppendStream {
       if (this.sent.length === 0) this.lastActive = now;
       else if (this.sent.length >= this.cluster.appendWindow || this.sentBytes + pending.size > MAX_SENT_BYTES) break;
       queue.delete(pending);
+      // The application has accepted a restored log meanwhile, in which the same versions are other events.
+      if (pending.conditions.length > 0 && this.log.isAnother(pending.logIdentity)) {
+        pending.giveUp(mismatch(pending.logIdentity, this.log.identity));
+        continue;
+      }
       this.sent.push(pending);
       this.sentBytes += pending.size;
       const entry = { timeoutMillis: pending.attempt(knownHead, now, minDeadline), append: pending.append };

@@ -55,7 +55,8 @@ export class Appender {
       const signals = this.route.home.signals(options);
       const timeoutMs = this.route.home.timeout(options);
       throwIfAborted(signals);
-      const pending = new PendingAppend(append, options.conditions ?? [], clock.now() + timeoutMs, (outcome) => {
+      const { conditions = [] } = options;
+      const pending = new PendingAppend(append, conditions, this.log.identity, clock.now() + timeoutMs, (outcome) => {
         clock.clearTimeout(timer);
         unlisten();
         this.waiting.delete(pending);

@@ -32,12 +32,14 @@ export class PendingAppend {
   answerDue = 0;
 
   /**
+   * @param logIdentity that of the log for which the conditions were made
    * @param deadline by `clock.now()`
    * @param settle is called once
    */
   constructor(
     readonly append: Append,
     readonly conditions: readonly Condition[],
+    readonly logIdentity: Buffer,
     readonly deadline: number,
     private readonly settle: (outcome: Appended | VarveError) => void,
   ) {

@@ -55,7 +55,7 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   readonly known: KnownEvents;
   /** @internal */
   readonly cacheSize: number;
-  /** The last result of `initial`, which may be a constant that `evolve` returns too. */
+  /** The last result of `initial`, which may be a constant that a fold returns too. */
   private original?: S;
 
   /** @internal */
@@ -99,7 +99,7 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   foldOfGone(event: RecordedEvent): ((state: S) => S) | undefined {
     const name = event.type === OwnType.ERASED ? 'onErased' : 'onMissing';
     const fold = this.options[name];
-    return fold && ((state) => checked(name, fold(state, event)));
+    return fold && ((state) => this.unshared(checked(name, fold(state, event))));
   }
 
   /** @internal */
@@ -107,8 +107,11 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
     const type = this.known.typeOf(event);
     if (!type) return state;
     const decoded = { type: type.type, source: event.source, data: type.decode(event) } as EventOf<E>;
-    const next = checked('evolve', this.options.evolve(state, decoded), type.type);
-    return typeof next === 'object' && next === this.original ? this.initial() : next;
+    return this.unshared(checked('evolve', this.options.evolve(state, decoded), type.type));
+  }
+
+  private unshared(state: S): S {
+    return typeof state === 'object' && state === this.original ? this.initial() : state;
   }
 }
 

@@ -71,7 +71,7 @@ export class KnownEvents {
     if (lacked[0] !== undefined && !lacked.includes(undefined))
       throw invalid(
         'tags',
-        `generation ${generation} of '${type}' does not declare the tag '${lacked[0]}', so the state would miss its events: declare the tag there too, or load an aggregate of only the tagged types`,
+        `generation ${generation} of '${type}' does not declare the tag '${lacked[0]}', so the state would miss its events: load an aggregate of only the tagged types, or use a field index. Declare the tag there only if no such event is stored yet`,
       );
   }
 }

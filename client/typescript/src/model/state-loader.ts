@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { atMostOne, invalid, record, required } from '../checks.js';
-import { VarveError } from '../errors.js';
+import { Rejection, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
 import { copyFilter, unsetRestriction } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
@@ -64,13 +64,14 @@ export async function loadState<S>(log: StateLog, aggregate: Aggregate<S>, what:
   const selected = select(aggregate, what);
   const cache = cacheOf(log.cluster, aggregate);
   const keyIn = (identity: Buffer) => `${identity.toString('hex')} ${log.state.name} ${JSON.stringify(selected)}`;
-  // If the client accepts a restored log meanwhile, the result stays under the old identity, and is not used again.
   const { identity } = log.state;
   const cached = cache.get(keyIn(identity));
   let entry = cached && (await catchUp(log, aggregate, selected, cached));
   // The cached state may hold erased data, and the next read may fail.
   cache.delete(keyIn(identity));
   entry ??= (await catchUp(log, aggregate, selected, undefined)) as Entry<S>;
+  // The client has accepted a restored log meanwhile, so the state may have events of both.
+  if (identity.length > 0 && !identity.equals(log.state.identity)) return loadState(log, aggregate, what);
 
   const own = aggregate.tryCopy(entry.state);
   if ('obstacle' in own) {
@@ -128,7 +129,16 @@ async function catchUp<S>(
     // Only a state that can be copied is cached.
     if (isShared) ({ state } = aggregate.tryCopy(state) as { state: S });
     isShared = false;
-    state = fold(aggregate, selected, state, event);
+    try {
+      state = fold(aggregate, selected, state, event);
+    } catch (error) {
+      // The cause may be an event in the cached state, whose erasure notice comes later.
+      if (cached) return undefined;
+      if (!(error instanceof Rejection)) throw error;
+      // A consumer would acknowledge its event.
+      const message = `a fold has thrown a rejection at position ${event.position}, but only a command can reject`;
+      throw new VarveError('FAILED_PRECONDITION', message, { cause: error });
+    }
     version = event.version;
   }
   if (cached && isRecounted()) return undefined;

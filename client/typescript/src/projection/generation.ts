@@ -64,7 +64,7 @@ export class Generation {
     const [[logs], stored] = [marked('='), marked('@')];
     if (logs !== this.logs)
       throw this.refusal(
-        `has run on the log ${logs}, and now on ${this.logs}: give each log's read model a name of its own, or use one logPrefix. To move it, raise its generation`,
+        `has run on the log ${logs}, and now on ${this.logs}: use one logPrefix, or give each log a name and tables of its own. To move it, raise its generation`,
       );
     if (stored.length !== sources.length || !stored.every((prefix) => sources.includes(prefix)))
       throw this.changed(

@@ -23,10 +23,7 @@ export class LogState {
 
   /** Throws `LOG_IDENTITY_MISMATCH` if the answer is from another log. */
   learn(identity: Uint8Array, head: bigint): void {
-    if (this.isAnother(identity)) {
-      const message = `expected log identity ${formatUuid(this.identity)}, found ${formatUuid(identity)}`;
-      throw new VarveError('LOG_IDENTITY_MISMATCH', message);
-    }
+    if (this.isAnother(identity)) throw mismatch(this.identity, identity);
     if (this.identity.length === 0) this.identity = Buffer.from(identity);
     if (this.knownHead === undefined || head > this.knownHead) this.knownHead = head;
   }
@@ -35,4 +32,9 @@ export class LogState {
     this.identity = NO_BYTES;
     this.knownHead = undefined;
   }
+}
+
+export function mismatch(expected: Uint8Array, found: Uint8Array): VarveError {
+  const message = `expected log identity ${formatUuid(expected)}, found ${formatUuid(found)}`;
+  return new VarveError('LOG_IDENTITY_MISMATCH', message);
 }

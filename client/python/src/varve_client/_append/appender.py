@@ -55,7 +55,7 @@ class Appender:
         if self._cluster.draining:
             raise ClientClosedError("the client is closed")
         timeout = self._cluster.timeout(timeout)
-        pending = PendingAppend(append, monotonic() + timeout)
+        pending = PendingAppend(append, monotonic() + timeout, self._log.identity)
         if pending.size > _MAX_APPEND_BYTES:
             raise invalid("append.events", f"has {pending.size} bytes, and no node takes more than {_MAX_APPEND_BYTES}")
         self._queue.append(pending)

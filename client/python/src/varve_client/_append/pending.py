@@ -22,8 +22,10 @@ _MAX_MARGIN = 0.25
 class PendingAppend:
     """Once an attempt may have committed, it never fails with an error that means "not appended"."""
 
-    def __init__(self, append: pb.Append, deadline: float) -> None:
+    def __init__(self, append: pb.Append, deadline: float, log_identity: bytes = b"") -> None:
         self.append = append
+        #: That of the log for which the conditions were made.
+        self.log_identity = log_identity
         self.size: int = append.ByteSize()
         self.deadline = deadline
         #: The response, which is appended or a conflict.

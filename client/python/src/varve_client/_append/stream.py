@@ -10,7 +10,7 @@ from .._errors import UnavailableError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream
 from .._transport.cluster import Cluster
-from .._transport.log_state import LogState
+from .._transport.log_state import LogState, mismatch
 from .leader_search import Found, find_leader
 from .pending import PendingAppend
 
@@ -65,6 +65,9 @@ class AppendStream:
             elif len(self.sent) >= _MAX_SENT or self._sent_bytes + queue[0].size > _MAX_SENT_BYTES:
                 break
             pending = queue.popleft()
+            # The application has accepted a restored log meanwhile, in which the same versions are other events.
+            if self._log.differs(pending.log_identity) and pending.append.conditions:
+                pending.fail(mismatch(pending.log_identity, self._log.identity))
             if pending.result.done():
                 continue
             self.sent.append(pending)

@@ -47,19 +47,22 @@ class Aggregate(Generic[S]):
         self._initial, self._evolve, self._copy = initial, evolve, copy
         self._on_erased, self._on_missing = on_erased, on_missing
         self._cache_size = integer("cache_size", cache_size)
+        self._original: S | None = None
 
     def _start(self) -> S:
-        """The application may return the same object each time."""
-        return self._copy(self._initial())
+        """The application may return the same object each time, and from a fold too."""
+        self._original = self._initial()
+        return self._copy(self._original)
 
     def _apply(self, state: S, event: Event) -> S:
-        declared = self._known.type_of(event)
-        return _checked("evolve", state, self._evolve(state, declared.decode(event)), event) if declared else state
+        if not (declared := self._known.type_of(event)):
+            return state
+        return self._checked("evolve", state, self._evolve(state, declared.decode(event)), event)
 
     def _apply_gone(self, state: S, event: Event, what: str | None) -> S:
         name, fold = ("on_erased", self._on_erased) if event.is_erased else ("on_missing", self._on_missing)
         if fold:
-            return _checked(name, state, fold(state, event), event)
+            return self._checked(name, state, fold(state, event), event)
         how = "is erased" if event.is_erased else "has expired"
         advice = (
             "" if what else ". An expired event with any value of a tag counts: name the filter's types to narrow it"
@@ -67,9 +70,8 @@ class Aggregate(Generic[S]):
         message = f"cannot load {what or 'a filter'}: position {event.position} {how}; set the aggregate's {name}"
         raise EventsGoneError(message + advice)
 
-
-def _checked(field: str, before: S, state: S, event: Event) -> S:
-    """A forgotten `return` or `case` would otherwise reset the state."""
-    if state is None and before is not None:
-        raise invalid(field, f"must return a state, but has returned None for {event.type}")
-    return state
+    def _checked(self, field: str, before: S, state: S, event: Event) -> S:
+        """A forgotten `return` or `case` would otherwise reset the state."""
+        if state is None and before is not None:
+            raise invalid(field, f"must return a state, but has returned None for {event.type}")
+        return self._copy(state) if state is self._original else state

@@ -75,5 +75,6 @@ class KnownEvents:
             raise invalid(
                 "filter",
                 f"{declared.kind.__name__} does not declare the tag '{lacked[0]}', so the state would miss its events:"
-                " declare the tag there too, or load an aggregate of only the tagged classes",
+                " load an aggregate of only the tagged classes, or use a field index."
+                " Declare the tag there only if no such event is stored yet",
             )

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
-from .._errors import invalid
+from .._errors import FailedPreconditionError, Rejection, invalid
 from .._events import (
     ERASED,
     MISSING,
@@ -105,7 +105,6 @@ class States:
         selected = _select(aggregate, what)
         cache = self._caches.setdefault(aggregate, {})
         name = (log.name, selected if isinstance(selected, str) else to_filter(selected).SerializeToString())
-        # If the client accepts a restored log meanwhile, the result stays unused under the old identity.
         identity = log.identity
         cached = cache.get((identity, name))
         loaded = await _catch_up(read, Loaded(aggregate, selected, *cached), cached=True) if cached else None
@@ -113,6 +112,9 @@ class States:
         cache.pop((identity, name), None)
         while not loaded:
             loaded = await _catch_up(read, Loaded(aggregate, selected, aggregate._start(), 0, None), cached=False)
+        # The client has accepted a restored log meanwhile, so the state may have events of both.
+        if identity and identity != log.identity:
+            return await self.load(log, read, aggregate, what)
         is_cacheable = loaded.reached > 0 if isinstance(selected, str) else loaded.removals is not None
         if is_cacheable and (identity := identity or log.identity):
             cache[identity, name] = loaded.original, loaded.reached, loaded.removals
@@ -145,13 +147,29 @@ async def _catch_up(read: Callable[[str | Filter, int], Reading], start: Loaded[
             if cached and page and version == start.reached:
                 state = start.state()
             for event in page:
-                if event.is_erased or event.is_missing:
-                    state = aggregate._apply_gone(state, event, source)
-                # System records are not the application's events, and can expire uncounted.
-                elif event.type != NOTICE and (source or not event.source.startswith(SYSTEM_PREFIXES)):
-                    state = aggregate._apply(state, event)
+                try:
+                    state = _fold(aggregate, source, state, event)
+                except Exception:
+                    # The cause may be an event in the cached state, whose erasure notice comes later.
+                    if cached:
+                        return None
+                    raise
                 version = event.version if source else event.position
     return Loaded(aggregate, selected, state, version if source else reading.head or 0, reading.removals)
+
+
+def _fold(aggregate: Aggregate[S], source: str | None, state: S, event: Event) -> S:
+    try:
+        if event.is_erased or event.is_missing:
+            return aggregate._apply_gone(state, event, source)
+        # System records are not the application's events, and can expire uncounted.
+        if event.type == NOTICE or (not source and event.source.startswith(SYSTEM_PREFIXES)):
+            return state
+        return aggregate._apply(state, event)
+    except Rejection as rejection:
+        # A consumer would acknowledge its event.
+        message = f"a fold has raised a rejection at position {event.position}, but only a command can reject"
+        raise FailedPreconditionError(message) from rejection
 
 
 def _is_removal(event: Event) -> bool:

@@ -48,8 +48,8 @@ class Generation:
         handlers, words = self._handlers, set(stored.selection)
         for logs in {word[1:] for word in words if word.startswith("=")} - {self._logs}:
             raise self._refusal(
-                f"has run on the log {logs}, and now on {self._logs}: give each log's read model a name of its own,"
-                " or use one log_prefix. To move it, raise its generation"
+                f"has run on the log {logs}, and now on {self._logs}: use one log_prefix, or give each log a name"
+                " and tables of its own. To move it, raise its generation"
             )
         if (sources := sorted(word[1:] for word in words if word.startswith("@"))) != handlers.sources:
             before, now = (", ".join(prefixes) or "all" for prefixes in (sources, handlers.sources))

@@ -18,8 +18,10 @@ class LogState:
 
     def learn(self, identity: bytes, head: int) -> None:
         if self.differs(identity):
-            raise LogIdentityMismatchError(
-                f"expected log identity {UUID(bytes=self.identity)}, found {UUID(bytes=identity)}"
-            )
+            raise mismatch(self.identity, identity)
         self.identity = self.identity or identity
         self.head = max(head, self.head or 0)
+
+
+def mismatch(expected: bytes, found: bytes) -> LogIdentityMismatchError:
+    return LogIdentityMismatchError(f"expected log identity {UUID(bytes=expected)}, found {UUID(bytes=found)}")

@@ -901,6 +901,24 @@ class AppendTest extends ScriptedClusterTest {
   }
 
   @Test
+  void waitingConditionalAppendDoesNotReachALogThatIsAcceptedMeanwhile() {
+    FakeNode restored = leader("n1");
+    restored.kill();
+    VarveClient client = client(builder(restored).logIdentity(UUID.randomUUID()));
+    CompletableFuture<AppendResult> conditional =
+        client.appendAsync(
+            AppendRequest.builder().events(List.of(event("s", "a"))).expectVersion("s", 0).build());
+    CompletableFuture<AppendResult> plain = client.appendAsync(event("other", "b"));
+
+    client.forgetLogIdentity();
+    restored.start();
+
+    assertThat(failure(conditional)).isInstanceOf(LogIdentityMismatchException.class);
+    appended(plain);
+    assertThat(restored.log.version("s")).isZero();
+  }
+
+  @Test
   void reportsErrorsOfUnaryCallsWithTheirDetail() {
     FakeNode node = leader("n1");
     node.refuse =

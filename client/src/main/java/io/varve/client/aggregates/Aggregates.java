@@ -16,6 +16,7 @@ import io.varve.client.commands.RejectedException;
 import io.varve.client.internal.aggregates.ActiveDecision;
 import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.internal.aggregates.MutationGuard;
+import io.varve.client.internal.aggregates.SameLog;
 import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.retry.DecisionRetry;
@@ -216,6 +217,7 @@ public final class Aggregates<S> {
         decided.get().shares().forEach(request::share);
         appendId.ifPresent(request::appendId);
         AppendRequest append = request.build();
+        SameLog.require(client, entry.identity());
         AppendResult result = client.append(reaction.map(append::reactingTo).orElse(append));
         if (result instanceof AppendResult.Appended appended) {
           return new UpdateResult.Updated<>(

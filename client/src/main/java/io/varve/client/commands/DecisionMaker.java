@@ -3,10 +3,12 @@ package io.varve.client.commands;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.aggregates.Loaders;
+import io.varve.client.internal.aggregates.SameLog;
 import io.varve.client.serialization.EventCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -76,7 +78,9 @@ final class DecisionMaker {
   }
 
   private Decided run(UnitOfWork unit, CommandModel model, Object command, OptionalLong position) {
+    Optional<UUID> identity = client.logIdentity();
     Optional<Rejection> rejection = contribute(unit, model, command, unit.checks(), position);
+    SameLog.require(client, identity);
     if (conclusion.isPresent()) {
       conclude(unit, conclusion.get(), rejection);
     } else if (rejection.isPresent()) {

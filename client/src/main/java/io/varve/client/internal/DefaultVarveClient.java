@@ -1,5 +1,6 @@
 package io.varve.client.internal;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.varve.client.AppendId;
@@ -275,7 +276,9 @@ public final class DefaultVarveClient implements VarveClient {
     String traceparent = TraceMetadata.choose(given, tracing());
     AppendRequest caused = settings.causation() ? CausationMetadata.inject(given) : given;
     AppendRequest request = TraceMetadata.inject(caused, traceparent);
-    UnaryOperator<AppendOp> submit = op -> appender.append(op.traced(traceparent).of(request));
+    ByteString identity = log.identity();
+    UnaryOperator<AppendOp> submit =
+        op -> appender.append(op.traced(traceparent).of(request, identity));
     long deadlineNanos =
         System.nanoTime() + request.deadline().orElse(settings.deadline()).toNanos();
     for (Condition condition : request.conditions()) {

@@ -10,6 +10,7 @@ import io.varve.client.EventsGoneException;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
 import io.varve.client.Index;
+import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
@@ -29,9 +30,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -350,6 +353,46 @@ class LoadTest extends CommandTest {
     assertThatThrownBy(() -> commands.load(balance.onMissing(sum -> sum), account))
         .isInstanceOf(EventsGoneException.class);
     assertThat(commands.load(balance.onErased(sum -> -1L), account)).isEqualTo(-1);
+  }
+
+  @Test
+  void cachedStateIsDroppedIfItsErasedEventMakesTheFoldFail() {
+    TypedAggregate<Long> once =
+        Aggregate.of(AccountEvent.class, () -> 0L, (sum, event) -> 1 / (1 - sum))
+            .onErased(sum -> sum);
+    long first = commands.run(deposit(1)).position();
+    commands.load(once, account);
+    rival(2);
+    assertThatThrownBy(() -> commands.load(once, account)).hasStackTraceContaining("by zero");
+
+    client.erasures().erase(new Erasures.Selection.Positions(List.of(first)), "request");
+
+    assertThat(commands.load(once, account)).isEqualTo(1);
+  }
+
+  @Test
+  void decisionOnAnotherLogIdentityIsNotAppended() {
+    AtomicBoolean accepted = new AtomicBoolean();
+    VarveClient switching =
+        (VarveClient)
+            Proxy.newProxyInstance(
+                VarveClient.class.getClassLoader(),
+                new Class<?>[] {VarveClient.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals("logIdentity") && !accepted.get()
+                        ? Optional.of(new UUID(0, 1))
+                        : method.invoke(client, arguments));
+    Decide command =
+        new Decide(
+            decision -> {
+              decision.load(balance, account);
+              accepted.set(true);
+              return Effect.append(account, new Moved(batch, 1));
+            });
+
+    assertThatThrownBy(() -> Commands.of(switching).run(command))
+        .isInstanceOf(LogIdentityMismatchException.class);
+    assertThat(client.version(account.value())).isZero();
   }
 
   @Test

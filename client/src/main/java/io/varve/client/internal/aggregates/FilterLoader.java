@@ -55,6 +55,9 @@ public final class FilterLoader<S> {
       // The fold has just turned out to change states, and this one may have been shared.
       return caughtUp();
     }
+    if (states.isForgotten(identity)) {
+      return caughtUp();
+    }
     if (guard.mayCache() && entry.removals().isPresent()) {
       states.cache().put(filter, entry);
     }

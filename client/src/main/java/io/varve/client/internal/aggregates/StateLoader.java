@@ -213,9 +213,14 @@ public final class StateLoader<S> {
     StateCache.Entry<S> entry = caughtUp(cached(source).orElseGet(() -> snapshotOrNothing(source)));
     guard.requireSeparateStates();
     // If the fold has just turned out to change states, this one may have been shared.
-    return guard.isMutable() == wasMutable
+    return guard.isMutable() == wasMutable && !isForgotten(before)
         ? keep(entry.state(), identityOfRead(before), entry.snapshotVersion())
         : caughtUp(source);
+  }
+
+  /** Whether the client has left this identity, so that a state may have events of two logs. */
+  boolean isForgotten(Optional<UUID> identity) {
+    return identity.isPresent() && !identity.equals(client.logIdentity());
   }
 
   /**
@@ -259,6 +264,13 @@ public final class StateLoader<S> {
             forget(source);
           }
           throw gap;
+        } catch (RuntimeException failure) {
+          // The cause may be an event in the cached state, whose erasure notice comes later.
+          if (start.version() == 0 || !hasErasure(events)) {
+            throw failure;
+          }
+          forget(source);
+          return caughtUp(nothing(source));
         }
         version = event.version();
         position = event.position();

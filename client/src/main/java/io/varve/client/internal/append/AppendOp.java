@@ -1,5 +1,6 @@
 package io.varve.client.internal.append;
 
+import com.google.protobuf.ByteString;
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
@@ -75,6 +76,9 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   /** Why the last attempt failed. */
   @Nullable Failure lastFailure;
 
+  /** The identity of the log for which its conditions were made; empty if it has none. */
+  ByteString conditionsLog = ByteString.EMPTY;
+
   private String traceparent = "";
   private int firstTimer = Integer.MAX_VALUE;
   private int firstShare = Integer.MAX_VALUE;
@@ -104,8 +108,12 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     return this;
   }
 
-  /** Notes which of the body's entries are timers and shares. Call it before submitting. */
-  public AppendOp of(AppendRequest request) {
+  /**
+   * Notes which of the body's entries are timers and shares, and the log of its conditions. Call it
+   * before submitting.
+   */
+  public AppendOp of(AppendRequest request, ByteString logIdentity) {
+    conditionsLog = request.conditions().isEmpty() ? ByteString.EMPTY : logIdentity;
     firstTimer = request.events().size();
     firstShare = firstTimer + request.timers().size();
     return this;

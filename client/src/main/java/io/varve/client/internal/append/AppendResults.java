@@ -1,6 +1,7 @@
 package io.varve.client.internal.append;
 
 import io.varve.client.AppendResult;
+import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.Completions;
 import io.varve.client.internal.transport.Convert;
@@ -70,6 +71,12 @@ final class AppendResults {
     if (op.isDone()) { // cancelled by its caller
       free(op);
       return false;
+    }
+    // The application has accepted a restored log meanwhile, whose versions are other events.
+    if (log.isAnother(op.conditionsLog)) {
+      String why = "the log was replaced while this append was waiting";
+      VarveException mismatch = new LogIdentityMismatchException(why);
+      fail(op, op.maybeCommitted ? op.outcomeUnknown(why, mismatch) : mismatch);
     }
     failIfExpired(op, now, connectFailure);
     return op.open;
