@@ -171,6 +171,18 @@ scenario('a view hears only of its own changes', async (gateway, open) => {
   assert.deepEqual([calls, views.map(({ position }) => position)], [0, [2, 2, 2]]);
 });
 
+scenario('events that leave a total as it is are no change', async (gateway, open) => {
+  const tea = (await open('a', KEEP)).source('shop/tea', { reduce: (sum, { data }) => sum + data, initial: 0 });
+  await eventually('it has caught up', () => tea.caughtUp);
+  const totals = [];
+  tea.onChange(({ state }) => totals.push(state));
+  for (const data of [0, 0, 5]) {
+    const position = gateway.append(book('tea', data));
+    await eventually('it has arrived', () => tea.position === position);
+  }
+  assert.deepEqual(totals, [5]);
+});
+
 scenario('a reducer that throws says so only in the views of that source', async (gateway, open) => {
   for (const event of [book('tea', 'bad'), book('tea', 1), book('rice', 2)]) gateway.append(event);
   const picky = { ...ITEMS, reduce: (items, { data }) => [...items, data.toFixed()] };

@@ -84,10 +84,14 @@ test('an event that only outdated states cannot fold is decided again', async (t
 
 test('a decision is not appended to a log that the application accepts meanwhile', async (t) => {
   const [node, client] = await MockNode.start(t);
-  const restore = (identity: number) => ((node.identity = Buffer.alloc(16, identity)), client.forgetIdentity());
+  function restore(identity: number) {
+    node.identity = Buffer.alloc(16, identity);
+    client.forgetIdentity();
+    return EVENT;
+  }
   restore(1);
   await client.head();
-  await client.decide(({ attempt }) => (attempt === 1 ? (restore(2), EVENT) : []));
+  await client.decide(({ attempt }) => (attempt === 1 ? restore(2) : []));
 
   await client.head();
   const waiting = client.append(EVENT, { conditions: [{ source: 's', version: 0n }] });

@@ -32,6 +32,8 @@ class ReducerFold {
   update({ events = [], isReplaced = false }) {
     if (events.length === 0 && !isReplaced) return;
     const { reducer, state } = this.#open;
+    // An object may have been changed in place.
+    if (Object(state) !== state && Object.is(state, this.#base)) return;
     if (this.#isCopy && !isReplaced) this.#base = reduceEvents(reducer, this.#base, events);
     else this.#base = reducer.cacheAs === undefined ? state : copyState(state);
     this.#isCopy = !Object.is(this.#base, state);
