@@ -392,18 +392,33 @@ scenario('a tab keeps the history although the leading tab does not', async (gat
   assert.deepEqual(await firstStates(newer, 'tea'), ['1']);
 });
 
-scenario('a reducer that only sometimes changes its argument counts own events once', async (gateway, open) => {
-  const reduce = (stock, { data }) => (stock.tea ? ((stock.tea.count += data), { ...stock }) : { tea: { count: data } });
-  const varve = await open('a', KEEP);
-  const tea = varve.source('shop/tea', { reduce, initial: {} });
-  await online(varve);
-  const counts = [];
-  for (const data of [1, 2, 4]) {
-    await tea.append({ type: 'Booked', data });
-    counts.push(tea.state.tea.count);
-  }
-  await varve.drained();
-  assert.deepEqual([...counts, tea.state.tea.count], [1, 3, 7, 7]);
+for (const [kind, initial, reduce, countOf] of [
+  ['an object', {}, (stock, { data }) => (stock.tea ? ((stock.tea.count += data), { ...stock }) : { tea: { count: data } }), ({ tea }) => tea.count],
+  ['a map', new Map(), (stock, { data }) => (stock.size > 0 ? stock.set('tea', stock.get('tea') + data) : new Map([['tea', data]])), (stock) => stock.get('tea')],
+]) {
+  scenario(`a reducer that only sometimes changes ${kind} counts own events once`, async (gateway, open) => {
+    const varve = await open('a', KEEP);
+    const tea = varve.source('shop/tea', { reduce, initial });
+    await online(varve);
+    const counts = [];
+    for (const data of [1, 2, 4]) {
+      const stored = tea.append({ type: 'Booked', data });
+      counts.push(countOf(tea.state));
+      await stored;
+      counts.push(countOf(tea.state));
+    }
+    await varve.drained();
+    assert.deepEqual([...counts, countOf(tea.state)], [1, 1, 3, 3, 7, 7, 7]);
+  });
+}
+
+scenario("an own event leaves the other parts of a pure reducer's state identical", async (gateway, open) => {
+  const reduce = (rows, { data }) => [...rows.filter(({ id }) => id !== data), { id: data }];
+  const tea = (await open('a', { ...KEEP, ...OFFLINE })).source('shop/tea', { reduce, initial: [{ id: 1 }] });
+  await tea.ready;
+  const [row] = tea.state;
+  await tea.append({ type: 'Booked', data: 2 });
+  assert.equal(tea.state[0], row);
 });
 
 scenario('a history never has a hole where events have expired', async (gateway, open) => {

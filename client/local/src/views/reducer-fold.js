@@ -1,8 +1,9 @@
 // @ts-check
 import { partitionPoint } from '../collections.js';
-import { copyState, isUnchanged } from '../events/copies.js';
+import { copyState } from '../events/copies.js';
 import { FIRST_DRAFT_ORDER, replaceInOrder } from '../events/own-event.js';
 import { eventList, reduceEvents } from '../events/reducer.js';
+import { isPureFor } from './purity.js';
 /** @import { Own } from '../events/own-event.js' */
 /** @import { Update } from '../replica/open-scope.js' */
 /** @import { OpenState } from '../replica/open-state.js' */
@@ -52,16 +53,14 @@ class ReducerFold {
   }
 
   /**
-   * Own events are reduced many times, so a reducer that changes its argument would count them many times. It is tried on a
-   * copy first. Only the original lets the result share its unchanged parts with the state before.
+   * Own events are reduced many times, so a reducer that changes its argument would count them many times. It gets a copy.
    * @type {(state: unknown, own: Own[]) => unknown}
    */
   #reduceOwn(state, own) {
     const events = own.map(({ event }) => event);
     const { reducer } = this.#open;
-    const copy = reducer.reduce === eventList.reduce ? state : copyState(state);
-    const result = this.#open.reduce(copy, events);
-    return copy !== state && isUnchanged(copy, state) ? reduceEvents(reducer, state, events) : result;
+    const isPure = reducer.reduce === eventList.reduce || isPureFor(reducer, state, events);
+    return this.#open.reduce(isPure ? state : copyState(state), events);
   }
 
   /** @type {(before: Own | undefined, after: Own | undefined) => void} */
