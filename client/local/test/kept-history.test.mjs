@@ -194,6 +194,11 @@ scenario('a reducer that throws says so only in the views of that source', async
     assert.deepEqual(views.map(({ state, error }) => [state.join(), error?.code]), [['1', 'REDUCE_FAILED'], ['2', undefined]]);
     await varve.close();
   }
+
+  const offline = await open('a', { ...KEEP, ...OFFLINE });
+  const [tea, rice] = ['tea', 'rice'].map((article) => offline.source(`shop/${article}`, picky));
+  await eventually('the network is reported', () => rice.error?.code === 'NETWORK');
+  assert.equal(tea.error.code, 'REDUCE_FAILED');
 });
 
 scenario('a history that no page keeps goes after a month', async (gateway, open) => {
@@ -313,17 +318,19 @@ scenario('an expiry reaches another tab, and only the views of its source', asyn
   assert.equal(calls, 0);
 });
 
-scenario('a state with a Date is not cached as JSON', async (gateway, open) => {
-  gateway.append(book('tea', 1));
-  for (let start = 0; start < 2; start++) {
-    const varve = await open('a', KEEP);
-    await online(varve);
-    const tea = varve.source('shop/tea', { reduce: (_, { data }) => new Date(data), initial: null, cacheAs: 'date' });
-    await tea.ready;
-    assert.deepEqual([tea.state, tea.error?.field], [new Date(1), 'cacheAs']);
-    await varve.close();
-  }
-});
+for (const [what, state] of [['a Date', new Date(1)], ['undefined in an array', [undefined]]]) {
+  scenario(`a state with ${what} is not cached as JSON`, async (gateway, open) => {
+    gateway.append(book('tea', 1));
+    for (let start = 0; start < 2; start++) {
+      const varve = await open('a', KEEP);
+      await online(varve);
+      const tea = varve.source('shop/tea', { reduce: () => state, initial: null, cacheAs: 'state' });
+      await tea.ready;
+      assert.deepEqual([tea.state, tea.error?.field], [state, 'cacheAs']);
+      await varve.close();
+    }
+  });
+}
 
 scenario('a state with an object of a class is not cached, because a clone would lose it', async (gateway, open) => {
   class Stock {
@@ -395,6 +402,9 @@ scenario('a tab keeps the history although the leading tab does not', async (gat
 for (const [kind, initial, reduce, countOf] of [
   ['an object', {}, (stock, { data }) => (stock.tea ? ((stock.tea.count += data), { ...stock }) : { tea: { count: data } }), ({ tea }) => tea.count],
   ['a map', new Map(), (stock, { data }) => (stock.size > 0 ? stock.set('tea', stock.get('tea') + data) : new Map([['tea', data]])), (stock) => stock.get('tea')],
+  ['the values of a map', new Map([['tea', { count: 0 }]]), (stock, { data }) => (stock.forEach((one) => (one.count += data)), stock), (stock) => stock.get('tea').count],
+  ['a part of a frozen object', {}, (stock, { data }) => (stock.tea ? ((stock.tea.count += data), stock) : Object.freeze({ tea: { count: data } })), ({ tea }) => tea.count],
+  ['a date', {}, (stock, { data }) => (stock.due ? (stock.due.setTime(stock.due.getTime() + data), stock) : { due: new Date(data) }), ({ due }) => due.getTime()],
 ]) {
   scenario(`a reducer that only sometimes changes ${kind} counts own events once`, async (gateway, open) => {
     const varve = await open('a', KEEP);
@@ -412,14 +422,19 @@ for (const [kind, initial, reduce, countOf] of [
   });
 }
 
-scenario("an own event leaves the other parts of a pure reducer's state identical", async (gateway, open) => {
-  const reduce = (rows, { data }) => [...rows.filter(({ id }) => id !== data), { id: data }];
-  const tea = (await open('a', { ...KEEP, ...OFFLINE })).source('shop/tea', { reduce, initial: [{ id: 1 }] });
-  await tea.ready;
-  const [row] = tea.state;
-  await tea.append({ type: 'Booked', data: 2 });
-  assert.equal(tea.state[0], row);
-});
+for (const [kind, reduce] of [
+  ['a list', (rows, { data }) => [...rows.filter(({ id }) => id !== data), { id: data }]],
+  ['a frozen list', (rows, { data }) => Object.freeze([...rows, Object.freeze({ id: data, due: new Date(rows.at(-1)?.due ?? 0) })])],
+  ['a map', (rows, { data }) => (rows.has?.(data) ? rows : new Map(rows).set(data, { id: data }))],
+]) {
+  scenario(`an own event leaves the other rows of ${kind} identical if the reducer is pure`, async (gateway, open) => {
+    const tea = (await open('a', { ...KEEP, ...OFFLINE })).source('shop/tea', { reduce, initial: [] });
+    await tea.append({ type: 'Booked', data: 1 });
+    const [row] = tea.state.values();
+    await tea.append({ type: 'Booked', data: 2 });
+    assert.deepEqual([...tea.state.values()].map((one) => one === row), [true, false]);
+  });
+}
 
 scenario('a history never has a hole where events have expired', async (gateway, open) => {
   const positions = [1, 2].map((data) => gateway.append(book('tea', data)));

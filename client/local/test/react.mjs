@@ -85,6 +85,19 @@ rendering('a list makes new Maps for the sources that changed, and a child can a
   assert.equal(before.get('job/b').size, 1);
 });
 
+rendering('syncedAt advances without a render', async ({ gateway, render, shows }) => {
+  gateway.heartbeatMs = 10;
+  const rendered = [];
+  render(({ varve }) => {
+    rendered.push(useSource(varve, 's'));
+    return `${rendered.at(-1).caughtUp}`;
+  });
+  await shows('true');
+  const [{ syncedAt }, count] = [rendered.at(-1), rendered.length];
+  await eventually('it advances', () => rendered.at(-1).syncedAt > syncedAt);
+  assert.equal(rendered.length, count);
+});
+
 rendering('rendering on a server opens nothing', async ({ varve }) => {
   const unopened = { ...varve, source: () => assert.fail('a source was opened') };
   assert.match(renderToString(createElement(Seat, { varve: unopened, seat: '1A' })), /Loading/);

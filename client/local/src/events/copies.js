@@ -2,8 +2,8 @@
 import { seenEvent } from './numbers.js';
 
 /**
- * Copies arrays, maps, sets, bytes and plain objects deeply. Instances of other classes are shared, because a copy would
- * lose their methods.
+ * Copies arrays, maps, sets, bytes, dates and plain objects deeply. Instances of other classes are shared, because a copy
+ * would lose their methods.
  * @param {any} value
  * @param {Map<unknown, unknown>} [copies] of the objects so far; needed only if there may be cycles
  * @returns {any}
@@ -13,6 +13,7 @@ function deepCopy(value, copies) {
   if (copies?.has(value)) return copies.get(value);
   const type = Object.getPrototypeOf(value);
   if (type === Uint8Array.prototype) return value.slice();
+  if (type === Date.prototype) return new Date(value);
   if (type === Map.prototype || type === Set.prototype) {
     const copy = new type.constructor();
     copies?.set(value, copy);
@@ -40,19 +41,19 @@ const copyEvent = (event) => seenEvent(deepCopy(event));
 const copyState = (state) => deepCopy(state, new Map());
 
 /**
- * Whether a copy still equals its original.
+ * Whether a structured clone has kept all values and classes of its original.
  * @type {(copy: any, original: any, seen?: Set<unknown>) => boolean}
  */
-const isUnchanged = (copy, original, seen = new Set()) => {
+const isFaithful = (copy, original, seen = new Set()) => {
   if (Object.is(copy, original) || seen.has(copy)) return true;
   if (Object(copy) !== copy || Object(original) !== original) return false;
   // By name, because a structured clone may be of another realm.
   if (copy.constructor?.name !== original.constructor?.name) return false;
   seen.add(copy);
   const [now, before] = [copy, original].map((value) =>
-    (value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value)).flat(),
+    value instanceof Map || value instanceof Set ? [...value] : Object.values(value),
   );
-  return now.length === before.length && now.every((part, i) => isUnchanged(part, before[i], seen));
+  return now.length === before.length && now.every((part, i) => isFaithful(part, before[i], seen));
 };
 
-export { copyEvent, copyState, isUnchanged };
+export { copyEvent, copyState, isFaithful };

@@ -165,7 +165,7 @@ class OpenState extends OpenScope {
 
   withdraw() {
     this.rebase();
-    this.#empty();
+    if (!this.isKept) this.#empty();
   }
 
   #empty() {

@@ -16,6 +16,7 @@ import { getReduced, keptKey, keptPositions, putReduced, reducerKey, unstorable 
 /**
  * @typedef {Reduced & {logIdentity: string | null, sent: Entry[]}} StoredState
  * @typedef {{scope: Scope, reducer: Reducer, onError: (error: VarveError) => void}} Request
+ * @typedef {'ifCached' | 'save' | 'withoutSaving'} Pass `ifCached` gives no states if a cache is missing or behind
  */
 
 /**
@@ -70,13 +71,13 @@ class HistoryStates {
 
   /** @type {(source: string, requests: Request[]) => Promise<(StoredState | undefined)[]>} */
   async #reduceBatch(source, requests) {
-    /** @type {(mode: 'read' | 'cache', mayGiveUp?: boolean) => Promise<(StoredState | undefined)[]>} */
-    const run = (mode, mayGiveUp = false) =>
-      this.#store.transaction(mode, (tx) => this.#reduceIn(tx, source, requests, mode === 'cache', mayGiveUp));
+    /** @param {Pass} pass */
+    const run = (pass) =>
+      this.#store.transaction(pass === 'save' ? 'cache' : 'read', (tx) => this.#reduceIn(tx, source, requests, pass));
     // Reads run side by side, so look first whether the caches are current.
-    const states = await run('read', true).finally(() => this.#close(source, requests));
+    const states = await run('ifCached').finally(() => this.#close(source, requests));
     // One transaction reads and writes, so that no erasure comes in between. The cache is not worth a failure.
-    return states.length > 0 ? states : run('cache').catch(() => run('read'));
+    return states.length > 0 ? states : run('save').catch(() => run('withoutSaving'));
   }
 
   /** @type {(source: string, requests: Request[]) => void} */
@@ -84,11 +85,8 @@ class HistoryStates {
     if (this.#batches.get(source)?.requests === requests) this.#batches.delete(source);
   }
 
-  /**
-   * If it `mayGiveUp`, it returns no states where a cache is missing or behind.
-   * @type {(tx: StoreTransaction, source: string, requests: Request[], saves: boolean, mayGiveUp: boolean) => Promise<(StoredState | undefined)[]>}
-   */
-  async #reduceIn(tx, source, requests, saves, mayGiveUp) {
+  /** @type {(tx: StoreTransaction, source: string, requests: Request[], pass: Pass) => Promise<(StoredState | undefined)[]>} */
+  async #reduceIn(tx, source, requests, pass) {
     const [{ logIdentity }, history] = await Promise.all([tx.get('meta', 'buffer'), historyProgress(tx, source)]);
     this.#close(source, requests);
     if (!history.isComplete) {
@@ -97,9 +95,9 @@ class HistoryStates {
     }
     const starts = await Promise.all(requests.map((request) => cachedState(tx, request)));
     const oldestCache = Math.min(...starts.flatMap(({ position }, i) => (requests[i].reducer.cacheAs ? position : [])));
-    if (mayGiveUp && oldestCache === 0) return [];
+    if (pass === 'ifCached' && oldestCache === 0) return [];
     const { events, sent } = await readHistory(tx, source, Math.min(...starts.map(({ position }) => position)));
-    if (mayGiveUp && events.some(({ position }) => position > oldestCache)) return [];
+    if (pass === 'ifCached' && events.some(({ position }) => position > oldestCache)) return [];
     return Promise.all(
       requests.map(async ({ scope, reducer, onError }, i) => {
         const after = starts[i].position;
@@ -114,7 +112,7 @@ class HistoryStates {
         };
         reduced.state = reduceEvents(reducer, reduced.state, news, failed);
         reduced.firstVersion ??= news[0]?.version ?? null;
-        if (saves && reducer.cacheAs !== undefined && news.length > 0) {
+        if (pass === 'save' && reducer.cacheAs !== undefined && news.length > 0) {
           const error = unstorable(this.#store, reducer.cacheAs, reduced.state, true);
           if (error) failed(error);
           else await putReduced(tx, scope, reducer.cacheAs, { ...reduced, state: copyState(reduced.state) });

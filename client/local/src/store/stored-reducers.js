@@ -1,6 +1,6 @@
 // @ts-check
 import { invalid } from '../errors.js';
-import { copyState, isUnchanged } from '../events/copies.js';
+import { copyState, isFaithful } from '../events/copies.js';
 import { committedAt } from '../events/entries.js';
 import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
@@ -129,7 +129,7 @@ const unstorable = ({ holdsOnlyJson }, cacheAs, state, exactly = false) => {
   try {
     if (!holdsOnlyJson) {
       const copy = globalThis.structuredClone?.(state) ?? state;
-      if (!exactly || isUnchanged(copy, state)) return undefined;
+      if (!exactly || isFaithful(copy, state)) return undefined;
       throw new Error('an object in it would lose its class');
     }
     JSON.stringify(state, function (key, json) {

@@ -10,27 +10,47 @@ const refuseWrite = () => {
   throw new TypeError('the state is read-only');
 };
 
-const COLLECTION_WRITES = { set: refuseWrite, add: refuseWrite, delete: refuseWrite, clear: refuseWrite };
-
 /** @type {WeakMap<object, object>} so that a part keeps its identity */
 const readOnlyParts = new WeakMap();
 
 /**
+ * Replaces a method of a map, set or date, which cannot be called on a proxy.
+ * @type {(target: any, key: string | symbol, guard: (value: unknown) => unknown) => unknown}
+ */
+const guardedMethod = (target, key, guard) => {
+  if (/^(set|add|delete|clear)/.test(String(key))) return refuseWrite;
+  return (/** @type {unknown[]} */ ...given) => {
+    const isLookup = (key === 'get' || key === 'has') && typeof given[0] !== 'object';
+    if (isLookup || target instanceof Date) return guard(target[key](...given));
+    const items = Array.from(target, (item) => (target instanceof Map ? item.map(guard) : guard(item)));
+    return new target.constructor(items)[key](...given);
+  };
+};
+
+/**
  * Guards only the parts that are read, which is much cheaper than a copy.
- * @type {(value: unknown) => unknown}
+ * @type {(value: any) => any}
  */
 const readOnly = (value) => {
-  if (value === null || typeof value !== 'object' || value instanceof Date || Object.isFrozen(value)) return value;
-  if (value instanceof Set) return Object.assign(new Set(Array.from(value, readOnly)), COLLECTION_WRITES);
-  if (value instanceof Map)
-    return Object.assign(new Map(Array.from(value, ([key, item]) => [key, readOnly(item)])), COLLECTION_WRITES);
-  const guarded =
-    readOnlyParts.get(value) ??
-    new Proxy(value, {
-      get: (target, key) => readOnly(Reflect.get(target, key)),
-      defineProperty: refuseWrite,
-      deleteProperty: refuseWrite,
-    });
+  if (value === null || typeof value !== 'object') return value;
+  const known = readOnlyParts.get(value);
+  if (known) return known;
+  const hasMethods = value instanceof Map || value instanceof Set || value instanceof Date;
+  if (Object.isFrozen(value) && !hasMethods) {
+    // A proxy cannot replace the parts of a frozen object, which may still be changed.
+    const copy = Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value));
+    readOnlyParts.set(value, copy);
+    for (const key of Object.keys(value)) copy[key] = readOnly(value[key]);
+    return Object.freeze(copy);
+  }
+  const guarded = new Proxy(value, {
+    get: (target, key) =>
+      hasMethods && typeof target[key] === 'function' && key !== 'constructor'
+        ? guardedMethod(target, key, readOnly)
+        : readOnly(target[key]),
+    defineProperty: refuseWrite,
+    deleteProperty: refuseWrite,
+  });
   readOnlyParts.set(value, guarded);
   return guarded;
 };
