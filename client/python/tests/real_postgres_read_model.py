@@ -10,11 +10,11 @@ from functools import partial
 import psycopg
 import pytest
 from bank import Deposited
+from conftest import eventually
 from test_read_model import *  # noqa: F403
 from test_read_model import Shop
 
 from varve_client import AsyncClient, FailedPreconditionError
-from varve_client._projection.database_errors import is_database_fault
 
 
 @pytest.fixture
@@ -75,13 +75,22 @@ def test_asyncio_handler_without_await_fails_its_event(shop, settings, database)
     assert shop.table() == {"ada": [1]}
 
 
-def test_lost_connection_and_driver_timeout_are_faults_of_the_database():
-    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
-        with pytest.raises(psycopg.Error) as of_event:
-            connection.execute("SELECT 1 / 0")
-        with socket.socket(fileno=os.dup(connection.fileno())) as link:
-            link.shutdown(socket.SHUT_RDWR)
-        with pytest.raises(psycopg.Error) as lost:
-            connection.execute("SELECT 1")
-    errors = (of_event.value, lost.value, asyncio.TimeoutError())
-    assert [is_database_fault(error) for error in errors] == [False, True, True]
+def test_lost_connection_holds_up_the_log_but_a_handlers_own_network_error_parks_its_source(shop):
+    losing = [True]
+
+    def deposited(event: Deposited, recorded, connection):
+        if recorded.source == "account/ada":
+            raise ConnectionRefusedError("mail server")
+        if losing:
+            with socket.socket(fileno=os.dup(connection.fileno())) as link:
+                link.shutdown(socket.SHUT_RDWR)
+        shop.deposited(event, recorded, connection)
+
+    shop.deposit("ada", 1)
+    last = shop.deposit("bob", 2)
+    model = shop.start(deposited)
+    eventually(lambda: model.failures)
+    assert [one.source for one in model.parked] == ["account/ada"]
+    losing.clear()
+    model.wait_for(last)
+    assert shop.table() == {"bob": [2]}

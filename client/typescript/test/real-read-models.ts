@@ -11,7 +11,6 @@ import {
   type ReadModelOptions,
   VarveClient,
 } from '../src/index.js';
-import { isDatabaseFault } from '../src/projection/database-errors.js';
 import { given } from '../src/testing/index.js';
 import { Account, Deposited, events, NotEnoughMoney, redeem, Redeemed, withdraw, Withdrawn } from './bank.js';
 import { until } from './mock-node.js';
@@ -167,14 +166,27 @@ for (const [fault, options, begin, end] of [
     assert.deepEqual((await pool.query('SELECT amount FROM entry ORDER BY id')).rows, [{ amount: 1 }, { amount: 2 }]);
   });
 
-test("a driver's timeout or lost connection is a fault of the database", async () => {
-  const settings = { connectionString: process.env.DATABASE_URL, query_timeout: 1 };
-  const connection = new pg.Client(settings).on('error', () => undefined);
-  await connection.connect();
-  await assert.rejects(connection.query('SELECT pg_sleep(1)'), isDatabaseFault);
-  await connection.end();
-  await assert.rejects(connection.query('SELECT 1'), isDatabaseFault);
-  assert.equal(isDatabaseFault(new Error('no such customer')), false);
+test("a driver's timeout holds up the log, but a handler's own network error parks its source", async (t) => {
+  const { client, start, deposit, insert } = await shop(t);
+  let isSlow = true;
+  await deposit('ada', 1);
+  await deposit('bob', 2);
+  const model = start({
+    on: {
+      async Deposited({ source, data }, sql) {
+        if (source === 'account/ada') throw Object.assign(new Error('mail server'), { code: 'ECONNREFUSED' });
+        // From now on the driver gives up every statement of this connection, as if the database were frozen.
+        if (isSlow) Object.assign(Reflect.get(sql, 'connectionParameters') as object, { query_timeout: 20 });
+        await (isSlow ? sql.query('SELECT pg_sleep(1)') : insert(sql, source, data.amount));
+      },
+    },
+  });
+  const parked = () => model.parked.map(({ source }) => source);
+  await until(() => model.failures.has(client.name));
+  assert.deepEqual(parked(), ['account/ada']);
+  isSlow = false;
+  await model.waitFor(await deposit('cy', 3));
+  assert.deepEqual(parked(), ['account/ada']);
 });
 
 test('a dropped log has no parked sources', async (t) => {

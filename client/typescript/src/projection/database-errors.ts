@@ -3,15 +3,15 @@ import { causes } from '../causes.js';
 /** SQL states: no connection, a rollback, no resources, a timeout or shutdown, a standby, or a missing migration. */
 const POSTGRES = /^(08\d{3}|(40|53|57|58)[\dP]\d\d|55P03|25006|42P01|42703|42501)$/;
 const SQLITE = /database (table )?is locked|disk is full|no such (table|column)|has no column named/;
-/** Drivers report their own timeouts and lost connections without a SQL state. */
 const SOCKET = /^(ECONNRESET|ECONNREFUSED|EPIPE|ETIMEDOUT|CONNECTION_(CLOSED|ENDED|DESTROYED))$/;
 const PG_CLIENT = /^(Query read timeout|Connection terminated|Client (has encountered a connection error|was closed))/;
 
-/** Whether an error or one of its causes comes from the database's condition, and not from an event's content. */
+/** Whether an error or one of its causes reports the database's condition, and not an event's content. */
 export function isDatabaseFault(error: unknown): boolean {
-  return causes(error).some(
-    ({ code, message }) =>
-      [POSTGRES, SOCKET].some((one) => one.test(String(code))) ||
-      [SQLITE, PG_CLIENT].some((one) => one.test(String(message))),
-  );
+  return causes(error).some(({ code, message }) => POSTGRES.test(String(code)) || SQLITE.test(String(message)));
+}
+
+/** Whether an error or one of its causes is a timeout or a lost connection, of the database or of any other service. */
+export function isNetworkFault(error: unknown): boolean {
+  return causes(error).some(({ code, message }) => SOCKET.test(String(code)) || PG_CLIENT.test(String(message)));
 }

@@ -7,7 +7,7 @@ import { checkShape, SHAPES } from '../shapes.js';
 import { sleep, throwIfAborted } from '../waiting.js';
 import { Applier, type Batch, MAX_BATCH, type ProjectedLog, type Watched } from './applier.js';
 import type { Checkpoint } from './checkpoints.js';
-import { isDatabaseFault } from './database-errors.js';
+import { isDatabaseFault, isNetworkFault } from './database-errors.js';
 import { checkReplay, Generation } from './generation.js';
 import { ParkedSources } from './parked-sources.js';
 import { ReadModelTables } from './read-model-tables.js';
@@ -21,7 +21,15 @@ const MAX_PARKED = 1_000;
 const MAX_ERROR_LENGTH = 400;
 
 /** An event has failed in a transaction of its own. */
-class EventFailure extends Error {}
+class EventFailure extends Error {
+  /** @param isOfDatabase whether any other event would have failed too */
+  constructor(
+    cause: unknown,
+    readonly isOfDatabase: boolean,
+  ) {
+    super('an event has failed', { cause });
+  }
+}
 
 /** Applies leading events of a list, each by `handle`, in a transaction that has locked the checkpoint. */
 type Work<T> = (step: {
@@ -97,7 +105,7 @@ export class ParkingApplier<T> extends Applier<T> {
         const delayMs = RETRY_DELAYS_MS[attempt];
         if (delayMs !== undefined) await sleep(delayMs, this.client.cluster.signals());
         // Parking reorders sources, which a fault of the whole database must not do.
-        else if (this.options.park === false || isDatabaseFault(failure.cause)) throw failure.cause;
+        else if (this.options.park === false || failure.isOfDatabase) throw failure.cause;
         else return this.park(batch, event, failure.cause);
       }
     }
@@ -197,19 +205,26 @@ export class ParkingApplier<T> extends Applier<T> {
    */
   private async applyLeading(log: ProjectedLog, all: readonly RecordedEvent[], work: Work<T>): Promise<bigint> {
     for (let events = all; ;) {
-      const progress: { last?: RecordedEvent; returned?: boolean } = {};
+      const progress: { last?: RecordedEvent; returned?: boolean; isConnected?: boolean } = {};
       try {
         return await this.locked(log, (transaction, stored, parked) => {
           const handle = async (event: RecordedEvent) => {
             Object.assign(progress, { last: event, returned: false });
-            await this.handle(event, transaction, log.name);
+            try {
+              await this.handle(event, transaction, log.name);
+            } catch (error) {
+              // The handler may have called another service.
+              progress.isConnected = isNetworkFault(error) && (await isUsable(transaction));
+              throw error;
+            }
             progress.returned = true;
           };
           return work({ events, stored, parked, transaction, handle });
         });
       } catch (cause) {
         if (!progress.last || this.transactions.refusal) throw cause;
-        if (events.length === 1) throw new EventFailure('an event has failed', { cause });
+        if (events.length === 1)
+          throw new EventFailure(cause, isDatabaseFault(cause) || (isNetworkFault(cause) && !progress.isConnected));
         events = events.slice(0, Math.max(1, progress.returned ? events.length >> 1 : events.indexOf(progress.last)));
       }
     }
@@ -243,6 +258,13 @@ export class ParkingApplier<T> extends Applier<T> {
   protected misuse(what: string): void {
     throw new Error(`the handler ${what}`);
   }
+}
+
+function isUsable(transaction: Transaction<unknown>): Promise<boolean> {
+  return transaction.rows('SELECT 1').then(
+    () => true,
+    () => false,
+  );
 }
 
 function describe(error: unknown): string {

@@ -17,7 +17,7 @@ from .._transport.cluster import Cluster, logger
 from .._values import shortened
 from .applier import MAX_BATCH, Applier, Batch, Call, Options, Watchdog
 from .checkpoints import Checkpoint
-from .database_errors import is_database_fault
+from .database_errors import is_database_fault, is_network_fault
 from .generation import Generation
 from .guard import run_guarded
 from .parked_sources import ParkedSources
@@ -34,6 +34,8 @@ class _EventFailure(Exception):
     """An event has failed in a transaction of its own."""
 
     error: Exception
+    #: Whether any other event would have failed too.
+    is_of_database: bool
 
 
 @dataclass(frozen=True)
@@ -100,12 +102,12 @@ class ParkingApplier(Applier):
             try:
                 return await self._apply_leading(batch.log, batch.events, partial(self._in_order, batch))
             except _EventFailure as failure:
-                error = failure.error
+                error, is_of_database = failure.error, failure.is_of_database
             if batch.events[0].is_missing or deferral_in(error):
                 raise error
             if not delays:
                 # Parking reorders sources, which a fault of the whole database must not do.
-                if not self._parks or is_database_fault(error):
+                if not self._parks or is_of_database:
                     raise error
                 position = await self._apply_leading(batch.log, [], partial(self._park, batch, error))
                 self._report_parked(batch.log.name, batch.events[0].source, error)
@@ -195,14 +197,21 @@ class ParkingApplier(Applier):
         started: list[Event] = []
         returned: list[Event] = []
         parked: dict[str, ParkedSource] = {}
+        is_connected = False
 
         async def check_generation(connection: Any) -> None:
             self.generation.merged(await self.statements.lock(self._sql(connection)))
 
         async def locked(connection: Any, stored: int) -> int:
             async def handle(event: Event) -> None:
+                nonlocal is_connected
                 started.append(event)
-                await self._handle(event, connection, log.name)
+                try:
+                    await self._handle(event, connection, log.name)
+                except Exception as error:
+                    # The handler may have called another service.
+                    is_connected = is_network_fault(error) and await _is_usable(self._sql(connection))
+                    raise
                 returned.append(event)
 
             for one in await self.statements.parked(sql := self._sql(connection), log.name):
@@ -222,7 +231,8 @@ class ParkingApplier(Applier):
             if not started:
                 raise
             if len(events) == 1:
-                raise _EventFailure(error) from None
+                is_of_database = is_database_fault(error) or (is_network_fault(error) and not is_connected)
+                raise _EventFailure(error, is_of_database) from None
             count = events.index(started[-1]) if len(returned) < len(started) else len(events) // 2
         else:
             self.parked.replace(parked.values(), log.name)
@@ -237,6 +247,13 @@ class ParkingApplier(Applier):
 
     async def _invoke(self, call: Callable[[Any], object], connection: Any) -> None:
         await run_guarded(call, connection)
+
+
+async def _is_usable(sql: Sql) -> bool:
+    with contextlib.suppress(Exception):
+        await sql("SELECT 1")
+        return True
+    return False
 
 
 def _is_at(step: _Step, one: ParkedSource) -> bool:
