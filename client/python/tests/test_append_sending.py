@@ -86,10 +86,9 @@ def test_sequential_caller_moves_to_a_new_stream(log, streams, state: str, old_f
 
 def test_waiting_conditional_append_does_not_reach_a_log_that_is_accepted_meanwhile(log, streams) -> None:
     async def main() -> None:
-        log._log.identity = bytes(16)
-        appends = [asyncio.create_task(log.append(pb.Append(conditions=given), None)) for given in ([{}], [])]
-        await asyncio.sleep(0)
-        log._log.identity = bytes([1] * 16)
+        log._log.forget()
+        log._log.learn(bytes([1] * 16), 0)
+        appends = [log.append(pb.Append(conditions=given), None, bytes(16)) for given in ([{}], [])]
         conditional, plain = await asyncio.gather(*appends, return_exceptions=True)
         assert (type(conditional), plain, streams[0].call.frames) == (LogIdentityMismatchError, APPENDED, [1])
 

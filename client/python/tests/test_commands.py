@@ -263,15 +263,23 @@ def test_event_that_only_outdated_states_cannot_fold_is_decided_again(client):
     assert attempts == [0, 5]
 
 
-def test_decision_is_repeated_if_the_log_identity_is_forgotten_meanwhile(client):
-    head, attempts = client.head(), []
+@pytest.mark.parametrize("reads_again", [False, True])
+def test_decision_is_repeated_if_another_log_is_accepted_meanwhile(client, reads_again):
+    attempts = []
+
+    def replace_log():
+        # As if the first attempt had read a log that has been lost since.
+        client._core._state._known.identity = bytes(16)
+        client.forget_identity()
 
     def command(decision):
         attempts.append(decision.load(BALANCE, "account/ada"))
         if len(attempts) > 1:
             return None
-        client.forget_identity()
+        replace_log()
+        if reads_again and not decision.version("account/bob"):
+            raise Rejection("on the events of two logs")
         return deposit("ada", 5)
 
     client.decide(command)
-    assert (len(attempts), client.head()) == (2, head)
+    assert (len(attempts), client.head()) == (2, 0)

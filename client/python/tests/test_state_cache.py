@@ -52,7 +52,7 @@ class ModelLog:
     def restore(self):
         del self.rows[len(self.rows) // 2 :]
         self.restores += self.bug != "constant identity"
-        self.state.identity = b""
+        self.state.forget()
 
     def visible(self, selected):
         """As in a node, a filter does not match erased events."""
@@ -165,19 +165,20 @@ def test_warm_load_reads_only_new_events_while_its_state_is_among_the_most_recen
     assert [read("a"), read(even)] == [0, 8]
 
 
-def test_load_that_a_restore_overtakes_does_not_continue_the_cached_state():
-    log, aggregate = ModelLog(States(), "a"), history()
-    for value in (1, 2, 3, 4):
+def test_cached_state_outlasts_an_event_that_the_fold_does_not_know():
+    def evolve(total, event: Added):
+        return total + 10 // event.value
+
+    log, aggregate = ModelLog(States(), "a"), Aggregate(int, evolve)
+    for value in (1, 2):
         log.add("a", value)
     asyncio.run(log.load(aggregate, "a"))
-
-    def read_restored(*arguments):
-        if not log.restores:
-            log.restore()
-        return ModelLog.read(log, *arguments)
-
-    log.read = read_restored
-    assert asyncio.run(log.load(aggregate, "a")) == [1, 2]
+    log.expire("a")
+    log.add("a", 0)
+    for events_read in (3, 4):
+        with pytest.raises(ZeroDivisionError):
+            asyncio.run(log.load(aggregate, "a"))
+        assert log.events_read == events_read
 
 
 def test_cached_state_is_dropped_if_its_erased_event_makes_the_fold_fail():

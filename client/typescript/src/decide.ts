@@ -73,13 +73,6 @@ export interface DecisionLog extends StateLog {
   getAppend(id: AppendId): Promise<Appended | undefined>;
 }
 
-/** The application has called `forgetIdentity` during an attempt, whose reads may be of the former log. */
-class LogReplaced extends VarveError {
-  constructor() {
-    super('LOG_IDENTITY_MISMATCH', 'the log was replaced during the decision');
-  }
-}
-
 /** The attempt whose decider has started the current code. */
 const deciding = new AsyncLocalStorage<Attempt | undefined>();
 
@@ -95,8 +88,8 @@ export function currentDecision(): (CommandDecision & { readonly log: StateLog }
 
 class Attempt implements CommandDecision {
   readonly conditions: Condition[] = [];
-  readonly loads: Loaded<unknown>[] = [];
-  unfinished = 0;
+  private readonly loads: Loaded<unknown>[] = [];
+  private unfinished = 0;
   isDeciding = true;
 
   constructor(
@@ -104,6 +97,27 @@ class Attempt implements CommandDecision {
     readonly log: DecisionLog,
     private readonly options: DecideOptions,
   ) {}
+
+  /** Returns the decider's events, which later loads can fold. */
+  async run(decider: Command): Promise<readonly NewEvent[]> {
+    let decided;
+    try {
+      decided = await deciding.run(this, decider, this);
+    } finally {
+      this.isDeciding = false;
+    }
+    if (decided instanceof Rejection) throw decided;
+    if (this.unfinished > 0)
+      throw invalid('decider', `returned while ${this.unfinished} of its reads were under way; await them`);
+    if (typeof decided !== 'object')
+      throw invalid(
+        'append.events[0]',
+        `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
+      );
+    const events = [decided].flat();
+    checkLoadable(this.loads, events);
+    return events;
+  }
 
   /** Bound, so that a command can destructure it. */
   readonly load: CommandDecision['load'] = (aggregate, what) =>
@@ -196,9 +210,12 @@ class Attempt implements CommandDecision {
   }
 }
 
-/** @internal */
+/**
+ * @param open gives each attempt a log whose identity stays the same
+ * @internal
+ */
 export async function decide(
-  log: DecisionLog,
+  open: () => DecisionLog,
   decider: Command,
   options: DecideOptions,
 ): Promise<Appended | undefined> {
@@ -206,15 +223,15 @@ export async function decide(
   const { appendId } = options;
   const backoff = new Backoff();
   for (let number = 1; ; number++) {
-    const landed = appendId && (await log.getAppend(appendId));
-    if (landed) return landed;
+    const log = open();
     try {
-      return await decideOnce(log, decider, new Attempt(number, log, options), options);
+      const landed = appendId && (await log.getAppend(appendId));
+      return landed ?? (await decideOnce(log, decider, new Attempt(number, log, options), options));
     } catch (error) {
       // The id is in use if the same command, decided elsewhere, has just landed.
       const overtaken =
         error instanceof ConflictError ||
-        error instanceof LogReplaced ||
+        (log.state.isForgotten && hasCode(error, 'LOG_IDENTITY_MISMATCH')) ||
         (appendId && hasCode(error, 'APPEND_ID_REUSED'));
       if (!overtaken || number === attempts) throw error;
       await sleep(number === 1 ? 0 : backoff.next(), log.signals);
@@ -229,7 +246,6 @@ async function decideOnce(
   options: DecideOptions,
 ): Promise<Appended | undefined> {
   const { conditions } = attempt;
-  const { identity } = log.state;
   const call = { conditions, signal: options.signal, timeoutMs: options.timeoutMs };
 
   // Several reads may show different moments, and a repeated command or reaction may have read its own events.
@@ -239,30 +255,12 @@ async function decideOnce(
     return checked?.doneBefore ? checked : options.appendId && log.getAppend(options.appendId);
   }
 
-  let decided;
+  let events;
   try {
-    decided = await deciding.run(attempt, decider, attempt);
-    if (decided instanceof Rejection) throw decided;
+    events = await attempt.run(decider);
   } catch (refusal) {
-    const done = refusal instanceof VarveError && refusal.code !== 'EVENTS_GONE' ? undefined : await checkReads();
-    if (done) return done;
-    throw refusal;
-  } finally {
-    attempt.isDeciding = false;
-  }
-  if (attempt.unfinished > 0)
-    throw invalid('decider', `returned while ${attempt.unfinished} of its reads were under way; await them`);
-  if (typeof decided !== 'object')
-    throw invalid(
-      'append.events[0]',
-      `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
-    );
-  const events = [decided].flat();
-  if (identity.length > 0 && !identity.equals(log.state.identity)) throw new LogReplaced();
-  try {
-    checkLoadable(attempt.loads, events);
-  } catch (refusal) {
-    const done = await checkReads();
+    const isFailedCall = refusal instanceof VarveError && !['EVENTS_GONE', 'INVALID_ARGUMENT'].includes(refusal.code);
+    const done = isFailedCall ? undefined : await checkReads();
     if (done) return done;
     throw refusal;
   }

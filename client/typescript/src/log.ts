@@ -140,9 +140,9 @@ export class Log {
   ): Promise<S> {
     checkShape('options', options, SHAPES.logCall, { log: this.name });
     const decision = currentDecision();
-    if (decision?.log.state === this.state) return decision.load(aggregate, what);
+    if (decision?.log.state.origin === this.state) return decision.load(aggregate, what);
     this.warnIfDeciding('load');
-    return (await loadState(this.stateLog(options), aggregate, what)).state;
+    return (await loadState(this.pinned().stateLog(options), aggregate, what)).state;
   }
 
   /** An id for an append that the caller may repeat itself, for example after a restart. */
@@ -308,7 +308,7 @@ export class Log {
     const conditions = [...(options.conditions ?? [])];
     for (let looks = 0; ; looks++) {
       try {
-        return await this.appender.append(append, { conditions, ...remaining() });
+        return await this.appender.append(append, { conditions, ...remaining() }, this.state.identity);
       } catch (error) {
         // The caller's retry must send the same metadata.
         if (traceparent && error instanceof OutcomeUnknownError) Object.assign(error.appendId, { traceparent });
@@ -323,8 +323,18 @@ export class Log {
 
   /** @internal */
   decideFor(reaction: Reaction | undefined, decider: Command, options: DecideOptions): Promise<Appended | undefined> {
+    const open = () => this.pinned().decisionLog(reaction, options);
+    return this.cluster.tracing.decide(() => decide(open, decider, options));
+  }
+
+  /** This handle, but unaffected by `forgetIdentity`. */
+  private pinned(): Log {
+    return Object.create(this, { state: { value: this.state.pinned() } }) as Log;
+  }
+
+  private decisionLog(reaction: Reaction | undefined, options: CallOptions): DecisionLog {
     const call = { signal: options.signal, timeoutMs: options.timeoutMs };
-    const log: DecisionLog = {
+    return {
       ...this.stateLog(call),
       signals: this.cluster.signals(options),
       reacts: reaction !== undefined,
@@ -333,7 +343,6 @@ export class Log {
       append: (events, how) => this.appendFor(reaction, events, how),
       getAppend: (id) => this.getAppend(id, call),
     };
-    return this.cluster.tracing.decide(() => decide(log, decider, options));
   }
 
   private stateLog({ signal, timeoutMs }: CallOptions): StateLog {
@@ -345,7 +354,7 @@ export class Log {
   warnIfDeciding(method: string, problem = READS_PAST_DECISION): void {
     const decision = currentDecision();
     if (!decision) return;
-    const where = decision.log.state === this.state ? 'on the client' : 'on another log or client';
+    const where = decision.log.state.origin === this.state ? 'on the client' : 'on another log or client';
     this.cluster.warnOnce(new VarveError('FAILED_PRECONDITION', `a decider calls ${method}() ${where}, ${problem}`));
   }
 

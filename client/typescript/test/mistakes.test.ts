@@ -90,8 +90,14 @@ test('a decision is not appended to a log that the application accepts meanwhile
     return EVENT;
   }
   restore(1);
-  await client.head();
-  await client.decide(({ attempt }) => (attempt === 1 ? restore(2) : []));
+  await client.decide(async ({ load, attempt }) => (await load(Account, 'a'), attempt === 1 ? restore(2) : []));
+  const rejected = client.decide(async ({ load, attempt }) => {
+    await load(Account, 'a');
+    if (attempt === 1) restore(4);
+    if (attempt === 1) await load(Account, 'b');
+    throw new varve.Rejection(`in attempt ${attempt}`);
+  });
+  await assert.rejects(rejected, /in attempt 2/);
 
   await client.head();
   const waiting = client.append(EVENT, { conditions: [{ source: 's', version: 0n }] });

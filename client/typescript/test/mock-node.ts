@@ -119,7 +119,9 @@ export class MockNode {
         this.appendStream(call),
       read: (call: grpc.ServerWritableStream<ReadRequest, ReadResponse>) => {
         this.reads.push(call.request);
-        call.write(ReadResponse.create({ head: this.head, events: this.onRead(call.request) }));
+        call.write(
+          ReadResponse.create({ head: this.head, logIdentity: this.identity, events: this.onRead(call.request) }),
+        );
         const error = this.afterEvents();
         if (error) call.emit('error', statusOf(error));
         else call.end();

@@ -214,14 +214,21 @@ test('a copy keeps what the original shares, and refuses getters', () => {
   assert.throws(() => plainCopy(Object.defineProperty({}, 'total', { get: () => 1 })), /getter total/);
 });
 
-test('a load that a restore overtakes does not continue the cached state', async () => {
+test('a cached state outlasts an event that the fold does not know', async () => {
   const log = new ModelLog(newCluster(), 'a');
-  const History = history();
-  for (const value of [1, 2, 3, 4]) log.add('a', value);
-  await loadState(log, History, 'a');
-  const read = log.read.bind(log);
-  log.read = (options) => ((log.read = read), log.restore(), read(options));
-  assert.deepEqual((await loadState(log, History, 'a')).state.seen, [1, 2]);
+  const Small = aggregate({
+    events: [Added],
+    initial: () => 0,
+    evolve: (sum, { data }) => (data < 10 ? sum + data : assert.fail('too large')),
+  });
+  for (const value of [1, 2]) log.add('a', value);
+  await loadState(log, Small, 'a');
+  log.expire('a');
+  log.add('a', 10);
+  for (const eventsRead of [3, 4]) {
+    await assert.rejects(loadState(log, Small, 'a'), /too large/);
+    assert.equal(log.eventsRead, eventsRead);
+  }
 });
 
 test('a cached state is dropped if its erased event makes the fold fail', async () => {

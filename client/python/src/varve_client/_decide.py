@@ -30,9 +30,8 @@ from ._waiting import Backoff, resolve
 S = TypeVar("S")
 T = TypeVar("T")
 
-
-class _LogReplacedError(LogIdentityMismatchError):
-    """The application has called `forget_identity` during an attempt, whose reads may be of the former log."""
+# The errors that other events could have avoided.
+_OF_THE_DATA = (EventsGoneError, InvalidArgumentError)
 
 
 class Unfinished:
@@ -98,6 +97,21 @@ class AsyncDecision:
     ) -> Coroutine[Any, Any, bool]:
         """Returns whether a caller's shares give at least this `access`. Otherwise as `AsyncLog.check_share`."""
         return self._reads.track(lambda: self._has_share(source, access, user, client))
+
+    async def _run(self, decider: "AsyncDecider") -> list[Entry]:
+        """Returns the decider's entries, which later loads can fold."""
+        try:
+            with Deciding(self):
+                entries = decided_entries(await resolve(decider(self)))
+        except Rejection:
+            # A coroutine counts as true.
+            if self._reads.unstarted:
+                raise invalid("decider", "rejected without awaiting one of its reads") from None
+            raise
+        if self._reads.count:
+            raise invalid("decider", "returned before all of its reads had finished; await them")
+        check_loadable(self._loads, entries)
+        return entries
 
     async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
         loaded = await self._log._load(aggregate, what, self._timeout)
@@ -171,54 +185,45 @@ async def decide(
     reaction: Reaction | None,
     timeout: float | None,
 ) -> Appended | None:
-    async def committed() -> Appended | None:
-        return await log.get_append(append_id, timeout=timeout) if append_id else None
+    async def attempt(log: LogBase) -> Appended | None:
+        decision = AsyncDecision(log, timeout)
 
-    # Several reads may show different moments, and a repeated request or reaction may have read its own events.
-    # An append without events shows whether a rejection rests on either.
-    async def check_reads(conditions: list[Condition]) -> Appended | None:
-        if len(conditions) > (0 if reaction else 1):
-            checked = await log._append([], conditions, None, reaction, timeout)
-            if checked.done_before:
-                return checked
-        return await committed()
+        async def committed() -> Appended | None:
+            return await log.get_append(append_id, timeout=timeout) if append_id else None
 
-    async def attempt() -> Appended | None:
-        decision, identity = AsyncDecision(log, timeout), log.identity
+        # Several reads may show different moments, and a repeated request or reaction may have read its own events.
+        # An append without events shows whether a rejection rests on either.
+        async def check_reads() -> Appended | None:
+            if len(decision._conditions) > (0 if reaction else 1):
+                checked = await log._append([], decision._conditions, None, reaction, timeout)
+                if checked.done_before:
+                    return checked
+            return await committed()
+
+        if earlier := await committed():
+            return earlier
         try:
-            with Deciding(decision):
-                events = decided_entries(await resolve(decider(decision)))
-        except Exception as rejection:
-            # A coroutine counts as true.
-            if isinstance(rejection, Rejection) and decision._reads.unstarted:
-                raise invalid("decider", "rejected without awaiting one of its reads") from None
-            if not isinstance(rejection, VarveError) or isinstance(rejection, EventsGoneError):
-                if earlier := await check_reads(decision._conditions):
-                    return earlier
-            raise
-        if decision._reads.count:
-            raise invalid("decider", "returned before all of its reads had finished; await them")
-        if identity and identity != log.identity:
-            raise _LogReplacedError("the log was replaced during the decision")
-        if not events:
-            return await check_reads(decision._conditions)
-        try:
-            check_loadable(decision._loads, events)
-        except InvalidArgumentError:
-            if earlier := await check_reads(decision._conditions):
+            events = await decision._run(decider)
+        except Exception as refusal:
+            is_failed_call = isinstance(refusal, VarveError) and not isinstance(refusal, _OF_THE_DATA)
+            if not is_failed_call and (earlier := await check_reads()):
                 return earlier
             raise
-        return await log._append(events, decision._conditions, append_id, reaction, timeout)
+        return await (
+            log._append(events, decision._conditions, append_id, reaction, timeout) if events else check_reads()
+        )
 
     async def retry_conflicts() -> Appended | None:
         left = integer("attempts", attempts, 1)
         backoff = Backoff()
         while True:
+            pinned = log._pinned()
             try:
-                return await committed() or await attempt()
+                return await attempt(pinned)
             # The id is in use if the same request, decided elsewhere, has just committed.
-            except (ConflictError, AppendIdReusedError, _LogReplacedError):
-                if (left := left - 1) == 0:
+            except (ConflictError, AppendIdReusedError, LogIdentityMismatchError) as error:
+                is_final = isinstance(error, LogIdentityMismatchError) and not pinned._state.is_forgotten
+                if is_final or (left := left - 1) == 0:
                     raise
             if left < attempts - 1:
                 await asyncio.sleep(backoff.next())

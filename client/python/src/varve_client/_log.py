@@ -49,10 +49,10 @@ class AsyncLog(LogBase):
         """
 
         async def load() -> S:
-            return (await self._load(aggregate, what, timeout)).state()
+            return (await self._pinned()._load(aggregate, what, timeout)).state()
 
         decision: AsyncDecision | None = current_decision()
-        if decision and decision._log is self:
+        if decision and decision._log._state.origin is self._state:
             return decision.load(aggregate, what)
         self._warn_if_deciding("load")
         return load()

@@ -113,7 +113,7 @@ class LogBase:
 
     def forget_identity(self) -> None:
         """Accepts whichever log responds next, as after a restore. Earlier positions may then mean other events."""
-        self._state.identity, self._state.head = b"", None
+        self._state.forget()
 
     def append(
         self,
@@ -319,8 +319,14 @@ class LogBase:
 
     def _warn_if_deciding(self, method: str, problem: str = _READS_PAST_DECISION) -> None:
         if decision := current_decision():
-            where = "on the client" if decision._log is self else "on another log or client"
+            where = "on the client" if decision._log._state.origin is self._state else "on another log or client"
             self._cluster.warn_once(f"a decider calls {method}() {where}, {problem}")
+
+    def _pinned(self) -> "LogBase":
+        """This handle, but unaffected by `forget_identity`."""
+        view = object.__new__(LogBase)
+        vars(view).update(vars(self), _state=self._state.pinned())
+        return view
 
     async def _load(self, aggregate: Aggregate[_S], what: str | Filter, timeout: float | None) -> Loaded[_S]:
         def read(selected: str | Filter, start: int) -> Read:
@@ -388,7 +394,7 @@ class LogBase:
         deadline = monotonic() + self._cluster.timeout(timeout)
         for narrowings in range(_MAX_NARROWINGS + 1):
             try:
-                response = await self._appender.append(append, timeout)
+                response = await self._appender.append(append, timeout, self._state.identity)
                 break
             except ScopeTooWideError as error:
                 if narrowings == _MAX_NARROWINGS:

@@ -50,13 +50,14 @@ export class Appender {
     private readonly log: LogState,
   ) {}
 
-  append(append: Append, options: AppendOptions): Promise<Appended> {
+  /** @param logIdentity that of the log for which the conditions were made */
+  append(append: Append, options: AppendOptions, logIdentity: Buffer): Promise<Appended> {
     return new Promise((resolve, reject) => {
       const signals = this.route.home.signals(options);
       const timeoutMs = this.route.home.timeout(options);
       throwIfAborted(signals);
       const { conditions = [] } = options;
-      const pending = new PendingAppend(append, conditions, this.log.identity, clock.now() + timeoutMs, (outcome) => {
+      const pending = new PendingAppend(append, conditions, logIdentity, clock.now() + timeoutMs, (outcome) => {
         clock.clearTimeout(timer);
         unlisten();
         this.waiting.delete(pending);

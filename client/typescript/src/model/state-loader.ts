@@ -21,6 +21,7 @@ export type Selected = { source: string; filter?: undefined } | { source?: undef
  */
 export interface StateLog {
   readonly cluster: Cluster;
+  /** Pinned, so that all reads are of one log. */
   readonly state: LogState;
   read(options: ReadOptions): Pick<Read, 'events' | 'head' | 'removals'>;
 }
@@ -63,15 +64,13 @@ export async function loadState<S>(log: StateLog, aggregate: Aggregate<S>, what:
   if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
   const selected = select(aggregate, what);
   const cache = cacheOf(log.cluster, aggregate);
-  const keyIn = (identity: Buffer) => `${identity.toString('hex')} ${log.state.name} ${JSON.stringify(selected)}`;
-  const { identity } = log.state;
-  const cached = cache.get(keyIn(identity));
+  // The first read may learn the identity.
+  const key = () => `${log.state.identity.toString('hex')} ${log.state.name} ${JSON.stringify(selected)}`;
+  const cached = cache.get(key());
   let entry = cached && (await catchUp(log, aggregate, selected, cached));
   // The cached state may hold erased data, and the next read may fail.
-  cache.delete(keyIn(identity));
+  cache.delete(key());
   entry ??= (await catchUp(log, aggregate, selected, undefined)) as Entry<S>;
-  // The client has accepted a restored log meanwhile, so the state may have events of both.
-  if (identity.length > 0 && !identity.equals(log.state.identity)) return loadState(log, aggregate, what);
 
   const own = aggregate.tryCopy(entry.state);
   if ('obstacle' in own) {
@@ -84,8 +83,7 @@ export async function loadState<S>(log: StateLog, aggregate: Aggregate<S>, what:
     );
     return { aggregate, selected, state: entry.state, reached: entry.reached, original: undefined };
   }
-  const readIn = identity.length > 0 ? identity : log.state.identity;
-  if (readIn.length > 0 && (selected.filter ? entry.removals : entry.reached > 0n)) cache.set(keyIn(readIn), entry);
+  if (log.state.identity.length > 0 && (selected.filter ? entry.removals : entry.reached > 0n)) cache.set(key(), entry);
   if (cache.size > aggregate.cacheSize) cache.delete(cache.keys().next().value as string);
   return { aggregate, selected, state: own.state, reached: entry.reached, original: entry };
 }
@@ -124,7 +122,8 @@ async function catchUp<S>(
   let state = cached ? cached.state : aggregate.initial();
   let isShared = cached !== undefined;
   let version = from - 1n;
-  for await (const event of read.events()) {
+  const events = read.events();
+  for await (const event of events) {
     if (cached && (isRemoval(event) || (isShared && isRecounted()))) return undefined;
     // Only a state that can be copied is cached.
     if (isShared) ({ state } = aggregate.tryCopy(state) as { state: S });
@@ -133,7 +132,7 @@ async function catchUp<S>(
       state = fold(aggregate, selected, state, event);
     } catch (error) {
       // The cause may be an event in the cached state, whose erasure notice comes later.
-      if (cached) return undefined;
+      if (cached) for await (const later of events) if (isRemoval(later)) return undefined;
       if (!(error instanceof Rejection)) throw error;
       // A consumer would acknowledge its event.
       const message = `a fold has thrown a rejection at position ${event.position}, but only a command can reject`;

@@ -49,13 +49,15 @@ class Appender:
         self._backoff = Backoff()
         self._wakeup = Wakeup()
 
-    async def append(self, append: pb.Append, timeout: float | None) -> pb.AppendStreamResponse:
-        """Returns the response, which is appended or a conflict."""
+    async def append(
+        self, append: pb.Append, timeout: float | None, log_identity: bytes = b""
+    ) -> pb.AppendStreamResponse:
+        """Returns the response, which is appended or a conflict. The conditions were made for `log_identity`."""
         self._cluster.check_usable()
         if self._cluster.draining:
             raise ClientClosedError("the client is closed")
         timeout = self._cluster.timeout(timeout)
-        pending = PendingAppend(append, monotonic() + timeout, self._log.identity)
+        pending = PendingAppend(append, monotonic() + timeout, log_identity)
         if pending.size > _MAX_APPEND_BYTES:
             raise invalid("append.events", f"has {pending.size} bytes, and no node takes more than {_MAX_APPEND_BYTES}")
         self._queue.append(pending)

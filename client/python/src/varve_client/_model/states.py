@@ -101,23 +101,22 @@ class States:
     async def load(
         self, log: LogState, read: Callable[[str | Filter, int], Reading], aggregate: Aggregate[S], what: str | Filter
     ) -> Loaded[S]:
-        """Loads the current state. `read` gets a source and a version, or a filter and a position, to start from."""
+        """Loads the current state from a pinned log.
+
+        `read` gets a source and a version, or a filter and a position, to start from.
+        """
         selected = _select(aggregate, what)
         cache = self._caches.setdefault(aggregate, {})
         name = (log.name, selected if isinstance(selected, str) else to_filter(selected).SerializeToString())
-        identity = log.identity
-        cached = cache.get((identity, name))
+        cached = cache.get((log.identity, name))
         loaded = await _catch_up(read, Loaded(aggregate, selected, *cached), cached=True) if cached else None
         # The cached state may hold erased data, and the next read may fail.
-        cache.pop((identity, name), None)
+        cache.pop((log.identity, name), None)
         while not loaded:
             loaded = await _catch_up(read, Loaded(aggregate, selected, aggregate._start(), 0, None), cached=False)
-        # The client has accepted a restored log meanwhile, so the state may have events of both.
-        if identity and identity != log.identity:
-            return await self.load(log, read, aggregate, what)
         is_cacheable = loaded.reached > 0 if isinstance(selected, str) else loaded.removals is not None
-        if is_cacheable and (identity := identity or log.identity):
-            cache[identity, name] = loaded.original, loaded.reached, loaded.removals
+        if is_cacheable and log.identity:
+            cache[log.identity, name] = loaded.original, loaded.reached, loaded.removals
         if len(cache) > aggregate._cache_size:
             del cache[next(iter(cache))]
         return loaded
@@ -151,7 +150,7 @@ async def _catch_up(read: Callable[[str | Filter, int], Reading], start: Loaded[
                     state = _fold(aggregate, source, state, event)
                 except Exception:
                     # The cause may be an event in the cached state, whose erasure notice comes later.
-                    if cached:
+                    if cached and await _has_removal(pages):
                         return None
                     raise
                 version = event.version if source else event.position
@@ -170,6 +169,13 @@ def _fold(aggregate: Aggregate[S], source: str | None, state: S, event: Event) -
         # A consumer would acknowledge its event.
         message = f"a fold has raised a rejection at position {event.position}, but only a command can reject"
         raise FailedPreconditionError(message) from rejection
+
+
+async def _has_removal(pages: AsyncGenerator[list[Event], None]) -> bool:
+    async for page in pages:
+        if any(map(_is_removal, page)):
+            return True
+    return False
 
 
 def _is_removal(event: Event) -> bool:

@@ -51,11 +51,8 @@ public final class FilterLoader<S> {
         guard.mayCache() ? states.cache().get(filter, identity) : Optional.empty();
     FilterEntry<S> entry = cached.flatMap(this::read).orElseGet(() -> fromStart(identity));
     guard.requireSeparateStates();
-    if (guard.isMutable() != wasMutable) {
-      // The fold has just turned out to change states, and this one may have been shared.
-      return caughtUp();
-    }
-    if (states.isForgotten(identity)) {
+    // If the fold has just turned out to change states, this one may have been shared.
+    if (guard.isMutable() != wasMutable || states.isForgotten(identity)) {
       return caughtUp();
     }
     if (guard.mayCache() && entry.removals().isPresent()) {

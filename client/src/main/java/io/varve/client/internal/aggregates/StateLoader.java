@@ -223,10 +223,7 @@ public final class StateLoader<S> {
     return identity.isPresent() && !identity.equals(client.logIdentity());
   }
 
-  /**
-   * The identity to cache a read's result under. If the client has switched to a restored log
-   * meanwhile, this is the old one, so that the result is not used again.
-   */
+  /** The identity to cache a read's result under, which the client's first read has learned. */
   Optional<UUID> identityOfRead(Optional<UUID> before) {
     return before.or(client::logIdentity);
   }
