@@ -1,8 +1,10 @@
 package io.varve.node.raft;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,8 @@ import org.apache.ratis.server.leader.FollowerInfo;
 
 /** The leader's log appenders, one per follower; empty in other roles. Thread-safe. */
 final class LogAppenders {
+  /** How long a confirmation waits for the followers that it asks first, before it asks all. */
+  private static final long HEAD_START_MILLIS = 3;
 
   private final Set<TrackedAppender> appenders = ConcurrentHashMap.newKeySet();
   private final Set<Confirmation> confirmations = ConcurrentHashMap.newKeySet();
@@ -22,6 +26,9 @@ final class LogAppenders {
   private final CommitHold commitHold = new CommitHold();
 
   private final SnapshotSpace snapshotSpace;
+
+  /** The followers that made the last majority. A confirmation asks them first. */
+  private volatile Set<String> quickest = Set.of();
 
   LogAppenders(SnapshotSpace snapshotSpace) {
     this.snapshotSpace = snapshotSpace;
@@ -71,10 +78,29 @@ final class LogAppenders {
   CompletableFuture<Void> confirm(long term, Predicate<Set<String>> isMajority, Duration timeout) {
     Confirmation confirmation = new Confirmation(term, isMajority);
     confirmations.add(confirmation);
+    Set<String> first = quickest;
+    List<Runnable> later = new ArrayList<>();
     for (TrackedAppender appender : appenders) {
-      appender.sendFrom(confirmation.ask(appender));
+      long callId = confirmation.ask(appender);
+      if (first.isEmpty() || first.contains(appender.getFollowerId().toString())) {
+        appender.sendFrom(callId);
+      } else {
+        later.add(() -> appender.sendFrom(callId));
+      }
     }
     confirmation.check();
+    if (!later.isEmpty()) {
+      var unused =
+          confirmation
+              .future
+              .copy()
+              .orTimeout(HEAD_START_MILLIS, TimeUnit.MILLISECONDS)
+              .exceptionally(
+                  late -> {
+                    later.forEach(Runnable::run);
+                    return null;
+                  });
+    }
     // Last, because a timeout wakes the timer thread, unless a single voter has confirmed itself.
     var unused =
         confirmation
@@ -91,7 +117,7 @@ final class LogAppenders {
   }
 
   /** One round of leadership confirmation. */
-  private static final class Confirmation {
+  private final class Confirmation {
     private final long term;
     private final Predicate<Set<String>> isMajority;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
@@ -130,11 +156,12 @@ final class LogAppenders {
     }
 
     void check() {
-      boolean majority;
+      Set<String> followers;
       synchronized (this) {
-        majority = isMajority.test(Set.copyOf(recognizedBy));
+        followers = Set.copyOf(recognizedBy);
       }
-      if (majority) {
+      if (!future.isDone() && isMajority.test(followers)) {
+        quickest = followers;
         future.complete(null);
       }
     }
