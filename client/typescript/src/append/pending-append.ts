@@ -10,11 +10,16 @@ const MAX_MARGIN_MS = 250;
 
 let randomness = Buffer.alloc(0);
 
-/** Draws the bytes of 256 ids at a time: one draw costs more than the rest of an append. */
-function randomId(): Buffer {
+/**
+ * A UUID of version 8 that begins with the known position, which nodes deduplicate cheaply. Draws the bytes of 256 ids
+ * at a time: one draw costs more than the rest of an append.
+ */
+function newId(knownPosition: bigint): Buffer {
   if (randomness.length === 0) randomness = randomFillSync(Buffer.alloc(4096));
   const id = randomness.subarray(0, 16);
   randomness = randomness.subarray(16);
+  id.writeUIntBE(Number(BigInt.asUintN(48, knownPosition)), 0, 6);
+  id.writeUInt32BE(((id.readUInt32BE(6) & 0x0fff_3fff) | 0x8000_8000) >>> 0, 6);
   return id;
 }
 
@@ -53,7 +58,7 @@ export class PendingAppend {
    * @param minDeadline the attempt may take until then, even if its caller stops waiting earlier
    */
   attempt(knownPosition: bigint, now: number, minDeadline: number): number {
-    this.append.appendId ??= { id: randomId(), knownPosition };
+    this.append.appendId ??= { id: newId(knownPosition), knownPosition };
     this.inDoubt++;
     this.answerDue = Math.max(this.deadline, minDeadline);
     // The node gives up a little before the caller does, so that its answer, which may be a certain one, comes first.

@@ -19,6 +19,12 @@ from .._protocol import pb
 _MAX_MARGIN = 0.25
 
 
+def _new_id(known_position: int) -> bytes:
+    """A UUID of version 8 that begins with the known position, which nodes deduplicate cheaply."""
+    random = int.from_bytes(os.urandom(10), "big") & ~(0xF000_C000 << 48) | 0x8000_8000 << 48
+    return (known_position % 2**48 << 80 | random).to_bytes(16, "big")
+
+
 class PendingAppend:
     """Once an attempt may have committed, it never fails with an error that means "not appended"."""
 
@@ -40,7 +46,7 @@ class PendingAppend:
         """Begins an attempt, and returns how many milliseconds the node may take."""
         if not self._has_id:
             self._has_id = True
-            self.append.append_id.id = os.urandom(16)
+            self.append.append_id.id = _new_id(known_position)
             self.append.append_id.known_position = known_position
         self._attempts_in_doubt += 1
         self.response_due = max(self.deadline, min_deadline)

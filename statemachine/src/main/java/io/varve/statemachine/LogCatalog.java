@@ -70,7 +70,7 @@ public interface LogCatalog {
   /** Like {@link #takeTimerChanges}, for field indexes and their counts. */
   Optional<Set<String>> takeIndexChanges();
 
-  /** A number that changes whenever a log's move state does. Cheap. */
+  /** A number that changes whenever a log's move state does, or a log is dropped. Cheap. */
   long moveEpoch();
 
   /** Reads a log's rows, whatever its state. The image is valid only during the call. */

@@ -136,6 +136,15 @@ public interface LogReader {
    */
   long[] erasedAfter(long erased);
 
+  /** A positive number for the current state of the store, for {@link #headIfUnchanged}. */
+  long changeMark();
+
+  /**
+   * Returns the head if a source has had no append, erasure or expiry since a mark was taken. It
+   * does not read the store, and so may be empty although the source is unchanged.
+   */
+  OptionalLong headIfUnchanged(String source, long mark);
+
   /** An upper bound of the expired positions of sources with a name prefix; 0 = none. */
   long newestExpired(String sourcePrefix);
 

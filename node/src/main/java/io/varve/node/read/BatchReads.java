@@ -12,9 +12,13 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.statemachine.IndexNotReadyException;
+import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogGoneException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 
 /** Serves the reads in a batch that local state can answer without waiting. */
 final class BatchReads {
@@ -26,16 +30,15 @@ final class BatchReads {
   /** A filter can search for milliseconds without a match, so further ones go unanswered. */
   private static final int MAX_FILTERS = 32;
 
-  private final Function<String, ServedLog> logs;
+  /** A larger response is worth a worker, and would hold up the other calls of a network thread. */
+  private static final int MAX_BYTES_FROM_MEMORY = 128 << 10;
+
+  private final ServedLogs logs;
   private final Selections selections;
   private final HistoryCache histories;
   private final ReadLimits options;
 
-  BatchReads(
-      Function<String, ServedLog> logs,
-      Selections selections,
-      HistoryCache histories,
-      ReadLimits options) {
+  BatchReads(ServedLogs logs, Selections selections, HistoryCache histories, ReadLimits options) {
     this.histories = histories;
     this.logs = logs;
     this.selections = selections;
@@ -59,6 +62,50 @@ final class BatchReads {
     return read.hasSource() ? read.getSource().getConsistency() : read.getEvents().getConsistency();
   }
 
+  /** Serves a small batch of cache hits without reading the store; empty for any other batch. */
+  Optional<ReadBatchResponse> answerFromMemory(ReadBatchRequest batch) {
+    try {
+      return answerIfAllInMemory(batch);
+    } catch (ErrorException | LogClosedException refused) {
+      return Optional.empty(); // The usual path reports it.
+    }
+  }
+
+  private Optional<ReadBatchResponse> answerIfAllInMemory(ReadBatchRequest batch) {
+    List<ReadPages> found = new ArrayList<>();
+    int bytes = 0;
+    for (SmallRead read : batch.getReadsList()) {
+      ReadPages pages = prepare(read.getEvents()).orElse(null);
+      OptionalInt size = pages == null ? OptionalInt.empty() : pages.findInMemory();
+      bytes += size.orElse(0);
+      if (size.isEmpty()
+          || bytes > MAX_BYTES_FROM_MEMORY
+          || Long.compareUnsigned(consistency(read).getAtLeast(), pages.head()) > 0) {
+        return Optional.empty();
+      }
+      found.add(pages);
+    }
+    ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
+    for (int i = 0; i < found.size(); i++) {
+      int unused = read(batch.getReads(i), found.get(i), response.addAnswersBuilder());
+    }
+    return Optional.of(response.build());
+  }
+
+  /** Empty unless this reads a source, in a log that has been served recently. */
+  private Optional<ReadPages> prepare(ReadRequest read) {
+    ByteString identity = read.getLogIdentity();
+    return read.hasSource()
+        ? logs.inMemory(read.getLog())
+            .filter(log -> identity.isEmpty() || identity.equals(log.identity().get()))
+            .map(log -> pages(read, log))
+        : Optional.empty();
+  }
+
+  private ReadPages pages(ReadRequest read, ServedLog log) {
+    return new ReadPages(ReadRange.of(read, selections), log, histories, options);
+  }
+
   ReadBatchResponse answer(ReadBatchRequest batch, BiPredicate<String, ByteString> isKnown) {
     ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
     long bytes = 0;
@@ -73,7 +120,7 @@ final class BatchReads {
             && (!events.hasFilter() || ++filters <= MAX_FILTERS)
             && isKnown.test(
                 name, read.hasSource() ? source.getLogIdentity() : events.getLogIdentity())) {
-          bytes += answer(read, logs.apply(name), answer);
+          bytes += answer(read, logs.get(name), answer);
         }
       } catch (ErrorException | LogGoneException | IndexNotReadyException refused) {
         // Leave it unanswered: the individual RPC will report the error.
@@ -93,15 +140,13 @@ final class BatchReads {
       selections.source(read.getSource().getSource());
       answer.setSource(log.points().source(read.getSource().getSource()));
     } else if (read.hasEvents()) {
-      return read(read, log, answer);
+      return read(read, pages(read.getEvents(), log), answer);
     }
     return 0;
   }
 
   /** Sets the answer to the read's first page, if that will do. Returns the size of that page. */
-  private int read(SmallRead read, ServedLog log, SmallAnswer.Builder answer) {
-    ReadRange range = ReadRange.of(read.getEvents(), selections);
-    ReadPages pages = new ReadPages(range, log, histories, options);
+  private static int read(SmallRead read, ReadPages pages, SmallAnswer.Builder answer) {
     try (CursorSlot cursor = new CursorSlot()) {
       ReadResponse page = pages.next(cursor).orElseThrow();
       // A filter's gap marker covers later gaps too, which a second call would report again.

@@ -1,6 +1,7 @@
 package io.varve.node.read;
 
 import io.varve.sources.SystemSource;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import java.util.List;
 
@@ -13,9 +14,15 @@ import java.util.List;
  * @param expiredVersions the number of versions that the gap marker stands for; 0 = no marker
  * @param firstBookkeeping the position of the first event that can expire without a gap marker, or
  *     the maximum
+ * @param currentAt a {@linkplain LogReader#changeMark mark} at which it had all events; 0 = none
  */
 record History(
-    Epoch epoch, long upTo, PackedEvents events, long expiredVersions, long firstBookkeeping) {
+    Epoch epoch,
+    long upTo,
+    PackedEvents events,
+    long expiredVersions,
+    long firstBookkeeping,
+    long currentAt) {
   /**
    * A log's counts of erased events and of dropped indexes.
    *
@@ -25,13 +32,24 @@ record History(
 
   /** Starts a history. The epoch must be taken before any event is read. */
   static History empty(Epoch epoch) {
-    return new History(epoch, 0, PackedEvents.NONE, 0, Long.MAX_VALUE);
+    return new History(epoch, 0, PackedEvents.NONE, 0, Long.MAX_VALUE, 0);
   }
 
   /** Returns this history at a count of erased events up to which it was found unchanged. */
   History at(long erased) {
     return new History(
-        new Epoch(erased, epoch.indexDrops()), upTo, events, expiredVersions, firstBookkeeping);
+        new Epoch(erased, epoch.indexDrops()),
+        upTo,
+        events,
+        expiredVersions,
+        firstBookkeeping,
+        currentAt);
+  }
+
+  /** Returns this history, which was found complete and unchanged after a mark was taken. */
+  History currentAt(long mark) {
+    return new History(
+        epoch, upTo, events, expiredVersions, firstBookkeeping, Math.max(currentAt, mark));
   }
 
   /** Whether these events have no gap marker, except for one of a source's oldest versions. */
@@ -58,7 +76,7 @@ record History(
         bookkeeping = Math.min(bookkeeping, event.position());
       }
     }
-    return new History(epoch, newUpTo, events.plus(later), expired, bookkeeping);
+    return new History(epoch, newUpTo, events.plus(later), expired, bookkeeping, currentAt);
   }
 
   /** The position of the gap marker; 0 = none. */

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * Caches the {@link History histories} that are read most often, within a size limit. Thread-safe.
  *
  * <p>Nothing invalidates an entry, so appends and erasures do no work here. Instead, every use is
- * checked against the store with {@link #isCurrent}.
+ * checked: with {@link LogReader#headIfUnchanged}, or else against the store with {@link
+ * #isCurrent}.
  */
 final class HistoryCache {
 

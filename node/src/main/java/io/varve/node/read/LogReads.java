@@ -51,6 +51,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,6 +88,7 @@ public final class LogReads implements AutoCloseable {
   private final TailWindow window;
   private final HistoryCache histories;
   private final ServedLog defaultLog;
+  private final ServedLogs served;
   private final Selections selections;
   private final LogLists lists;
   private final ShareReads shares;
@@ -119,10 +121,11 @@ public final class LogReads implements AutoCloseable {
     this.histories =
         new HistoryCache(HistoryCache.fitToHeap(options.historyCacheBytes(), heap), Time.SYSTEM);
     this.defaultLog = serve(LogNames.DEFAULT, 0, reader, logIdentity, window);
+    this.served = new ServedLogs(logs, defaultLog, this::serve);
     this.selections = new Selections(validator);
     this.lists = new LogLists(logs);
     this.shares = new ShareReads(reader, validator);
-    this.batches = new BatchReads(this::served, selections, histories, options);
+    this.batches = new BatchReads(served, selections, histories, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, window);
     idleStreams.every(
         IDLE,
@@ -192,16 +195,11 @@ public final class LogReads implements AutoCloseable {
     return options.subscriptionBytes();
   }
 
-  /** Throws if there is no such log. */
-  private ServedLog served(String name) {
-    if (LogNames.isDefault(name)) {
-      return defaultLog;
-    }
-    CatalogEntry entry = logs.find(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
+  private ServedLog serve(CatalogEntry entry) {
     LogReader reader = logs.reader(entry);
     ByteString identity = reader.logIdentity();
     return serve(
-        name,
+        entry.name(),
         entry.number(),
         reader,
         () -> identity,
@@ -391,11 +389,13 @@ public final class LogReads implements AutoCloseable {
     return answer(
         LogNames.DEFAULT,
         log -> log.freshness().reached(BatchReads.consistency(request), deadlineNanos),
-        log -> {
-          ReadBatchResponse response = batches.answer(request, isKnown);
-          response.getAnswersList().forEach(answer -> metrics.sent(answer.getEvents()));
-          return response;
-        });
+        () -> batches.answerFromMemory(request).map(this::counted),
+        log -> counted(batches.answer(request, isKnown)));
+  }
+
+  private ReadBatchResponse counted(ReadBatchResponse response) {
+    response.getAnswersList().forEach(answer -> metrics.sent(answer.getEvents()));
+    return response;
   }
 
   /** Streams existing events. */
@@ -403,7 +403,7 @@ public final class LogReads implements AutoCloseable {
     ServedLog log;
     ReadPages pages;
     try {
-      log = served(request.getLog());
+      log = served.get(request.getLog());
       pages = new ReadPages(ReadRange.of(request, selections), log, histories, options);
     } catch (RuntimeException e) {
       sink.failed(Errors.of(e));
@@ -429,7 +429,7 @@ public final class LogReads implements AutoCloseable {
     String subscriber;
     try {
       subscriber = subscriber(request, sink);
-      log = served(request.getLog());
+      log = served.get(request.getLog());
       selection = selections.of(request);
       start = start(request, selection, log.reader());
     } catch (RuntimeException e) {
@@ -639,14 +639,23 @@ public final class LogReads implements AutoCloseable {
                 });
   }
 
+  private <T> CompletableFuture<T> answer(
+      String name, Function<ServedLog, CompletableFuture<Void>> wait, Function<ServedLog, T> read) {
+    return answer(name, wait, Optional::empty, read);
+  }
+
   /**
    * Serves a unary call. Cancelling the result ends the wait.
    *
    * @param wait validates the request and completes when it can be served; may throw
-   * @param read builds the response from local state
+   * @param fromMemory builds the response on the caller's thread, if that needs no disk access
+   * @param read otherwise builds the response from local state
    */
   private <T> CompletableFuture<T> answer(
-      String name, Function<ServedLog, CompletableFuture<Void>> wait, Function<ServedLog, T> read) {
+      String name,
+      Function<ServedLog, CompletableFuture<Void>> wait,
+      Supplier<Optional<T>> fromMemory,
+      Function<ServedLog, T> read) {
     // Reject before doing any work. Each concurrent caller may exceed the limit by one.
     if (calls.size() >= options.maxStreams()) {
       return CompletableFuture.failedFuture(
@@ -656,11 +665,19 @@ public final class LogReads implements AutoCloseable {
     }
     ServedLog log;
     try {
-      log = served(name);
+      log = served.get(name);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
     CompletableFuture<Void> awaited = checked(() -> wait.apply(log));
+    // After a wait, the thread would be one of Raft's.
+    Optional<T> cached =
+        awaited.isDone() && !awaited.isCompletedExceptionally() && !closing
+            ? fromMemory.get()
+            : Optional.empty();
+    if (cached.isPresent()) {
+      return CompletableFuture.completedFuture(cached.get());
+    }
     CompletableFuture<T> answer = awaited.thenApplyAsync(done -> read.apply(log), workers);
     OpenCall call = new OpenCall(answer);
     calls.add(call);

@@ -18,6 +18,7 @@ import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,12 @@ final class ReadPages {
 
   /** The history that the open cursor continues; null if what it reads is not cached. */
   private @Nullable History history;
+
+  /** The whole history, if {@link #findInMemory} has found it. */
+  private @Nullable History unchanged;
+
+  /** Taken before the head. */
+  private long mark;
 
   private long left;
   private boolean begun;
@@ -74,12 +81,37 @@ final class ReadPages {
     return exhausted;
   }
 
+  /** The head at which the read is served, once it is found in memory or has begun. */
+  long head() {
+    return head;
+  }
+
   boolean sentGapMarker() {
     return sentGapMarker;
   }
 
   /**
-   * Builds the next response. Empty if it would say nothing, which the first one always does.
+   * Looks whether the first response needs no access to the store, and makes none itself.
+   *
+   * @return the approximate size of that response in bytes; empty if it needs the store
+   */
+  OptionalInt findInMemory() {
+    History cached = key != null && key.byVersion() ? cache.get(key) : null;
+    if (cached == null || !range.startsWithin(cached)) {
+      return OptionalInt.empty();
+    }
+    String source = ((Selection.OneSource) range.selection()).source();
+    head = reader.headIfUnchanged(source, cached.currentAt()).orElse(-1);
+    if (head < cached.upTo()) {
+      return OptionalInt.empty();
+    }
+    unchanged = cached;
+    int from = range.indexIn(cached);
+    return OptionalInt.of(cached.events().bytes(from, endOfPage(cached.events(), from)));
+  }
+
+  /**
+   * Builds the next response. Empty if it would say nothing, which the first one never is.
    *
    * @param slot holds the read's cursor; the caller may close it between pages
    */
@@ -135,7 +167,7 @@ final class ReadPages {
   private void start(CursorSlot slot, List<ByteString> page) {
     ReadRange rest = begun ? range.fromPosition(lookedAt + range.direction().step()) : range;
     history = null;
-    boolean hit = key != null && takeCached(rest, slot, page);
+    boolean hit = key != null && (takeUnchanged(page) || takeCached(rest, slot, page));
     if (key != null && rest.from() <= 1) {
       cache.countRead(hit);
       if (!hit) {
@@ -161,8 +193,23 @@ final class ReadPages {
     }
   }
 
+  /** Fills the first page from a history that is known to be current, if there is one. */
+  private boolean takeUnchanged(List<ByteString> page) {
+    if (begun || (unchanged == null && findInMemory().isEmpty())) {
+      return false;
+    }
+    PackedEvents events = unchanged.events();
+    int from = range.indexIn(unchanged);
+    int to = endOfPage(events, from);
+    take(events, from, to, page);
+    exhausted = to == events.size();
+    unchanged = null;
+    return true;
+  }
+
   /** Adds cached events to a page. Returns false if the cache has no current history for it. */
   private boolean takeCached(ReadRange rest, CursorSlot slot, List<ByteString> page) {
+    mark = begun ? mark : reader.changeMark();
     History cached = cache.get(key);
     if (cached == null || !rest.startsWithin(cached)) {
       return false;
@@ -170,13 +217,9 @@ final class ReadPages {
     head = begun ? head : reader.head();
     PackedEvents events = cached.events();
     int from = rest.indexIn(cached);
-    int end = Math.max(from, events.countBelow(head + 1));
-    int to = from;
-    long max = Math.min(left, options.batchEvents());
-    while (to < end && to - from < max && events.bytes(from, to) < options.batchBytes()) {
-      to++;
-    }
-    boolean continuesInStore = to == end && to - from < left && cached.upTo() < head;
+    int to = endOfPage(events, from);
+    boolean isAtEnd = to >= events.countBelow(head + 1);
+    boolean continuesInStore = isAtEnd && to - from < left && cached.upTo() < head;
     // Taken before the cursor's snapshot, whose events may be erased at any time after it.
     RemovalTotals gone = reader.gone();
     History checked = cached.at(gone.erased());
@@ -189,20 +232,37 @@ final class ReadPages {
       slot.close();
       return false;
     }
-    if (!checked.epoch().equals(cached.epoch())) {
+    if (key.byVersion() && cached.upTo() >= head) {
+      checked = checked.currentAt(mark);
+    }
+    if (!checked.equals(cached)) {
       cache.put(key, checked);
     }
-    for (int index = from; index < to; index++) {
-      page.add(events.event(index));
-      lookedAt = events.position(index);
-    }
-    left -= to - from;
-    exhausted = to == end && !continuesInStore;
+    take(events, from, to, page);
+    exhausted = isAtEnd && !continuesInStore;
     if (continuesInStore) {
       history = checked;
       lookedAt = Math.max(lookedAt, cached.upTo());
     }
     return true;
+  }
+
+  /** The index after the last cached event that belongs into a page. */
+  private int endOfPage(PackedEvents events, int from) {
+    long end = Math.min(events.countBelow(head + 1), from + Math.min(left, options.batchEvents()));
+    int to = from;
+    while (to < end && events.bytes(from, to) < options.batchBytes()) {
+      to++;
+    }
+    return to;
+  }
+
+  private void take(PackedEvents events, int from, int to, List<ByteString> page) {
+    for (int index = from; index < to; index++) {
+      page.add(events.event(index));
+      lookedAt = events.position(index);
+    }
+    left -= to - from;
   }
 
   /** Fills a page from the store. Returns whether it passed positions without sending an event. */
@@ -249,7 +309,7 @@ final class ReadPages {
     }
     // A reopened cursor may have searched beyond the read's head.
     history = history.plus(events, exhausted ? head : Math.min(head, lookedAt));
-    cache.put(key, history);
+    cache.put(key, exhausted ? history.currentAt(mark) : history);
   }
 
   /** Clips events and gap markers to the original head, which a reopened cursor can pass. */

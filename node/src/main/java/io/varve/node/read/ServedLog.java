@@ -5,7 +5,7 @@ import io.varve.statemachine.LogReader;
 import java.util.function.Supplier;
 
 /**
- * The components that serve reads of one log. Created per call, except for the default log.
+ * The components that serve reads of one log.
  *
  * @param number the log's number in the store
  * @param recent the newest events, for caught-up subscriptions

@@ -3,6 +3,7 @@ package io.varve.node.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.metrics.Metrics;
 import io.varve.node.LocalReplicator;
 import io.varve.node.records.CommandFactory;
@@ -15,10 +16,13 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ReadBatchRequest;
+import io.varve.proto.v1.ReadBatchResponse;
+import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SmallAnswer;
+import io.varve.proto.v1.SmallRead;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
@@ -34,6 +38,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -112,8 +117,67 @@ class HistoryCacheTest {
         assertThat(read(cached, request))
             .as("step %d: %s", step, request)
             .isEqualTo(read(uncached, request));
+        assertThat(cached.batch(batchOf(request), (name, id) -> true, deadline()).join())
+            .extracting(HistoryCacheTest::firstPage)
+            .as("step %d, in a batch: %s", step, request)
+            .isEqualTo(
+                firstPage(uncached.batch(batchOf(request), (name, id) -> true, deadline()).join()));
       }
     }
+  }
+
+  /** Local, because this replicator's read index takes another thread. */
+  private static ReadBatchRequest batchOf(ReadRequest.Builder request) {
+    request.getConsistencyBuilder().setLocal(true);
+    return ReadBatchRequest.newBuilder()
+        .addReads(SmallRead.newBuilder().setEvents(request).setFirstPage(true))
+        .build();
+  }
+
+  /** The head and the events. Pages may differ in whether they know that they are the last. */
+  private static List<Object> firstPage(ReadBatchResponse response) {
+    try {
+      ReadResponse page = ReadResponse.parseFrom(response.getAnswers(0).getEvents().toByteString());
+      return List.of(page.getHead(), page.getEventsList());
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "tenant"})
+  void unchangedSourceIsServedWithoutAWorker(String log) throws Exception {
+    apply(CommandFactory.create(List.of("tenant"), Instant.EPOCH));
+    append(log, "a", "t", 1);
+    ReadRequest.Builder request = source("a").setLog(log).setTellMissing(true);
+    assertThat(isServedFromMemory(request)).isFalse();
+    append(log, "b", "t", 1);
+
+    assertThat(isServedFromMemory(request)).isTrue();
+
+    for (Runnable change :
+        List.<Runnable>of(
+            () -> append(log, "a", "t", 1), () -> expire(log, 1), () -> erase(log, 2))) {
+      change.run();
+      assertThat(isServedFromMemory(request)).isFalse();
+      assertThat(isServedFromMemory(request)).isTrue();
+    }
+    assertThat(
+            isServedFromMemory(
+                request.clone().setLogIdentity(ByteString.copyFromUtf8("another identity"))))
+        .isFalse();
+    assertThat(
+            isServedFromMemory(request.setConsistency(ReadConsistency.newBuilder().setAtLeast(99))))
+        .isFalse();
+  }
+
+  /** Only a worker asks whether the log is known. */
+  private boolean isServedFromMemory(ReadRequest.Builder request) {
+    AtomicBoolean onWorker = new AtomicBoolean();
+    cached
+        .batch(batchOf(request), (name, id) -> onWorker.compareAndSet(false, true), deadline())
+        .join();
+    return !onWorker.get();
   }
 
   private static ReadRequest.Builder randomRead(SplittableRandom random) {
@@ -334,6 +398,7 @@ class HistoryCacheTest {
     PacedSink<ReadResponse> sink = PacedSink.eager();
     cached.read(source("a").setLog("tenant").build(), sink, deadline());
     assertThat(sink.end().getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_NOT_FOUND);
+    assertThat(isServedFromMemory(source("a").setLog("tenant"))).isFalse();
   }
 
   @Test

@@ -43,7 +43,10 @@ public enum Capability {
   INDEXES(7, "field indexes"),
 
   /** An expired event is a gap only for the tag names, stream labels and indexes that it had. */
-  LABEL_EXPIRY_MARKS(8, "expiry marks for tags and indexes");
+  LABEL_EXPIRY_MARKS(8, "expiry marks for tags and indexes"),
+
+  /** See {@link PositionIds}. */
+  POSITION_IDS(9, "append ids with a position");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;

@@ -1,5 +1,6 @@
 package io.varve.statemachine.core;
 
+import com.google.common.collect.MapMaker;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
@@ -14,6 +15,7 @@ import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.read.LogSizes;
+import io.varve.statemachine.store.read.PublishedLog;
 import io.varve.statemachine.store.read.PublishedState;
 import io.varve.statemachine.store.read.SuspendedSearches;
 import java.util.ArrayDeque;
@@ -21,13 +23,16 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the logs of a {@link StoreCore} directly from its store. */
 final class CoreLogs implements LogCatalog {
@@ -47,6 +52,10 @@ final class CoreLogs implements LogCatalog {
 
   private final LogReader defaultLog;
   private volatile long moveEpoch;
+
+  /** By number, the states of the non-default logs that have a reader. */
+  private final Map<Integer, AtomicReference<@Nullable StoreState>> states =
+      new MapMaker().weakValues().makeMap();
 
   /** Not in {@link #changes}, which a busy default log would keep too short for slow readers. */
   private volatile long defaultChangedAt = -1;
@@ -69,8 +78,8 @@ final class CoreLogs implements LogCatalog {
   }
 
   /**
-   * Records that an entry changed a move state. Call after it is written, and before it is
-   * published.
+   * Records that an entry changed a move state or dropped a log. Call after it is written, and
+   * before it is published.
    */
   void moved(long index) {
     moveEpoch = index;
@@ -172,26 +181,66 @@ final class CoreLogs implements LogCatalog {
       return defaultLog;
     }
     LogColumns log = store.log(entry.number());
-    Optional<LogSettings> settings = store.reading(log::settings);
-    AtomicLong checkedEpoch = new AtomicLong(Long.MIN_VALUE);
-    return new CommittedLog(
-        log,
-        () -> {
-          long epoch = moveEpoch;
-          Optional<StoreState> state = store.reading(log.meta()::findState);
-          if (state.isEmpty() || checkedEpoch.get() != epoch) {
-            CatalogEntry now = find(entry.name()).orElse(entry);
-            // The log may have moved away and back, or been reopened under another identity.
-            if (state.isEmpty()
-                || !now.isReadable()
-                || (checkedEpoch.get() != Long.MIN_VALUE
-                    && !store.reading(log::settings).equals(settings))) {
-              throw new LogGoneException(now);
-            }
-            checkedEpoch.set(epoch);
-          }
-          return new PublishedState(state.get(), settings, published.get().formatLevel());
-        },
-        searches);
+    return new CommittedLog(log, new OtherLog(entry, log), searches);
+  }
+
+  /** Gives the readers of a non-default log its new state, once that is written. */
+  void written(StoreState state, int number) {
+    AtomicReference<@Nullable StoreState> shared = states.get(number);
+    if (shared != null) {
+      shared.set(state);
+    }
+  }
+
+  /** One reader's view of a non-default log. Only its first use and a new epoch read the store. */
+  private final class OtherLog implements PublishedLog {
+    private final CatalogEntry entry;
+    private final LogColumns log;
+    private final AtomicReference<@Nullable StoreState> state;
+
+    /** Null before the first use. */
+    private volatile @Nullable Checked checked;
+
+    private record Checked(long epoch, Optional<LogSettings> settings) {}
+
+    OtherLog(CatalogEntry entry, LogColumns log) {
+      this.entry = entry;
+      this.log = log;
+      this.state = states.computeIfAbsent(entry.number(), number -> new AtomicReference<>());
+    }
+
+    @Override
+    public PublishedState get() {
+      return inMemory().orElseGet(() -> with(check()));
+    }
+
+    @Override
+    public Optional<PublishedState> inMemory() {
+      return Optional.ofNullable(checked).filter(last -> last.epoch == moveEpoch).map(this::with);
+    }
+
+    private PublishedState with(Checked last) {
+      return new PublishedState(
+          Objects.requireNonNull(state.get()), last.settings, published.get().formatLevel());
+    }
+
+    private Checked check() {
+      long epoch = moveEpoch;
+      Checked before = checked;
+      Optional<StoreState> stored = store.reading(log.meta()::findState);
+      Optional<LogSettings> settings = store.reading(log::settings);
+      CatalogEntry now = find(entry.name()).orElse(entry);
+      // The log may have moved away and back, or been reopened under another identity.
+      if (stored.isEmpty()
+          || !now.isReadable()
+          || (before != null && !settings.equals(before.settings))) {
+        throw new LogGoneException(now);
+      }
+      // A state that the writer has set meanwhile may be newer.
+      state.compareAndSet(null, stored.get());
+      Checked after = new Checked(epoch, settings);
+      checked = after;
+      return after;
+    }
   }
 }

@@ -89,6 +89,9 @@ public final class StoreCore implements AutoCloseable {
 
   private boolean failed;
 
+  /** Whether the current entry has dropped a log. */
+  private boolean hasDropped;
+
   /** Holds the command that is being applied. */
   private byte[] buffer = {};
 
@@ -102,7 +105,9 @@ public final class StoreCore implements AutoCloseable {
         new PublishedState(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
     SuspendedSearches searches = new SuspendedSearches();
-    this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable, searches);
+    this.reader =
+        new CommittedLog(
+            store.defaultLog(), (high, low) -> ids.find(high, low, 0), this::readable, searches);
     this.logs = new CoreLogs(store, this::readable, searches, reader);
     this.active = new ActiveLogCache(staged, log, logs, plain, options, this::isCauseErased);
   }
@@ -148,7 +153,7 @@ public final class StoreCore implements AutoCloseable {
     ApplyResult applied = decide(command);
     List<String> timersChanged = active.usedLogs(of -> of.timers().isChanged());
     List<String> indexesChanged = active.usedLogs(of -> of.fields().isChanged());
-    StoreState state = staged.commit(term, index);
+    StoreState state = staged.commit(term, index, logs::written);
     Set<String> changed = active.published();
     if (applied instanceof ApplyResult.LogsChanged listed) {
       changed = Set.copyOf(listed.names());
@@ -159,7 +164,10 @@ public final class StoreCore implements AutoCloseable {
       changed = Set.of(moved.name());
       timersChanged.addAll(changed);
       indexesChanged.addAll(changed);
+    }
+    if (applied instanceof ApplyResult.Moved || hasDropped) {
       logs.moved(index);
+      hasDropped = false;
     }
     if (!changed.isEmpty()) {
       logs.changed(index, changed);
@@ -202,12 +210,12 @@ public final class StoreCore implements AutoCloseable {
         requireActive(Capability.LOGS.level());
         String name = command.getDropLog().getName();
         active.evict(name);
-        boolean dropped = staged.drop(name);
-        if (dropped) {
+        hasDropped = staged.drop(name);
+        if (hasDropped) {
           staged.seedSalts(command.getDropLog().getStamped().getSaltSeed());
           record(command.getDropLog().getStamped());
         }
-        yield new ApplyResult.LogsChanged(dropped ? List.of(name) : List.of());
+        yield new ApplyResult.LogsChanged(hasDropped ? List.of(name) : List.of());
       }
       case MOVE_LOG -> move(command.getMoveLog());
       case ERASE -> erase(command.getErase());
@@ -491,13 +499,14 @@ public final class StoreCore implements AutoCloseable {
 
   private void writeAdvanced() {
     if (advanced) {
-      staged.commit(appliedTerm(), appliedIndex());
+      staged.commit(appliedTerm(), appliedIndex(), logs::written);
       advanced = false;
     }
   }
 
   private void publish(StoreState state) {
     published = new PublishedState(state, staged.defaultLog().settings(), staged.formatLevel());
+    store.recentChanges().published();
     log.published();
   }
 }

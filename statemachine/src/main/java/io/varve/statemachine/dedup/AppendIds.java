@@ -5,8 +5,14 @@ import io.varve.statemachine.store.column.AppendRow;
 /** The writer's index from append id to first position. */
 public interface AppendIds {
 
-  /** The first position of an id's append; 0 if unknown. Ids may outlive the window for a while. */
-  long find(long high, long low);
+  /**
+   * The first position of an id's newest append. If that is not above {@code after}, the result may
+   * be 0 instead.
+   */
+  long find(long high, long low, long after);
+
+  /** The number of ids in memory. */
+  int size();
 
   /** Adds an append that has committed and whose row is staged. */
   void add(AppendRow append);

@@ -1,5 +1,7 @@
 package io.varve.statemachine.dedup;
 
+import io.varve.statemachine.store.codec.Hashes;
+
 /**
  * An in-memory map from 128-bit append id to first position.
  *
@@ -11,7 +13,7 @@ package io.varve.statemachine.dedup;
  */
 public final class AppendIndex {
 
-  private static final int INITIAL_CAPACITY = 1_024;
+  private static final int INITIAL_CAPACITY = 8;
   private static final int EMPTY = 0;
 
   /** The ring; its capacity is a power of two. */
@@ -27,6 +29,13 @@ public final class AppendIndex {
 
   /** Ring slots, each plus one; {@link #EMPTY} otherwise. Twice as many as the ring has. */
   private int[] table = new int[2 * INITIAL_CAPACITY];
+
+  private final long seed;
+
+  /** Creates an empty index. With a secret seed, clients cannot choose ids that collide. */
+  public AppendIndex(long seed) {
+    this.seed = seed;
+  }
 
   /** The first position of an id's append; 0 if the id is not remembered. */
   public synchronized long find(long high, long low) {
@@ -126,7 +135,6 @@ public final class AppendIndex {
   }
 
   private int home(long high, long low) {
-    long mixed = (high ^ Long.rotateLeft(low, 32)) * 0x9E3779B97F4A7C15L;
-    return (int) (mixed >>> 32) & (table.length - 1);
+    return (int) Hashes.mix(Hashes.mix(seed ^ high) ^ low) & (table.length - 1);
   }
 }

@@ -1,6 +1,8 @@
 package io.varve.statemachine.dedup;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
+import io.varve.proto.features.PositionIds;
 import io.varve.proto.v1.AppendId;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
@@ -31,7 +33,7 @@ public final class AppendMemory {
    * @param window for how many positions an id is remembered
    */
   public Optional<AppendOutcome> recall(AppendId id, EncodedEvents events, long window) {
-    long first = firstPosition(high(id.getId()), low(id.getId()), window);
+    long first = firstPosition(high(id.getId()), low(id.getId()), id.getKnownPosition(), window);
     if (first != 0) {
       return Optional.of(answer(log.remembered(first).orElseThrow(), events));
     }
@@ -40,14 +42,20 @@ public final class AppendMemory {
 
   /** Whether {@link #recall} would return empty for this id. */
   public boolean isNew(long idHigh, long idLow, long knownPosition, long window) {
-    return firstPosition(idHigh, idLow, window) == 0
+    return firstPosition(idHigh, idLow, knownPosition, window) == 0
         && checkKnownPosition(knownPosition, window).isEmpty();
   }
 
   /** The first position of an id's append; 0 if it is not within the window. */
-  private long firstPosition(long idHigh, long idLow, long window) {
-    long first = index.find(idHigh, idLow);
-    return first > log.head() - window ? first : 0;
+  private long firstPosition(long idHigh, long idLow, long knownPosition, long window) {
+    long after = Math.max(0, log.head() - window);
+    // Such an id was made with its known position, so all of its attempts have come later.
+    if (PositionIds.position(idHigh) == knownPosition
+        && Capability.POSITION_IDS.isIn(log.formatLevel())) {
+      after = Math.max(after, knownPosition);
+    }
+    long first = index.find(idHigh, idLow, after);
+    return first > after ? first : 0;
   }
 
   private Optional<AppendOutcome> checkKnownPosition(long known, long window) {

@@ -7,7 +7,7 @@ import io.varve.statemachine.store.write.StagedLog;
 public final class IdsInMemory implements AppendIds {
 
   private final StagedLog log;
-  private final AppendIndex index = new AppendIndex();
+  private final AppendIndex index = new AppendIndex(0);
   private long trimmedUpTo;
 
   /** Loads the ids within the deduplication window. */
@@ -22,8 +22,13 @@ public final class IdsInMemory implements AppendIds {
 
   /** May be called from any thread. */
   @Override
-  public long find(long high, long low) {
+  public long find(long high, long low, long after) {
     return index.find(high, low);
+  }
+
+  @Override
+  public int size() {
+    return index.size();
   }
 
   @Override

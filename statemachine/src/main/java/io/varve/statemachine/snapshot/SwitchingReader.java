@@ -135,6 +135,16 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public long changeMark() {
+    return read(LogReader::changeMark);
+  }
+
+  @Override
+  public OptionalLong headIfUnchanged(String source, long mark) {
+    return read(reader -> reader.headIfUnchanged(source, mark));
+  }
+
+  @Override
   public RemovalTotals gone() {
     return read(LogReader::gone);
   }

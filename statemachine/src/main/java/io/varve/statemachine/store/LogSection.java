@@ -83,7 +83,7 @@ enum LogSection {
               && (OriginsColumn.isCount(key)
                   ? isNumber
                   : !OriginName.of(key).client().isEmpty() && value.length == 2 * Long.BYTES);
-      case META -> MetaColumn.isWellFormed(key, value);
+      case META -> MetaColumn.isWellFormed(key, value, log.store().formatLevel());
       case LATEST -> isNumber;
       case BY_ORIGIN -> key.length == 2 * Long.BYTES && (isNumber || ByOriginColumn.isLost(value));
       case BY_SOURCE, LABELS ->

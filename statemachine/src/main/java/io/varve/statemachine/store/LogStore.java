@@ -119,6 +119,7 @@ public final class LogStore implements AutoCloseable {
   private final Object manifestLock = new Object();
   private boolean compactionsPaused;
   private final RecentErasures recentErasures = new RecentErasures();
+  private final RecentChanges recentChanges;
   private final AtomicLong multiGets = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -131,12 +132,13 @@ public final class LogStore implements AutoCloseable {
       RocksDB db,
       Map<String, ColumnFamilyHandle> columns,
       StoreMeter meter,
-      boolean flushOnClose) {
+      StoreOptions options) {
     this.natives = natives;
     this.internals = internals;
     this.db = db;
     this.meter = meter;
-    this.flushOnClose = flushOnClose;
+    this.flushOnClose = options.flushOnClose();
+    this.recentChanges = new RecentChanges(options);
     this.handles = List.copyOf(columns.values());
     this.writeOptions = natives.keep(new WriteOptions()).setDisableWAL(true);
     this.flushOptions = natives.keep(new FlushOptions()).setWaitForFlush(true);
@@ -300,7 +302,7 @@ public final class LogStore implements AutoCloseable {
             .map(Map.Entry::getKey)
             .collect(Collectors.toUnmodifiableSet());
     StoreMeter meter = new StoreMeter(db, metered, cache, counters, options, mergedWhole);
-    return new LogStore(natives, internals, db, opened, meter, options.flushOnClose());
+    return new LogStore(natives, internals, db, opened, meter, options);
   }
 
   private static Map<String, ColumnFamilyOptions> columns(ColumnOptions options) {
@@ -486,6 +488,10 @@ public final class LogStore implements AutoCloseable {
 
   public RecentErasures recentErasures() {
     return recentErasures;
+  }
+
+  public RecentChanges recentChanges() {
+    return recentChanges;
   }
 
   /** Options for long scans, which do not fill the block cache. */

@@ -78,6 +78,7 @@ public final class StoreContents implements AutoCloseable {
   private long reached;
 
   private @Nullable Lists lists;
+  private @Nullable StoredIds ids;
 
   private record Lists(VersionReads versions, LabelReads labels) {}
 
@@ -126,12 +127,12 @@ public final class StoreContents implements AutoCloseable {
     return new StoreContents(log, row -> {}, false, allTails);
   }
 
-  /**
-   * The first position that an append id is stored with; empty in the default log, which stores
-   * none.
-   */
+  /** The position in the row of an append's id; empty if it needs none, as in the default log. */
   public OptionalLong storedFirstPosition(AppendRow append) {
-    return log.number() == 0
+    if (ids == null) {
+      ids = new StoredIds(log);
+    }
+    return log.number() == 0 || !ids.hasRow(append)
         ? OptionalLong.empty()
         : OptionalLong.of(log.appendIds().find(append.idHigh(), append.idLow()));
   }

@@ -125,6 +125,9 @@ public final class StoredImage implements LogImage {
   @Override
   public List<Capability> capabilities() {
     List<Capability> used = new ArrayList<>();
+    if (log.meta().idRowsOmittedFrom().isPresent()) {
+      used.add(Capability.POSITION_IDS);
+    }
     if (log.gone().hasLabelMarks(log.store().listReads())) {
       used.add(Capability.LABEL_EXPIRY_MARKS);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class AppendIndexTest {
 
-  private final AppendIndex index = new AppendIndex();
+  private final AppendIndex index = new AppendIndex(1);
 
   @Test
   void findsOnlyAddedIds() {

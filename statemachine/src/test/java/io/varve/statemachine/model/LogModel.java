@@ -1,5 +1,6 @@
 package io.varve.statemachine.model;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.ChangeIndexes;
@@ -577,15 +578,17 @@ class LogModel {
 
   /** Returns the outcome if the append id alone decides it. Checked before any condition. */
   protected Optional<AppendOutcome> decideById(Append append) {
-    for (Committed earlier : committed) {
-      if (earlier.id().equals(append.getAppendId().getId()) && remembered(earlier)) {
+    long known = append.getAppendId().getKnownPosition();
+    for (Committed earlier : Lists.reverse(committed)) {
+      if (earlier.id().equals(append.getAppendId().getId())
+          && remembered(earlier)
+          && !precedesItsId(earlier, known)) {
         return Optional.of(
             sameEvents(earlier, append)
                 ? replayed(earlier)
                 : refused(Refusal.APPEND_ID_REUSED, "append.append_id.id"));
       }
     }
-    long known = append.getAppendId().getKnownPosition();
     if (isAboveHead(known)) {
       return Optional.of(refused(Refusal.OUT_OF_RANGE, "append.append_id.known_position"));
     }
@@ -593,6 +596,15 @@ class LogModel {
       return Optional.of(refused(Refusal.FATE_UNKNOWN, "append.append_id.known_position"));
     }
     return Optional.empty();
+  }
+
+  /** An id that begins with its known position was made there, so an older append is another. */
+  private boolean precedesItsId(Committed earlier, long known) {
+    long high = earlier.id().asReadOnlyByteBuffer().getLong();
+    return formatLevel >= 9
+        && (high >> 12 & 0xF) == 8
+        && high >>> 16 == known
+        && earlier.answer().firstPosition() <= known;
   }
 
   /** An id is remembered while its first position is greater than head − N. */
@@ -897,7 +909,7 @@ class LogModel {
 
   /** Returns an append's original result, marked as replayed, within the dedup window. */
   final Optional<Appended> findAppend(ByteString id) {
-    for (Committed earlier : committed) {
+    for (Committed earlier : Lists.reverse(committed)) {
       if (earlier.id().equals(id) && remembered(earlier)) {
         return Optional.of(replayed(earlier));
       }

@@ -70,7 +70,8 @@ class ManyLogsTest {
     }
 
     List<AppendOutcome> apply(Command.Builder command) {
-      raftLog.add(command.setFormat(Capability.LOGS.level()).build().toByteString());
+      command.setFormat(Math.max(command.getFormat(), Capability.LOGS.level()));
+      raftLog.add(command.build().toByteString());
       int index = raftLog.size() - 1;
       List<AppendOutcome> outcomes = stable.apply(1, index, raftLog.get(index));
       assertThat(disturbed.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);

@@ -224,6 +224,16 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public long changeMark() {
+    return 1;
+  }
+
+  @Override
+  public OptionalLong headIfUnchanged(String source, long mark) {
+    return OptionalLong.empty();
+  }
+
+  @Override
   public long[] erasedAfter(long erased) {
     return new long[0];
   }

@@ -122,13 +122,15 @@ final class Planner {
     if (plan.id() instanceof Named named) {
       append.setAppendId(
           AppendId.newBuilder()
-              .setId(id(named.name()))
+              .setId(named.name() % 2 == 0 ? id(named.name()) : positionId(named.name(), 0))
               .setKnownPosition(knownPosition(named.known(), state)));
     } else if (plan.id() instanceof Again again) {
       if (sentWithId.isEmpty()) {
         // Nothing to retry yet, so use a fresh id that can be retried later.
         append.setAppendId(
-            AppendId.newBuilder().setId(id(nextFreshId++)).setKnownPosition(state.head()));
+            AppendId.newBuilder()
+                .setId(positionId(state.head(), nextFreshId++))
+                .setKnownPosition(state.head()));
       } else {
         int index = sentWithId.size() - 1 - again.back() % sentWithId.size();
         Append earlier = sentWithId.get(index);
@@ -300,6 +302,11 @@ final class Planner {
   /** The append id of a name. */
   static ByteString id(long name) {
     return bytes(0x1dea, name);
+  }
+
+  /** An id as the clients generate it. */
+  static ByteString positionId(long knownPosition, long name) {
+    return bytes(knownPosition << 16 | 0x8000, name);
   }
 
   private static ByteString bytes(long high, long low) {

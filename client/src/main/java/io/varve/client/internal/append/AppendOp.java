@@ -8,6 +8,7 @@ import io.varve.client.Origin;
 import io.varve.client.OutcomeUnknownException;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.features.PositionIds;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import java.util.Optional;
@@ -158,7 +159,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   /** Generates an append id if the naming is automatic and there is none yet. */
   void nameIfNeeded(UuidSource uuids, long knownPosition) {
     if (naming == Naming.AUTOMATIC && appendId == null) {
-      UUID id = uuids.next();
+      UUID id = PositionIds.of(knownPosition, uuids.next());
       name(new AppendId(id, knownPosition, traceparent));
     }
   }

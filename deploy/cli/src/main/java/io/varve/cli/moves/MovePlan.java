@@ -37,7 +37,9 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
       throw CommandException.invalid("--to names the cluster that has the log", "--to");
     }
     requireVacant(log.getName(), to, source.clusterId());
-    if (from.getContext().getHasLabelExpiryMarks()) {
+    if (from.getContext().getHasPositionIds()) {
+      target.requireLevel(Capability.POSITION_IDS);
+    } else if (from.getContext().getHasLabelExpiryMarks()) {
       target.requireLevel(Capability.LABEL_EXPIRY_MARKS);
     } else if (from.getContext().getHasShares()) {
       target.requireLevel(Capability.SHARES);

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.retry.Backoff;
 import io.varve.faults.History.Operation;
+import io.varve.proto.features.PositionIds;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Condition;
@@ -105,7 +106,7 @@ final class Caller implements AutoCloseable {
 
   static AppendId appendId(long knownPosition) {
     return AppendId.newBuilder()
-        .setId(NodeConnection.bytes(UUID.randomUUID()))
+        .setId(NodeConnection.bytes(PositionIds.of(knownPosition, UUID.randomUUID())))
         .setKnownPosition(knownPosition)
         .build();
   }

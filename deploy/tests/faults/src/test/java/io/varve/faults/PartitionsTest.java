@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
 import io.varve.faults.History.Operation;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.testing.Eventually;
 import io.varve.testing.processes.Attempt;
 import io.varve.testing.processes.Clusters;
@@ -18,6 +20,7 @@ import io.varve.testing.processes.ProcessCluster.Options;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Partitions the network between nodes in several ways, under load. Clients can always reach every
@@ -74,7 +79,9 @@ class PartitionsTest {
     FOLLOWER_ALONE,
     EVERYBODY_ALONE,
     /** The leader is isolated repeatedly, for a few hundred milliseconds. */
-    FLAPPING;
+    FLAPPING,
+    /** The leader's process is stopped until it has a successor. */
+    LEADER_PAUSED;
 
     /** Whether packets from one machine to another are lost. */
     boolean loses(int from, int to, int leader, int follower) {
@@ -85,6 +92,7 @@ class PartitionsTest {
         case ONE_PAIR -> Set.of(from, to).equals(Set.of(leader, follower));
         case FOLLOWER_ALONE -> from == follower || to == follower;
         case EVERYBODY_ALONE -> true;
+        case LEADER_PAUSED -> false;
       };
     }
   }
@@ -117,9 +125,10 @@ class PartitionsTest {
         history.acknowledged(), history.reads().size(), head, newTerms);
   }
 
-  @Test
-  void detectsStaleReadsWhenLeaderSkipsQuorumCheck() throws Exception {
-    ProcessCluster cluster = clusters.create(OPTIONS.with(NodeBug.LEADS_WITHOUT_ASKING)).start();
+  @ParameterizedTest
+  @EnumSource(names = {"LEADS_WITHOUT_ASKING", "OVERLOOKS_APPENDS"})
+  void detectsStaleReads(NodeBug bug) throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS.with(bug)).start();
     List<String> findings = List.of();
     // Repeat, because a read must happen to fall between the new leader's first append and the old
     // leader's step-down.
@@ -176,6 +185,13 @@ class PartitionsTest {
     }
     if (cut == Cut.FLAPPING) {
       flap(machines, lost);
+      return;
+    }
+    if (cut == Cut.LEADER_PAUSED) {
+      leader.node().pause();
+      assertThat(cluster.awaitLeaderAfter(leader, LIMIT).node()).isNotEqualTo(leader.node());
+      load.awaitMore(100, LIMIT);
+      leader.node().resume();
       return;
     }
     lost.forEach(way -> machines.cut(way.from(), way.to()));
@@ -263,17 +279,33 @@ class PartitionsTest {
       }
     }
 
+    /** Takes turns between version reads and loads, which the history cache serves. */
     private void read(NodeConnection node, List<NodeProcess> sources) {
+      Map<String, Long> loaded = new HashMap<>();
       for (int i = 0; !stopped; i++) {
-        String source = sources.get(i % sources.size()).id();
+        String source = sources.get(i / 2 % sources.size()).id();
         long sent = System.nanoTime();
         try {
-          history.read(source, node.source(source, CALL_LIMIT).getVersion(), sent);
+          long version =
+              i % 2 == 0
+                  ? node.source(source, CALL_LIMIT).getVersion()
+                  : loaded.compute(
+                      source, (name, known) -> load(node, name, known == null ? 1 : known));
+          history.read(source, version, sent);
         } catch (StatusRuntimeException e) {
           node.reconnectSoon();
           LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
         }
       }
+    }
+
+    /** Reads from a version that the source has had, and returns the newest. */
+    private static long load(NodeConnection node, String source, long from) {
+      ReadRequest request = ReadRequest.newBuilder().setSource(source).setFromVersion(from).build();
+      return node.read(request, CALL_LIMIT).stream()
+          .mapToLong(RecordedEvent::getVersion)
+          .max()
+          .orElse(0);
     }
 
     private void stop() throws Exception {

@@ -1,4 +1,4 @@
-/** Encodes event records, and computes their salts, digests and chain hash. */
+/** Encodes event records, and computes their salts, digests and hashes. */
 @NullMarked
 package io.varve.statemachine.store.codec;
 

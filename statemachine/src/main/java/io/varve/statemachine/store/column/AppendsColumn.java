@@ -129,12 +129,15 @@ public final class AppendsColumn extends Column {
     }
   }
 
-  /** Visits every append that starts above {@code after}, in log order. */
-  public void forEachAfter(long after, ReadOptions options, Consumer<AppendRow> action) {
+  /** Visits every append that starts above {@code after} and up to {@code upTo}, in log order. */
+  public void forEachBetween(
+      long after, long upTo, ReadOptions options, Consumer<AppendRow> action) {
     try (RowIterator rows = rows(options)) {
-      for (rows.seek(Keys.of(after - after % STRETCH + 1)); rows.isValid(); rows.next()) {
+      for (rows.seek(Keys.of(after - after % STRETCH + 1));
+          rows.isValid() && Keys.first(rows.key()) <= upTo;
+          rows.next()) {
         for (AppendRow append : decode(rows.key(), rows.value())) {
-          if (append.firstPosition() > after) {
+          if (append.firstPosition() > after && append.firstPosition() <= upTo) {
             action.accept(append);
           }
         }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store.column;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoreException;
@@ -32,6 +33,7 @@ public final class MetaColumn extends Column {
   private static final int CHAIN_KEY_PREFIX = 3;
   private static final byte[] LISTED_KEY = {4};
   private static final byte[] SHARES_KEY = {14};
+  private static final byte[] OMITTED_IDS_KEY = {18};
 
   public MetaColumn(Family family, int log) {
     super(family, KeyRange.prefixed(log));
@@ -93,6 +95,15 @@ public final class MetaColumn extends Column {
 
   public void putSharesFrom(Batch batch, long position) {
     putLong(batch, SHARES_KEY, position);
+  }
+
+  /** The position from which append ids may lack their rows; empty if all have one. */
+  public OptionalLong idRowsOmittedFrom() {
+    return position(OMITTED_IDS_KEY);
+  }
+
+  public void putIdRowsOmittedFrom(Batch batch, long position) {
+    putLong(batch, OMITTED_IDS_KEY, position);
   }
 
   private OptionalLong position(byte[] key) {
@@ -171,7 +182,8 @@ public final class MetaColumn extends Column {
           || key[0] == STATE_KEY[0]
           || key[0] == SETTINGS_KEY[0]
           || key[0] == LISTED_KEY[0]
-          || key[0] == SHARES_KEY[0];
+          || key[0] == SHARES_KEY[0]
+          || key[0] == OMITTED_IDS_KEY[0];
     }
     if (key.length != 1 + Long.BYTES || key[0] != CHAIN_KEY_PREFIX) {
       return false;
@@ -184,7 +196,7 @@ public final class MetaColumn extends Column {
    * Whether a row is well-formed for a non-default log. May throw if it is not. Settings are
    * decoded when read.
    */
-  public static boolean isWellFormed(byte[] key, byte[] value) {
+  public static boolean isWellFormed(byte[] key, byte[] value, int formatLevel) {
     if (MarksColumn.has(key)) {
       return value.length == Long.BYTES && MarksColumn.decode(key, value).getVersion() >= 0;
     }
@@ -193,6 +205,9 @@ public final class MetaColumn extends Column {
         || IndexesColumn.isWellFormed(key, value)
         || Arrays.equals(key, SETTINGS_KEY)
         || (Arrays.equals(key, SHARES_KEY) && value.length == Long.BYTES)
+        || (Arrays.equals(key, OMITTED_IDS_KEY)
+            && value.length == Long.BYTES
+            && Capability.POSITION_IDS.isIn(formatLevel))
         || (Arrays.equals(key, STATE_KEY) && readState(new ByteReader(value)).head() >= 0)
         || (key[0] == CHAIN_KEY_PREFIX
             && isExpected(key, Long.MAX_VALUE)

@@ -22,6 +22,7 @@ import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.StoredIds;
 import io.varve.statemachine.store.VersionReads;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.Hole;
@@ -45,7 +46,7 @@ import java.util.function.Supplier;
 public final class CommittedLog implements LogReader {
   private final LogColumns log;
   private final LongBinaryOperator firstPositions;
-  private final Supplier<PublishedState> published;
+  private final PublishedLog published;
   private final SuspendedSearches searches;
 
   /**
@@ -57,7 +58,7 @@ public final class CommittedLog implements LogReader {
   public CommittedLog(
       LogColumns log,
       LongBinaryOperator firstPositions,
-      Supplier<PublishedState> published,
+      PublishedLog published,
       SuspendedSearches searches) {
     this.searches = searches;
     this.log = log;
@@ -68,11 +69,10 @@ public final class CommittedLog implements LogReader {
   /**
    * Creates a reader that looks up append ids in the store, where only non-default logs have them.
    */
-  public CommittedLog(
-      LogColumns log, Supplier<PublishedState> published, SuspendedSearches searches) {
+  public CommittedLog(LogColumns log, PublishedLog published, SuspendedSearches searches) {
     this(
         log,
-        (high, low) -> log.store().reading(() -> log.appendIds().find(high, low)),
+        (high, low) -> log.store().reading(() -> StoredIds.find(log, high, low)),
         published,
         searches);
   }
@@ -304,6 +304,20 @@ public final class CommittedLog implements LogReader {
   @Override
   public long[] erasedAfter(long erased) {
     return log.store().recentErasures().after(log.number(), erased);
+  }
+
+  @Override
+  public long changeMark() {
+    return log.store().recentChanges().mark();
+  }
+
+  @Override
+  public OptionalLong headIfUnchanged(String source, long mark) {
+    // First, because a change is recorded before its head is published.
+    Optional<PublishedState> now = published.inMemory();
+    return now.isPresent() && log.store().recentChanges().isUnchanged(log.number(), source, mark)
+        ? OptionalLong.of(now.get().head())
+        : OptionalLong.empty();
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.varve.statemachine.TimerState;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LabelReads;
 import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.StoredIds;
 import io.varve.statemachine.store.VersionReads;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.ExpiryMark;
@@ -189,13 +190,17 @@ final class Rewind {
 
   /** Points ids that were reused after the cut back at their earlier appends. */
   private void appendIds() {
+    StoredIds ids = new StoredIds(log);
     log.appends()
-        .forEachAfter(
+        .forEachBetween(
             0,
+            Long.MAX_VALUE,
             log.store().scanReads(),
             append -> {
-              log.appendIds().put(batch, append);
-              log.store().writeIfLarge(batch);
+              if (ids.hasRow(append)) {
+                log.appendIds().put(batch, append);
+                log.store().writeIfLarge(batch);
+              }
             });
     log.store().writeAndClear(batch);
   }

@@ -140,7 +140,7 @@ public final class EraseOperation {
         });
     if (gone.erased() > 0) {
       RemovalTotals before = log.totals();
-      log.gone().put(staged.batch(), before.and(gone));
+      staged.removed(before.and(gone));
       log.store().recentErasures().add(log.number(), before.erased(), erased.build().toArray());
     }
   }

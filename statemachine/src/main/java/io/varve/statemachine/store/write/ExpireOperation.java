@@ -116,7 +116,7 @@ public final class ExpireOperation {
     derived.remove();
     removeFromSources();
     marks.write();
-    log.gone().put(batch, before.and(new RemovalTotals(count, newest, 0, 0, 0)));
+    staged.removed(before.and(new RemovalTotals(count, newest, 0, 0, 0)));
   }
 
   /** Visits the lists in key order, in which RocksDB seeks and inserts fastest. */

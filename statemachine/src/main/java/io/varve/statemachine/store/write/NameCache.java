@@ -1,5 +1,7 @@
 package io.varve.statemachine.store.write;
 
+import static io.varve.statemachine.store.codec.Hashes.mix;
+
 import com.google.protobuf.ByteString;
 import io.varve.statemachine.ByteReader;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +89,11 @@ final class NameCache {
     }
   }
 
+  /** The secret of {@link #seedOnce}; 0 before that. */
+  long seed() {
+    return seed;
+  }
+
   /** Returns a name's entry, adding it if it is missing. */
   Entry find(int log, int kind, String name) {
     Entry entry = recent[kind];
@@ -139,11 +146,6 @@ final class NameCache {
       hash = mix(hash ^ words[header + i]);
     }
     return mix(hash);
-  }
-
-  private static long mix(long value) {
-    long odd = 0x9E3779B97F4A7C15L;
-    return (value * odd) ^ Math.multiplyHigh(value, odd);
   }
 
   /** Records from the oldest to the newest, and an open-addressing index of them. */

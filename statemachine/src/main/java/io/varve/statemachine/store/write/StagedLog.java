@@ -10,12 +10,14 @@ import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.FieldIndexes;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.LogIndex;
 import io.varve.statemachine.condition.LogView;
 import io.varve.statemachine.condition.Walk;
 import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.StoredIds;
 import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.codec.EventNames;
@@ -54,6 +56,7 @@ public final class StagedLog implements LogView {
   private final StagedTimers timers;
   private final StagedShares shares;
   private final StagedIndexes fields;
+  private final StoredIds ids;
   private final StagedStore staged;
   private final ChainHasher chain;
   private final Salts salts;
@@ -84,6 +87,7 @@ public final class StagedLog implements LogView {
     this.timers = new StagedTimers(this, log);
     this.shares = new StagedShares(staged, this, log);
     this.fields = new StagedIndexes(log, labels, staged);
+    this.ids = new StoredIds(log);
     this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -169,6 +173,7 @@ public final class StagedLog implements LogView {
     SourceEntry source = sources.findOrCreate(name, batch);
     if (source.newestPosition() < first) {
       touched.add(name);
+      log.store().recentChanges().appended(log.number(), name);
     }
     long version = sources.add(source, position);
     // The record has the type first, but new labels are numbered in the order of their kinds.
@@ -253,7 +258,7 @@ public final class StagedLog implements LogView {
 
   /** Visits the stored deduplication records of appends that start above a position, in order. */
   public void forEachRemembered(long after, Consumer<AppendRow> action) {
-    log.appends().forEachAfter(after, log.store().scanReads(), action);
+    log.appends().forEachBetween(after, Long.MAX_VALUE, log.store().scanReads(), action);
   }
 
   /** Whether a reaction to this event, or to a later one of its source, has committed. */
@@ -296,6 +301,12 @@ public final class StagedLog implements LogView {
     return stagedEvents.contains(position)
         ? Optional.of(EventLocation.of(event(position)))
         : log.location(position);
+  }
+
+  /** Stages the log's new totals of erased and expired events. */
+  void removed(RemovalTotals totals) {
+    log.gone().put(batch, totals);
+    log.store().recentChanges().removed(log.number());
   }
 
   /** The highest position that has expired; 0 = none. */
@@ -374,15 +385,10 @@ public final class StagedLog implements LogView {
     long upTo = idsForgottenUpTo();
     if (upTo > after) {
       log.appends()
-          .remove(
-              batch,
-              after,
-              upTo,
-              log.store().listReads(),
-              row -> log.appendIds().forget(batch, row));
+          .remove(batch, after, upTo, log.store().listReads(), row -> ids.forget(batch, row));
       stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
     }
-    stagedAppends.forEach(row -> log.appendIds().put(batch, row));
+    stagedAppends.forEach(row -> ids.put(batch, row, formatLevel()));
   }
 
   /** The position up to which deduplication records may be deleted now. */
@@ -392,12 +398,17 @@ public final class StagedLog implements LogView {
 
   /** Looks up an append id of a non-default log in the store; 0 if it is unknown. */
   public long storedFirstPosition(long idHigh, long idLow) {
-    return log.appendIds().find(idHigh, idLow);
+    return StoredIds.find(log, idHigh, idLow);
   }
 
   /** The head before the entry that is being applied. */
   long writtenHead() {
     return writtenHead;
+  }
+
+  /** A secret for hash tables in memory; 0 before the first entry with events. */
+  public long hashSeed() {
+    return staged.hashSeed();
   }
 
   public int cachedOrigins() {

@@ -18,10 +18,12 @@ import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.validation.AppendStructure;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The writer's view of the store: the format level, and the single batch that collects the changes
@@ -154,6 +156,7 @@ public final class StagedStore implements AutoCloseable {
       store.log(before.number()).deleteAll(batch);
     }
     store.catalog().replace(batch, before, after);
+    store.recentChanges().removed(before.number());
   }
 
   /** Deletes a consumer group's marks in all open logs. */
@@ -177,6 +180,10 @@ public final class StagedStore implements AutoCloseable {
 
   void addLabelBytes(long bytes) {
     labelBytes += bytes;
+  }
+
+  long hashSeed() {
+    return nameCache.seed();
   }
 
   ListTails tails() {
@@ -209,20 +216,29 @@ public final class StagedStore implements AutoCloseable {
     nameCache.seedOnce(seed);
   }
 
-  /** Writes the staged changes as of a Raft entry, and returns the default log's new state. */
-  public StoreState commit(long term, long index) {
+  /**
+   * Writes the staged changes as of a Raft entry, and returns the default log's new state.
+   *
+   * @param written then gets the new state and the number of each other log that the entry has used
+   */
+  public StoreState commit(long term, long index, ObjIntConsumer<StoreState> written) {
     StoreState state = log.stage(term, index);
+    List<StoreState> states = new ArrayList<>(used.size());
     for (StagedLog other : used) {
       if (other.head() > other.writtenHead()) {
         tails.growsAfter(batch, other.columns().number(), other.writtenHead());
       }
-      StoreState unused = other.stage(term, index);
+      states.add(other.stage(term, index));
     }
     tails.write(batch, formatLevel, log.head());
     batch.clear();
     labelBytes = 0;
     log.written();
-    used.forEach(StagedLog::written);
+    Iterator<StoreState> next = states.iterator();
+    for (StagedLog other : used) {
+      other.written();
+      written.accept(next.next(), other.columns().number());
+    }
     used.clear();
     nameCache.trim();
     return state;

@@ -69,15 +69,22 @@ final class ProcessNodes implements Deployment {
     List<NodeProcess> victims = nodes.subList(0, 1 + random.nextInt(3));
     // The fault strikes at a random point of the operation; a purge takes seconds.
     pause(random.nextInt(random.nextBoolean() ? 50 : 2_000));
-    switch (random.nextInt(3)) {
+    switch (random.nextInt(4)) {
       case 0 -> NodeProcess.killTogether(victims);
       case 1 -> cluster.cutPower(victims, random);
+      case 2 -> freeze(victims, random.nextInt(1_000, 5_000));
       default -> isolate(victims.get(0), random.nextInt(1_000, 5_000));
     }
     nodes.stream()
         .filter(node -> !node.alive() && victims.contains(node))
         .forEach(NodeProcess::start);
     cluster.awaitReady();
+  }
+
+  private static void freeze(List<NodeProcess> nodes, int millis) {
+    nodes.forEach(NodeProcess::pause);
+    pause(millis);
+    nodes.forEach(NodeProcess::resume);
   }
 
   private void isolate(NodeProcess node, int millis) {

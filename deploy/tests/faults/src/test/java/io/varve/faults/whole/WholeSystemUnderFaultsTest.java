@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@link RandomHistory} on three processes under kills, partitions and power cuts. */
+/** {@link RandomHistory} on three processes under kills, pauses, partitions and power cuts. */
 @Tag("faults")
 @ResourceLock(Machines.LOCK)
 class WholeSystemUnderFaultsTest {
@@ -58,6 +58,23 @@ class WholeSystemUnderFaultsTest {
                 removals.purge();
               })
           .hasMessageContaining(finding);
+    }
+  }
+
+  @Test
+  void modelDetectsIdsLostInARestart() {
+    Deployment nodes =
+        new ProcessNodes(clusters, Options.plain().with(NodeBug.LOSES_IDS_WITHOUT_A_ROW));
+    try (World world = new World(nodes, 1)) {
+      WriteOperations writes = new WriteOperations(world);
+      writes.createLog();
+      ExpectedLog tenant = world.logs.get("tenant-1");
+      writes.retryAll(tenant);
+      nodes.stop();
+      nodes.start();
+
+      assertThatThrownBy(() -> writes.retryAll(tenant))
+          .hasMessageContaining("the retry is recognized");
     }
   }
 

@@ -3,6 +3,7 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
@@ -19,6 +20,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
 import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.proto.features.PositionIds;
 import io.varve.sources.SystemSource;
 import io.varve.testing.ByteSearch;
 import io.varve.testing.Eventually;
@@ -76,9 +78,7 @@ final class WriteOperations {
   }
 
   void append(ExpectedLog log, NewEvent event) {
-    commit(
-        log,
-        AppendRequest.builder().appendId(world.client(log).newAppendId()).event(event).build());
+    commit(log, AppendRequest.builder().appendId(newId(world.client(log))).event(event).build());
   }
 
   void push(ExpectedLog log) {
@@ -253,7 +253,7 @@ final class WriteOperations {
         String id = UUID.randomUUID().toString();
         AppendRequest request =
             AppendRequest.builder()
-                .appendId(log.newAppendId())
+                .appendId(newId(log))
                 .event(
                     NewEvent.builder(source, "Reacted")
                         .id(id)
@@ -307,7 +307,14 @@ final class WriteOperations {
   }
 
   private AppendRequest.Builder withId(ExpectedLog log) {
-    return events().appendId(world.client(log).newAppendId());
+    return events().appendId(newId(world.client(log)));
+  }
+
+  /** Some are like a caller's own, and the others like those that the client generates. */
+  private static AppendId newId(VarveClient log) {
+    AppendId own = log.newAppendId();
+    long known = own.knownPosition();
+    return known % 3 == 0 ? own : new AppendId(PositionIds.of(known, own.id()), known);
   }
 
   private AppendRequest.Builder events() {

@@ -104,6 +104,30 @@ public enum NodeBug {
     }
   },
 
+  /** The history cache overlooks a source's new events. */
+  OVERLOOKS_APPENDS {
+    @Override
+    void install() throws ReflectiveOperationException {
+      alter(
+          "io.varve.statemachine.store.RecentChanges",
+          "io.varve.statemachine.store.RecentErasures",
+          type -> type.method(named("isUnchanged")).intercept(FixedValue.value(true)));
+    }
+  },
+
+  /** An append id without a row is found only while it is in memory. */
+  LOSES_IDS_WITHOUT_A_ROW {
+    @Override
+    void install() throws ReflectiveOperationException {
+      alter(
+          "io.varve.statemachine.store.StoredIds",
+          "io.varve.statemachine.store.RecentErasures",
+          type ->
+              type.visit(
+                  MemberSubstitution.relaxed().method(named("forEachBetween")).stub().on(any())));
+    }
+  },
+
   /** A log that arrives by a move loses the index of its pending timers. */
   LOSES_TIMERS_IN_A_MOVE {
     @Override
