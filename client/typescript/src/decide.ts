@@ -8,7 +8,7 @@ import { copyFilter, indexNames } from './filter-messages.js';
 import type { Filter, Selection } from './filters.js';
 import type { Aggregate, StateSelection } from './model/aggregate.js';
 import type { ReadableEventType } from './model/event-type.js';
-import { checkLoadable } from './model/new-events.js';
+import { foldNewEvents } from './model/new-events.js';
 import { type Loaded, loadState, type StateLog } from './model/state-loader.js';
 import type { CallOptions } from './options.js';
 import { checkShape, SHAPES } from './shapes.js';
@@ -34,7 +34,8 @@ export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEve
 export interface CommandDecision extends Decision {
   /**
    * Returns the current state of a source, or of the events with declared tags or of a filter. The state is the
-   * caller's own copy, and does not include the events that this decision will append.
+   * caller's own copy, and does not include the events that this decision will append. In a command's first run, a
+   * source's state may be stale. Unless that run commits, it is repeated on current states.
    *
    * @throws NewerEventError at a type or generation that the aggregate does not know
    */
@@ -73,6 +74,10 @@ export interface DecisionLog extends StateLog {
   getAppend(id: AppendId): Promise<Appended | undefined>;
 }
 
+/** A run has appended nothing, and its states may have been stale. It is repeated, and does not count as an attempt. */
+const UNPROVEN = Symbol('unproven');
+const REFUSALS = ['EVENTS_GONE', 'INVALID_ARGUMENT', 'PERMISSION_DENIED', 'FAILED_PRECONDITION', 'STORAGE_FULL'];
+
 /** The attempt whose decider has started the current code. */
 const deciding = new AsyncLocalStorage<Attempt | undefined>();
 
@@ -91,15 +96,18 @@ class Attempt implements CommandDecision {
   private readonly loads: Loaded<unknown>[] = [];
   private unfinished = 0;
   isDeciding = true;
+  /** Whether a state may be stale, so that only a committed append proves it. */
+  isUnproven = false;
 
   constructor(
     readonly attempt: number,
+    private readonly mayGuess: boolean,
     readonly log: DecisionLog,
     private readonly options: DecideOptions,
   ) {}
 
-  /** Returns the decider's events, which later loads can fold. */
-  async run(decider: Command): Promise<readonly NewEvent[]> {
+  /** Returns the decider's events, which later loads can fold, and the function to call once they have committed. */
+  async run(decider: Command): Promise<[readonly NewEvent[], (appended: Appended) => void]> {
     let decided;
     try {
       decided = await deciding.run(this, decider, this);
@@ -115,14 +123,15 @@ class Attempt implements CommandDecision {
         `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
       );
     const events = [decided].flat();
-    checkLoadable(this.loads, events);
-    return events;
+    return [events, foldNewEvents(this.loads, events)];
   }
 
   /** Bound, so that a command can destructure it. */
   readonly load: CommandDecision['load'] = (aggregate, what) =>
     this.track(async () => {
-      const loaded = await loadState(this.log, aggregate, what);
+      // Before the load, whose events may fail the fold only because they are stale.
+      this.isUnproven ||= this.mayGuess && typeof what === 'string';
+      const loaded = await loadState(this.log, aggregate, what, this.mayGuess ? 'guess' : 'decision');
       const { selected, reached } = loaded;
       if (selected.filter) this.scope(selected.filter, reached);
       else this.expect(selected.source, reached);
@@ -222,11 +231,13 @@ export async function decide(
   const attempts = integer('attempts', options.attempts ?? 20, 1, 1_000_000);
   const { appendId } = options;
   const backoff = new Backoff();
-  for (let number = 1; ; number++) {
+  for (let number = 1, mayGuess = attempts > 1; ; mayGuess = false) {
     const log = open();
+    const attempt = new Attempt(number, mayGuess, log, options);
     try {
       const landed = appendId && (await log.getAppend(appendId));
-      return landed ?? (await decideOnce(log, decider, new Attempt(number, log, options), options));
+      const outcome = landed ?? (await decideOnce(log, decider, attempt, options));
+      if (outcome !== UNPROVEN) return outcome;
     } catch (error) {
       // The id is in use if the same command, decided elsewhere, has just landed.
       const overtaken =
@@ -234,7 +245,7 @@ export async function decide(
         (log.state.isForgotten && hasCode(error, 'LOG_IDENTITY_MISMATCH')) ||
         (appendId && hasCode(error, 'APPEND_ID_REUSED'));
       if (!overtaken || number === attempts) throw error;
-      await sleep(number === 1 ? 0 : backoff.next(), log.signals);
+      await sleep(number++ === 1 ? 0 : backoff.next(), log.signals);
     }
   }
 }
@@ -244,25 +255,38 @@ async function decideOnce(
   decider: Command,
   attempt: Attempt,
   options: DecideOptions,
-): Promise<Appended | undefined> {
+): Promise<Appended | undefined | typeof UNPROVEN> {
   const { conditions } = attempt;
   const call = { conditions, signal: options.signal, timeoutMs: options.timeoutMs };
 
   // Several reads may show different moments, and a repeated command or reaction may have read its own events.
   // An append without events tells whether a refusal rests on either.
-  async function checkReads(): Promise<Appended | undefined> {
+  async function checkReads(): Promise<Appended | undefined | typeof UNPROVEN> {
+    if (attempt.isUnproven) return UNPROVEN;
     const checked = conditions.length > (log.reacts ? 0 : 1) ? await log.append([], call) : undefined;
     return checked?.doneBefore ? checked : options.appendId && log.getAppend(options.appendId);
   }
 
-  let events;
+  let events, committed;
   try {
-    events = await attempt.run(decider);
+    [events, committed] = await attempt.run(decider);
   } catch (refusal) {
-    const isFailedCall = refusal instanceof VarveError && !['EVENTS_GONE', 'INVALID_ARGUMENT'].includes(refusal.code);
-    const done = isFailedCall ? undefined : await checkReads();
+    const done = !(refusal instanceof VarveError) || isRefusal(refusal) ? await checkReads() : undefined;
     if (done) return done;
     throw refusal;
   }
-  return events.length === 0 ? checkReads() : log.append(events, { ...call, appendId: options.appendId });
+  if (events.length === 0) return checkReads();
+  try {
+    const appended = await log.append(events, { ...call, appendId: options.appendId });
+    committed(appended);
+    return appended;
+  } catch (error) {
+    if (attempt.isUnproven && (error instanceof ConflictError || isRefusal(error))) return UNPROVEN;
+    throw error;
+  }
+}
+
+/** Whether a call has committed nothing, for a reason that other events could have avoided. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof VarveError && REFUSALS.includes(error.code);
 }

@@ -347,7 +347,7 @@ export class Log {
 
   private stateLog({ signal, timeoutMs }: CallOptions): StateLog {
     const { cluster, route, state } = this;
-    return { cluster, state, read: (what) => new Read(route, state, { ...what, signal, timeoutMs }) };
+    return { cluster, state, read: (what) => new Read(route, state, { ...what, signal, timeoutMs }, true) };
   }
 
   /** @internal */
@@ -365,9 +365,9 @@ export class Log {
   private async call<Q, R extends { logIdentity: Uint8Array; head?: bigint; asOf?: bigint }>(
     method: Method<Q, R>,
     request: Q,
-    options: CallOptions,
+    options: FreshnessOptions,
   ): Promise<R> {
-    const answer = await callVia(this.route, method, request, options);
+    const answer = await callVia(this.route, method, request, options, !options.local);
     this.state.learn(answer.logIdentity, answer.head ?? answer.asOf ?? 0n);
     return answer;
   }

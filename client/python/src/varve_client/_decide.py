@@ -12,7 +12,6 @@ from ._deciding import Deciding
 from ._errors import (
     AppendIdReusedError,
     EventsGoneError,
-    InvalidArgumentError,
     LogIdentityMismatchError,
     Rejection,
     VarveError,
@@ -22,7 +21,7 @@ from ._events import ERASED, MISSING, Entries, Entry, Event
 from ._filters import Filter, index_names
 from ._log_base import LogBase
 from ._model.aggregate import Aggregate
-from ._model.states import Loaded, check_loadable
+from ._model.states import Loaded, fold_new_events
 from ._protocol import pb
 from ._values import integer
 from ._waiting import Backoff, resolve
@@ -30,8 +29,12 @@ from ._waiting import Backoff, resolve
 S = TypeVar("S")
 T = TypeVar("T")
 
-# The errors that other events could have avoided.
-_OF_THE_DATA = (EventsGoneError, InvalidArgumentError)
+# These calls have committed nothing, for a reason that other events could have avoided.
+_REFUSALS = ("EVENTS_GONE", "INVALID_ARGUMENT", "PERMISSION_DENIED", "FAILED_PRECONDITION", "STORAGE_FULL")
+
+
+class _UnprovenError(Exception):
+    """A run has appended nothing, and its states may have been stale. It is repeated, and is not an attempt."""
 
 
 class Unfinished:
@@ -60,8 +63,10 @@ class Unfinished:
 class AsyncDecision:
     """Reads for one attempt of a decision. Everything that it reads becomes a condition of the append."""
 
-    def __init__(self, log: LogBase, timeout: float | None) -> None:
-        self._log, self._timeout = log, timeout
+    def __init__(self, log: LogBase, timeout: float | None, may_guess: bool = False) -> None:
+        self._log, self._timeout, self._may_guess = log, timeout, may_guess
+        #: Whether a state may be stale, so that only a committed append proves it.
+        self._is_unproven = False
         self._conditions: list[Condition] = []
         self._reads = Unfinished()
         self._loads: list[Loaded[Any]] = []
@@ -69,8 +74,9 @@ class AsyncDecision:
     def load(self, aggregate: Aggregate[S], what: str | Filter) -> Coroutine[Any, Any, S]:
         """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
 
-        The state is the caller's own copy, and does not include the events that this decision will append. Raises
-        `NewerEventError` at a type or generation that the aggregate does not know.
+        The state is the caller's own copy, and does not include the events that this decision will append. In a
+        decider's first run, a source's state may be stale. Unless that run commits, it is repeated on current states.
+        Raises `NewerEventError` at a type or generation that the aggregate does not know.
         """
         return self._reads.track(lambda: self._load(aggregate, what))
 
@@ -98,8 +104,8 @@ class AsyncDecision:
         """Returns whether a caller's shares give at least this `access`. Otherwise as `AsyncLog.check_share`."""
         return self._reads.track(lambda: self._has_share(source, access, user, client))
 
-    async def _run(self, decider: "AsyncDecider") -> list[Entry]:
-        """Returns the decider's entries, which later loads can fold."""
+    async def _run(self, decider: "AsyncDecider") -> tuple[list[Entry], Callable[[Appended], None]]:
+        """Returns the decider's entries, which later loads can fold, and what to call once they have committed."""
         try:
             with Deciding(self):
                 entries = decided_entries(await resolve(decider(self)))
@@ -110,11 +116,12 @@ class AsyncDecision:
             raise
         if self._reads.count:
             raise invalid("decider", "returned before all of its reads had finished; await them")
-        check_loadable(self._loads, entries)
-        return entries
+        return entries, fold_new_events(self._loads, entries)
 
     async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
-        loaded = await self._log._load(aggregate, what, self._timeout)
+        # Before the load, whose events may fail the fold only because they are stale.
+        self._is_unproven |= self._may_guess and isinstance(what, str)
+        loaded = await self._log._load(aggregate, what, self._timeout, "guess" if self._may_guess else "decision")
         if isinstance(loaded.selected, str):
             self._require(ExpectedVersion(loaded.selected, loaded.reached))
         else:
@@ -185,8 +192,8 @@ async def decide(
     reaction: Reaction | None,
     timeout: float | None,
 ) -> Appended | None:
-    async def attempt(log: LogBase) -> Appended | None:
-        decision = AsyncDecision(log, timeout)
+    async def attempt(log: LogBase, may_guess: bool) -> Appended | None:
+        decision = AsyncDecision(log, timeout, may_guess)
 
         async def committed() -> Appended | None:
             return await log.get_append(append_id, timeout=timeout) if append_id else None
@@ -194,6 +201,8 @@ async def decide(
         # Several reads may show different moments, and a repeated request or reaction may have read its own events.
         # An append without events shows whether a rejection rests on either.
         async def check_reads() -> Appended | None:
+            if decision._is_unproven:
+                raise _UnprovenError
             if len(decision._conditions) > (0 if reaction else 1):
                 checked = await log._append([], decision._conditions, None, reaction, timeout)
                 if checked.done_before:
@@ -203,28 +212,38 @@ async def decide(
         if earlier := await committed():
             return earlier
         try:
-            events = await decision._run(decider)
+            events, cache_states = await decision._run(decider)
         except Exception as refusal:
-            is_failed_call = isinstance(refusal, VarveError) and not isinstance(refusal, _OF_THE_DATA)
+            is_failed_call = isinstance(refusal, VarveError) and refusal.code not in _REFUSALS
             if not is_failed_call and (earlier := await check_reads()):
                 return earlier
             raise
-        return await (
-            log._append(events, decision._conditions, append_id, reaction, timeout) if events else check_reads()
-        )
+        if not events:
+            return await check_reads()
+        try:
+            appended = await log._append(events, decision._conditions, append_id, reaction, timeout)
+        except VarveError as error:
+            if decision._is_unproven and (isinstance(error, ConflictError) or error.code in _REFUSALS):
+                raise _UnprovenError from None
+            raise
+        cache_states(appended)
+        return appended
 
     async def retry_conflicts() -> Appended | None:
         left = integer("attempts", attempts, 1)
-        backoff = Backoff()
+        may_guess, backoff = left > 1, Backoff()
         while True:
             pinned = log._pinned()
             try:
-                return await attempt(pinned)
+                return await attempt(pinned, may_guess)
+            except _UnprovenError:
+                pass
             # The id is in use if the same request, decided elsewhere, has just committed.
             except (ConflictError, AppendIdReusedError, LogIdentityMismatchError) as error:
                 is_final = isinstance(error, LogIdentityMismatchError) and not pinned._state.is_forgotten
                 if is_final or (left := left - 1) == 0:
                     raise
+            may_guess = False
             if left < attempts - 1:
                 await asyncio.sleep(backoff.next())
 

@@ -30,7 +30,7 @@ from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_r
 from ._filters import Filter, index_names, unset_restriction, write_selection
 from ._indexes import AsyncIndexes
 from ._model.aggregate import Aggregate
-from ._model.states import Loaded, States
+from ._model.states import Loaded, Purpose, States
 from ._protocol import pb, rpc
 from ._protocol.rpc import Method
 from ._read.batches import ReadBatches
@@ -328,23 +328,35 @@ class LogBase:
         vars(view).update(vars(self), _state=self._state.pinned())
         return view
 
-    async def _load(self, aggregate: Aggregate[_S], what: str | Filter, timeout: float | None) -> Loaded[_S]:
+    async def _load(
+        self, aggregate: Aggregate[_S], what: str | Filter, timeout: float | None, purpose: Purpose = "query"
+    ) -> Loaded[_S]:
         def read(selected: str | Filter, start: int) -> Read:
-            if isinstance(selected, str):
-                return self._read(selected, None, pb.ReadRequest(from_version=start, tell_missing=True), timeout)
-            return self._read(None, selected, pb.ReadRequest(from_position=start, tell_missing=True), timeout)
+            if not isinstance(selected, str):
+                return self._read(None, selected, pb.ReadRequest(from_position=start, tell_missing=True), timeout)
+            request = pb.ReadRequest(from_version=start, tell_missing=True)
+            if purpose == "guess":
+                request.consistency.local, request.consistency.at_least = True, self._state.head or 0
+            return self._read(selected, None, request, timeout, at_leader=True)
 
-        return await self._states.load(self._state, read, aggregate, what)
+        return await self._states.load(self._state, read, aggregate, what, purpose)
 
-    def _read(self, source: str | None, filter: Filter | None, request: pb.ReadRequest, timeout: float | None) -> Read:
+    def _read(
+        self,
+        source: str | None,
+        filter: Filter | None,
+        request: pb.ReadRequest,
+        timeout: float | None,
+        at_leader: bool = False,
+    ) -> Read:
         request.log = self.name
         write_selection(source, filter, request)
         self._cluster.warn_of_none(unset_restriction(filter))
-        return Read(self._cluster, self._batches, self._state, request, timeout)
+        return Read(self._cluster, self._batches, self._state, request, timeout, at_leader)
 
     async def _call(self, method: Method[_Query, _Result], request: _Query, timeout: float | None) -> _Result:
         request.log, request.log_identity = self.name, self._state.identity
-        response = await self._cluster.call(method, request, timeout)
+        response = await self._cluster.call(method, request, timeout, at_leader=True)
         self._state.learn(response.log_identity, getattr(response, "head", 0))
         return response
 

@@ -4,12 +4,14 @@ import { Rejection, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
 import { copyFilter, unsetRestriction } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
+import type { FreshnessOptions } from '../options.js';
 import type { Read, ReadOptions } from '../read/read.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import type { LogState } from '../transport/log-state.js';
 import type { Aggregate } from './aggregate.js';
 import { toTag } from './event-type.js';
+import { type Entry, StateCache } from './state-cache.js';
 
 /** @internal */
 export type Selected = { source: string; filter?: undefined } | { source?: undefined; filter: Filter };
@@ -26,13 +28,12 @@ export interface StateLog {
   read(options: ReadOptions): Pick<Read, 'events' | 'head' | 'removals'>;
 }
 
-/** A state that only the loader refers to, and never changes. */
-interface Entry<S> {
-  readonly state: S;
-  /** A source's version, or the head of a filter's read. */
-  readonly reached: bigint;
-  readonly removals?: Read['removals'];
-}
+/**
+ * What a state is for. That of a `guess` may be stale, so only a committed append proves it.
+ *
+ * @internal
+ */
+export type Purpose = 'query' | 'decision' | 'guess';
 
 /** @internal */
 export interface Loaded<S> {
@@ -43,35 +44,44 @@ export interface Loaded<S> {
   readonly reached: bigint;
   /** The same state, to be copied before use; undefined if states cannot be copied. */
   readonly original: { readonly state: S } | undefined;
-}
-
-/** By client and aggregate, the entries in the order of their last use. */
-const caches = new WeakMap<Cluster, WeakMap<object, Map<string, Entry<unknown>>>>();
-
-function cacheOf<S>(cluster: Cluster, aggregate: Aggregate<S>): Map<string, Entry<S>> {
-  const ofClient = caches.get(cluster) ?? new WeakMap<object, Map<string, Entry<unknown>>>();
-  const cache = ofClient.get(aggregate) ?? new Map<string, Entry<unknown>>();
-  caches.set(cluster, ofClient.set(aggregate, cache));
-  return cache as Map<string, Entry<S>>;
+  /** Reports that an append has proved the state, with the source's new state if it has appended there. */
+  committed(after: Entry<S> | undefined): void;
 }
 
 /**
- * Loads the current state by a linearizable read, of only the new events if it is cached.
+ * Loads a state, by reading only the new events if it is cached. The read is linearizable, except for a source's guess.
  *
  * @internal
  */
-export async function loadState<S>(log: StateLog, aggregate: Aggregate<S>, what: unknown): Promise<Loaded<S>> {
+export async function loadState<S>(
+  log: StateLog,
+  aggregate: Aggregate<S>,
+  what: unknown,
+  purpose: Purpose = 'query',
+): Promise<Loaded<S>> {
   if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
   const selected = select(aggregate, what);
-  const cache = cacheOf(log.cluster, aggregate);
+  const cache = StateCache.of(log.cluster, aggregate);
   // The first read may learn the identity.
   const key = () => `${log.state.identity.toString('hex')} ${log.state.name} ${JSON.stringify(selected)}`;
   const cached = cache.get(key());
-  let entry = cached && (await catchUp(log, aggregate, selected, cached));
-  // The cached state may hold erased data, and the next read may fail.
-  cache.delete(key());
-  entry ??= (await catchUp(log, aggregate, selected, undefined)) as Entry<S>;
+  const isGuess = purpose === 'guess' && !selected.filter;
+  const skipsRead = isGuess && cached !== undefined && cache.isOptimistic;
+  const freshness = isGuess ? { local: true, atLeast: log.state.knownHead } : {};
+  let entry = skipsRead ? cached : cached && (await catchUp(log, aggregate, selected, freshness, cached));
+  while (!entry) {
+    // The cached state may hold erased data, and the next read may fail.
+    cache.delete(key());
+    entry = await catchUp(log, aggregate, selected, freshness, undefined);
+  }
+  if (cached && !skipsRead && purpose !== 'query' && !selected.filter) cache.record(entry.reached !== cached.reached);
 
+  function committed(after: Entry<S> | undefined): void {
+    if (skipsRead) cache.record(false);
+    if (after && log.state.identity.length > 0) cache.set(key(), after);
+  }
+
+  const loaded = { aggregate, selected, reached: entry.reached, committed };
   const own = aggregate.tryCopy(entry.state);
   if ('obstacle' in own) {
     const names = aggregate.events.map(({ type }) => type).join(', ');
@@ -81,11 +91,11 @@ export async function loadState<S>(log: StateLog, aggregate: Aggregate<S>, what:
         `is needed to cache the aggregate of ${names}, whose state has ${own.obstacle}; each load reads all events`,
       ),
     );
-    return { aggregate, selected, state: entry.state, reached: entry.reached, original: undefined };
+    cache.delete(key());
+    return { ...loaded, state: entry.state, original: undefined };
   }
   if (log.state.identity.length > 0 && (selected.filter ? entry.removals : entry.reached > 0n)) cache.set(key(), entry);
-  if (cache.size > aggregate.cacheSize) cache.delete(cache.keys().next().value as string);
-  return { aggregate, selected, state: own.state, reached: entry.reached, original: entry };
+  return { ...loaded, state: own.state, original: entry };
 }
 
 function select<S>(aggregate: Aggregate<S>, what: unknown): Selected {
@@ -113,10 +123,16 @@ async function catchUp<S>(
   log: StateLog,
   aggregate: Aggregate<S>,
   selected: Selected,
+  freshness: FreshnessOptions,
   cached: Entry<S> | undefined,
 ): Promise<Entry<S> | undefined> {
   const from = (cached?.reached ?? 0n) + 1n;
-  const read = log.read({ ...selected, [selected.filter ? 'fromPosition' : 'fromVersion']: from, tellMissing: true });
+  const read = log.read({
+    ...selected,
+    ...freshness,
+    [selected.filter ? 'fromPosition' : 'fromVersion']: from,
+    tellMissing: true,
+  });
   // Neither an erasure nor an expiry adds an event that a filter matches, but both change the log's counts.
   const isRecounted = () => selected.filter && !isDeepStrictEqual(cached?.removals, read.removals);
   let state = cached ? cached.state : aggregate.initial();

@@ -49,10 +49,12 @@ export class Read {
   private lastPosition: bigint | undefined;
   private complete = false;
 
+  /** @param atLeader whether to prefer the leader, which a linearizable read would otherwise have to ask */
   constructor(
     private readonly route: Route,
     private readonly log: LogState,
     private readonly options: ReadOptions,
+    private readonly atLeader = !options.local,
   ) {
     atMostOne(options, 'fromPosition', 'fromVersion');
     this.step = options.backward ? -1n : 1n;
@@ -75,7 +77,7 @@ export class Read {
     let deadline = clock.now() + timeoutMs;
     for (let attemptMs = FIRST_ATTEMPT_MS; !this.complete;) {
       const cluster = await route.locate(signals, deadline);
-      const address = cluster.nodes.any();
+      const address = this.atLeader ? cluster.nodes.leaderOrAny() : cluster.nodes.any();
       const began = clock.now();
       const patience = {
         millis: Math.min(attemptMs, deadline - began),

@@ -36,13 +36,19 @@ export async function locateOrPause(
 }
 
 /** Calls one node after the other until one answers, one refuses for good, or the time is over. */
-export async function callVia<Q, R>(route: Route, method: Method<Q, R>, request: Q, options: CallOptions): Promise<R> {
+export async function callVia<Q, R>(
+  route: Route,
+  method: Method<Q, R>,
+  request: Q,
+  options: CallOptions,
+  atLeader = false,
+): Promise<R> {
   const deadline = clock.now() + route.home.timeout(options);
   const signals = route.home.signals(options);
   const backoff = new Backoff();
   for (let attemptMs = FIRST_ATTEMPT_MS; ;) {
     const cluster = await route.locate(signals, deadline);
-    const address = cluster.nodes.any();
+    const address = atLeader ? cluster.nodes.leaderOrAny() : cluster.nodes.any();
     const began = clock.now();
     const timeoutMs = Math.min(attemptMs, deadline - began);
     const reply = await cluster.ask(address, method, request, timeoutMs, signals);

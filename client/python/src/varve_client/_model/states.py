@@ -3,9 +3,10 @@
 from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Generic, Literal, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
+from .._append.types import Appended
 from .._errors import FailedPreconditionError, Rejection, invalid
 from .._events import (
     ERASED,
@@ -24,8 +25,11 @@ from .._protocol import pb
 from .._transport.log_state import LogState
 from .._values import non_empty
 from .aggregate import Aggregate
+from .state_cache import Cached, StateCache
 
 S = TypeVar("S")
+#: What a state is for. That of a guess may be stale, so only a committed append proves it.
+Purpose = Literal["query", "decision", "guess"]
 
 # A stub counts too, because its notice may have expired.
 _REMOVALS = (ERASED, NOTICE, MISSING)
@@ -47,24 +51,27 @@ class Loaded(Generic[S]):
     original: S
     #: A source's version, or the head of a filter's read.
     reached: int
-    removals: pb.RemovalCounts | None
+    #: Hears that an append has proved the state, with the source's new state if it has appended there.
+    committed: Callable[[Cached | None], None]
 
     def state(self) -> S:
         return self.aggregate._copy(self.original)
 
-    def _check_loadable(self, pending: Iterable[tuple[str, Entry, Event]]) -> None:
-        state, is_copy = self.original, False
+    def _fold(self, pending: Iterable[tuple[str, Entry, Event]]) -> Cached:
+        state, reached = self.original, self.reached
         for field, entry, event in pending:
             if not self._selects(event):
                 continue
             try:
                 if isinstance(entry, NewEvent):
-                    state, is_copy = self.aggregate._apply(state if is_copy else self.state(), event), True
+                    state = self.aggregate._apply(state if reached > self.reached else self.state(), event)
+                    reached += 1
                 elif declared := self.aggregate._known.type_of(event):
                     declared.decode(event)
             except Exception as error:
                 # Without a cause: a consumer would leave a NewerEventError to another instance, which would fail too.
                 raise invalid(field, f"would stop later loads: {error!r}") from None
+        return Cached(state, reached)
 
     def _selects(self, event: Event) -> bool:
         if isinstance(self.selected, str):
@@ -73,12 +80,22 @@ class Loaded(Generic[S]):
         return not index_names(self.selected) and matches_labels(self.selected, event)
 
 
-def check_loadable(loads: Sequence[Loaded[Any]], entries: Sequence[Entry]) -> None:
-    """Folds a decision's events into a copy of each state, and refuses one that would stop later loads."""
+def fold_new_events(loads: Sequence[Loaded[Any]], entries: Sequence[Entry]) -> Callable[[Appended], None]:
+    """Folds a decision's events into a copy of each state, and refuses one that would stop later loads.
+
+    Returns the function that caches those copies once the events have committed.
+    """
     fields = {f"append.events[{index}]": entry for index, entry in enumerate(entries if loads else ())}
     pending = [(field, entry, event) for field, entry in fields.items() if (event := _pending(field, entry))]
-    for loaded in loads:
-        loaded._check_loadable(pending)
+    folded = [(loaded, loaded._fold(pending)) for loaded in loads]
+
+    def committed(appended: Appended) -> None:
+        # A replayed append may be an earlier attempt's, with other events.
+        for loaded, after in () if appended.replayed or appended.done_before else folded:
+            is_exact = isinstance(loaded.selected, str) and appended.versions.get(loaded.selected) == after.reached
+            loaded.committed(after if is_exact else None)
+
+    return committed
 
 
 def _pending(field: str, entry: Entry) -> Event | None:
@@ -95,31 +112,44 @@ class States:
     """A client's cached states. Only its event loop uses them."""
 
     def __init__(self) -> None:
-        # By aggregate, in the order of their last use. They must not refer to their aggregate, which would keep it.
-        self._caches: WeakKeyDictionary[Aggregate[Any], dict[object, tuple[Any, int, Any]]] = WeakKeyDictionary()
+        self._caches: WeakKeyDictionary[Aggregate[Any], StateCache] = WeakKeyDictionary()
 
     async def load(
-        self, log: LogState, read: Callable[[str | Filter, int], Reading], aggregate: Aggregate[S], what: str | Filter
+        self,
+        log: LogState,
+        read: Callable[[str | Filter, int], Reading],
+        aggregate: Aggregate[S],
+        what: str | Filter,
+        purpose: Purpose = "query",
     ) -> Loaded[S]:
-        """Loads the current state from a pinned log.
+        """Loads a state from a pinned log.
 
         `read` gets a source and a version, or a filter and a position, to start from.
         """
         selected = _select(aggregate, what)
-        cache = self._caches.setdefault(aggregate, {})
+        is_source = isinstance(selected, str)
+        cache = self._caches.setdefault(aggregate, StateCache(aggregate._cache_size))
         name = (log.name, selected if isinstance(selected, str) else to_filter(selected).SerializeToString())
-        cached = cache.get((log.identity, name))
-        loaded = await _catch_up(read, Loaded(aggregate, selected, *cached), cached=True) if cached else None
-        # The cached state may hold erased data, and the next read may fail.
-        cache.pop((log.identity, name), None)
-        while not loaded:
-            loaded = await _catch_up(read, Loaded(aggregate, selected, aggregate._start(), 0, None), cached=False)
-        is_cacheable = loaded.reached > 0 if isinstance(selected, str) else loaded.removals is not None
-        if is_cacheable and log.identity:
-            cache[log.identity, name] = loaded.original, loaded.reached, loaded.removals
-        if len(cache) > aggregate._cache_size:
-            del cache[next(iter(cache))]
-        return loaded
+        entry = cached = cache.get((log.identity, name))
+        skips_read = purpose == "guess" and is_source and cached is not None and cache.is_optimistic
+        if cached and not skips_read:
+            entry = await _catch_up(read, aggregate, selected, cached)
+        while not entry:
+            # The cached state may hold erased data, and the next read may fail.
+            cache.remove((log.identity, name))
+            entry = await _catch_up(read, aggregate, selected, None)
+        if cached and not skips_read and purpose != "query" and is_source:
+            cache.record(entry.reached != cached.reached)
+        if log.identity and (entry.reached > 0 if is_source else entry.removals is not None):
+            cache.put((log.identity, name), entry)
+
+        def committed(after: Cached | None) -> None:
+            if skips_read:
+                cache.record(False)
+            if after and log.identity:
+                cache.put((log.identity, name), after)
+
+        return Loaded(aggregate, selected, entry.state, entry.reached, committed)
 
 
 def _select(aggregate: Aggregate[Any], what: str | Filter) -> str | Filter:
@@ -132,19 +162,21 @@ def _select(aggregate: Aggregate[Any], what: str | Filter) -> str | Filter:
     return aggregate._known.complete(what)
 
 
-async def _catch_up(read: Callable[[str | Filter, int], Reading], start: Loaded[S], cached: bool) -> Loaded[S] | None:
-    """Returns None if events in a cached state may be gone."""
-    aggregate, selected = start.aggregate, start.selected
+async def _catch_up(
+    read: Callable[[str | Filter, int], Reading], aggregate: Aggregate[S], selected: str | Filter, cached: Cached | None
+) -> Cached | None:
+    """Continues a cached state, or folds all events. Returns None if events in the cached state may be gone."""
     source = selected if isinstance(selected, str) else None
+    start = cached or Cached(aggregate._start(), 0)
     reading = read(selected, start.reached + 1)
-    state, version = start.original, start.reached
+    state, version = start.state, start.reached
     async with aclosing(reading.pages()) as pages:
         async for page in pages:
             # Neither an erasure nor an expiry adds an event that a filter matches, but both change the log's counts.
             if cached and ((not source and reading.removals != start.removals) or any(map(_is_removal, page))):
                 return None
             if cached and page and version == start.reached:
-                state = start.state()
+                state = aggregate._copy(state)
             for event in page:
                 try:
                     state = _fold(aggregate, source, state, event)
@@ -154,7 +186,7 @@ async def _catch_up(read: Callable[[str | Filter, int], Reading], start: Loaded[
                         return None
                     raise
                 version = event.version if source else event.position
-    return Loaded(aggregate, selected, state, version if source else reading.head or 0, reading.removals)
+    return Cached(state, version if source else reading.head or 0, reading.removals)
 
 
 def _fold(aggregate: Aggregate[S], source: str | None, state: S, event: Event) -> S:

@@ -20,21 +20,24 @@ class ReadBatches:
         self.supported: set[str] = set()
         self._cluster = cluster
         # Apart, so that local reads do not wait for a read index, which a minority never gets.
-        self._local, self._linearizable = _Queue(cluster, self.supported), _Queue(cluster, self.supported)
+        self._queues = {
+            (local, at_leader): _Queue(cluster, self.supported, at_leader)
+            for local, at_leader in ((True, False), (True, True), (False, True))
+        }
 
-    async def first_page(self, request: pb.ReadRequest, timeout: float) -> pb.SmallAnswer | None:
+    async def first_page(self, request: pb.ReadRequest, timeout: float, at_leader: bool) -> pb.SmallAnswer | None:
         """Returns the answer, or None if the read needs a call of its own, which also reports its errors."""
         self._cluster.check_usable()
-        if self._cluster.nodes.any() not in self.supported:
+        if self._cluster.nodes.choose(at_leader) not in self.supported:
             return None
-        return await (self._local if request.consistency.local else self._linearizable).read(request, timeout)
+        return await self._queues[request.consistency.local, at_leader].read(request, timeout)
 
 
 class _Queue:
     """Reads that can share a batch."""
 
-    def __init__(self, cluster: Cluster, supported: set[str]) -> None:
-        self._cluster, self._supported = cluster, supported
+    def __init__(self, cluster: Cluster, supported: set[str], at_leader: bool) -> None:
+        self._cluster, self._supported, self._at_leader = cluster, supported, at_leader
         self._waiting: list[tuple[pb.ReadRequest, float, asyncio.Future[pb.SmallAnswer | None]]] = []
         self._senders: set[asyncio.Task[None]] = set()
 
@@ -74,7 +77,7 @@ class _Queue:
             small = request.reads.add()
             small.events.CopyFrom(read)
             small.first_page = True
-        address = self._cluster.nodes.any()
+        address = self._cluster.nodes.choose(self._at_leader)
         began, longest = monotonic(), max(timeout for _, timeout, _ in batch)
         try:
             call = UnaryCall(self._cluster, address, rpc.ReadBatch, request, longest)

@@ -28,8 +28,16 @@ class Read:
     """Ends at the head that its first response names."""
 
     def __init__(
-        self, cluster: Cluster, batches: ReadBatches, log: LogState, request: pb.ReadRequest, timeout: float | None
+        self,
+        cluster: Cluster,
+        batches: ReadBatches,
+        log: LogState,
+        request: pb.ReadRequest,
+        timeout: float | None,
+        at_leader: bool = False,
     ) -> None:
+        """With `at_leader`, even a local read goes to the leader."""
+        self._at_leader = at_leader or not request.consistency.local
         #: The head at which the read is served, once a node has responded.
         self.head: int | None = None
         #: The log's counts of erased and expired events, if the first response has them.
@@ -51,13 +59,13 @@ class Read:
     async def pages(self) -> AsyncGenerator[list[Event], None]:
         retries = Retries(self._cluster, self._timeout)
         self._rest.log_identity = self._log.identity
-        if answer := await self._batches.first_page(self._rest, retries.begin()):
+        if answer := await self._batches.first_page(self._rest, retries.begin(), self._at_leader):
             self._complete = not answer.more
             yield self._accept(answer.events)
             retries.restart()
         while not self._complete:
             self._rest.log_identity = self._log.identity
-            stream = ServerStream(self._cluster, self._cluster.nodes.any(), rpc.Read, self._rest)
+            stream = ServerStream(self._cluster, self._cluster.nodes.choose(self._at_leader), rpc.Read, self._rest)
             try:
                 while not self._complete and (response := await stream.receive(retries.begin())) is not None:
                     if "read-batch" in (stream.features or ()):

@@ -87,11 +87,13 @@ class Cluster:
                 raise FailedPreconditionError("this client was first used on another event loop; create one per loop")
             self._loop = asyncio.get_running_loop()
 
-    async def call(self, method: Method[Request, Response], request: Request, timeout: float | None) -> Response:
+    async def call(
+        self, method: Method[Request, Response], request: Request, timeout: float | None, at_leader: bool = False
+    ) -> Response:
         """Calls one node after the other until one responds, the error is permanent, or the timeout passes."""
         retries = Retries(self, timeout)
         while True:
-            address = self.nodes.any()
+            address = self.nodes.choose(at_leader)
             try:
                 return await UnaryCall(self, address, method, request, retries.begin()).response()
             except RETRIABLE as error:

@@ -44,6 +44,9 @@ class Nodes:
     def leader_or_any(self) -> str:
         return self.leader if self.leader and not self._failed_recently(self.leader) else self.any()
 
+    def choose(self, at_leader: bool) -> str:
+        return self.leader_or_any() if at_leader else self.any()
+
     def name_of(self, address: str) -> str:
         """Names a node for an error message, with the others that the client tries."""
         return f"{address} (of {', '.join(sorted(self.addresses))})" if len(self.addresses) > 1 else address

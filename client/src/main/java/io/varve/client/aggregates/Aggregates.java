@@ -36,7 +36,8 @@ import java.util.function.Function;
  * <p>Recently used immutable states are cached, so {@link #load} reads only newer events. {@link
  * #update} decides on the cached state and appends with its version as the expected version; it
  * catches up and decides again only after a conflict. A decision that yields no events, rejects or
- * throws is repeated on a state read from the log.
+ * throws is repeated on a state read from the log. While other instances often outdate the cached
+ * states, it reads first.
  *
  * @param <S> the state type
  */
@@ -193,7 +194,7 @@ public final class Aggregates<S> {
     boolean wasMutable = guard.isMutable();
     Optional<StateCache.Entry<S>> cached = states.probablyCurrent(source);
     boolean asked = cached.isEmpty();
-    StateCache.Entry<S> entry = cached.orElseGet(() -> states.caughtUp(source));
+    StateCache.Entry<S> entry = cached.orElseGet(() -> read(source));
     DecisionRetry retries = new DecisionRetry(retry);
     int attempt = 1;
     while (true) {
@@ -220,6 +221,9 @@ public final class Aggregates<S> {
         SameLog.require(client, entry.identity());
         AppendResult result = client.append(reaction.map(append::reactingTo).orElse(append));
         if (result instanceof AppendResult.Appended appended) {
+          if (!asked) {
+            states.proved();
+          }
           return new UpdateResult.Updated<>(
               committed(entry, decided.get(), appended), appended, attempt);
         }
@@ -232,9 +236,13 @@ public final class Aggregates<S> {
         }
       }
       wasMutable = guard.isMutable();
-      entry = states.caughtUp(source);
+      entry = read(source);
       asked = true;
     }
+  }
+
+  private StateCache.Entry<S> read(String source) {
+    return states.forDecision(source, StateLoader.Freshness.LINEARIZABLE);
   }
 
   /**

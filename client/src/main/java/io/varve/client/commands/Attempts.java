@@ -37,8 +37,8 @@ final class Attempts {
     mayRepeat = true;
   }
 
-  /** Whether this run may decide on a cached state without a read. */
-  boolean maySkipRead() {
+  /** Whether this run may decide on states that may be stale. */
+  boolean mayBeStale() {
     return !isRepeated && mayRepeat && retries.mayFollow(1);
   }
 

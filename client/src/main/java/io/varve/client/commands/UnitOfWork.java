@@ -69,13 +69,13 @@ final class UnitOfWork {
     return loaders;
   }
 
-  /** Records a load, and returns whether it may skip the read. */
+  /** Records a load, and returns whether its state may be stale. */
   boolean startLoad() {
     // A nested command must not make one that is older than loads run twice.
     if (depth == 1 || outermost.returnsEffect()) {
       attempts.allowRepeats();
     }
-    return attempts.maySkipRead();
+    return attempts.mayBeStale();
   }
 
   void committed(AppendResult.Appended appended) {

@@ -59,6 +59,7 @@ import io.varve.client.internal.read.ListenerSubscription;
 import io.varve.client.internal.read.Pages;
 import io.varve.client.internal.read.PointCalls;
 import io.varve.client.internal.read.Reads;
+import io.varve.client.internal.read.ReadsAtLeader;
 import io.varve.client.internal.read.ScopeScanCache;
 import io.varve.client.internal.read.Subscriptions;
 import io.varve.client.internal.transport.Address;
@@ -85,7 +86,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Wires up a client's components and delegates each call to one of them. */
-public final class DefaultVarveClient implements VarveClient {
+public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
 
   /** A trade-off: more adds load on the nodes, fewer makes callers queue longer. */
   private static final int HEAD_READS_AT_A_TIME = 2;
@@ -382,6 +383,11 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public EventStream read(ReadOptions options) {
     return reads.stream(options);
+  }
+
+  @Override
+  public EventStream readAtLeader(ReadOptions options) {
+    return reads.streamAtLeader(options);
   }
 
   @Override

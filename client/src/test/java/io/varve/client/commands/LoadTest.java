@@ -12,6 +12,8 @@ import io.varve.client.Filter;
 import io.varve.client.Index;
 import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
@@ -20,6 +22,7 @@ import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
 import io.varve.client.aggregates.TypedAggregate;
+import io.varve.client.internal.read.ReadsAtLeader;
 import io.varve.client.serialization.DeclaredTag;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
@@ -135,6 +138,53 @@ class LoadTest extends CommandTest {
     assertThat(at(result.position()).version()).isEqualTo(3);
     assertThat(recorded.load(balance, account)).isEqualTo(80);
     assertThat(folded).hasValue(3);
+  }
+
+  @Test
+  void commandsReadFirstWhileOtherInstancesOftenOutdateTheirStates() {
+    List<String> calls = new ArrayList<>();
+    Commands recorded = Commands.of(recording(calls));
+    Function<Boolean, List<String>> lastOfMany =
+        contended -> {
+          for (int i = 0; i < 40; i++) {
+            if (contended) {
+              rival(100);
+            }
+            calls.clear();
+            recorded.run(withdraw(1));
+          }
+          return calls;
+        };
+
+    assertThat(lastOfMany.apply(true)).containsExactly("read", "append");
+    assertThat(lastOfMany.apply(false)).containsExactly("append");
+  }
+
+  @Test
+  void firstLoadNeedsNoReadIndexUnlessItsRunIsRepeated() {
+    List<ReadConsistency> reads = new ArrayList<>();
+    VarveClient recording =
+        (VarveClient)
+            Proxy.newProxyInstance(
+                VarveClient.class.getClassLoader(),
+                new Class<?>[] {VarveClient.class, ReadsAtLeader.class},
+                (proxy, method, arguments) -> {
+                  if (arguments != null && arguments[0] instanceof ReadOptions read) {
+                    reads.add(read.consistency());
+                  }
+                  return method.invoke(client, arguments);
+                });
+    long own = commands.run(deposit(10)).position();
+
+    Commands.of(recording).run(withdraw(4));
+    assertThat(reads)
+        .singleElement()
+        .matches(read -> read.answersLocally() && read.atLeast() >= own);
+
+    reads.clear();
+    assertThat(Commands.of(recording).execute(withdraw(7)))
+        .isInstanceOf(CommandResult.Rejected.class);
+    assertThat(reads).map(ReadConsistency::answersLocally).containsExactly(true, false);
   }
 
   @Test

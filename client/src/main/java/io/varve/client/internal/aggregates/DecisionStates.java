@@ -1,9 +1,12 @@
 package io.varve.client.internal.aggregates;
 
 import io.varve.client.AppendResult;
+import io.varve.client.DeadlineExceededException;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
+import io.varve.client.UnavailableException;
 import io.varve.client.aggregates.AggregateState;
+import io.varve.client.internal.aggregates.StateLoader.Freshness;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,19 +33,40 @@ public final class DecisionStates {
     return !sources.isEmpty() || !filters.isEmpty();
   }
 
-  /** Whether a state came from the cache alone, so that only a committed append proves it. */
+  /** Whether a state may be stale, so that only a committed append proves it. */
   public boolean isUnverified() {
     return unverified;
   }
 
-  /** Returns a source's committed state, without a read if that is allowed and it is cached. */
-  public <S> AggregateState<S> load(StateLoader<S> states, String source, boolean maySkipRead) {
+  /**
+   * Returns a source's committed state.
+   *
+   * @param mayBeStale whether it may come from the cache alone, or from a read without a read index
+   */
+  public <S> AggregateState<S> load(StateLoader<S> states, String source, boolean mayBeStale) {
     Optional<StateCache.Entry<S>> cached =
-        maySkipRead ? states.probablyCurrent(source) : Optional.empty();
-    unverified |= cached.isPresent();
-    StateCache.Entry<S> entry = cached.orElseGet(() -> states.caughtUp(source));
+        mayBeStale ? states.probablyCurrent(source) : Optional.empty();
+    if (cached.isPresent()) {
+      unverified = true;
+      cacheUpdates.add(appended -> states.proved());
+    }
+    StateCache.Entry<S> entry =
+        cached.orElseGet(
+            () -> read(states, source, mayBeStale ? states.provable() : Freshness.LINEARIZABLE));
     sources.add(new OfSource<>(states, entry));
     return entry.state();
+  }
+
+  private <S> StateCache.Entry<S> read(StateLoader<S> states, String source, Freshness freshness) {
+    boolean wasUnverified = unverified;
+    // Before the read, whose events may fail the fold only because they are stale.
+    unverified |= freshness != Freshness.LINEARIZABLE;
+    try {
+      return states.forDecision(source, freshness);
+    } catch (UnavailableException | DeadlineExceededException outage) {
+      unverified = wasUnverified; // Another run would wait as long again.
+      throw outage;
+    }
   }
 
   /** Records a load by a filter. */

@@ -3,6 +3,7 @@ package io.varve.client.internal.aggregates;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
+import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
@@ -11,6 +12,7 @@ import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.JdbcSnapshotStore;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
+import io.varve.client.internal.read.ReadsAtLeader;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.Printable;
 import io.varve.client.text.WarningPerClass;
@@ -41,6 +43,7 @@ public final class StateLoader<S> {
   private final EventFold<S> fold;
   private final MutationGuard<S> guard;
   private final StateCache<S> cache;
+  private final Optimism optimism;
   private final Optional<SnapshotStore<S>> snapshots;
   private final int snapshotEvery;
 
@@ -64,6 +67,7 @@ public final class StateLoader<S> {
         new EventFold<>(aggregate, guard, codec, defersUnknown),
         guard,
         new StateCache<>(cacheSize),
+        new Optimism(),
         snapshots.map(store -> store.forLog(client.logName()).orElse(store)),
         snapshotEvery);
   }
@@ -74,6 +78,7 @@ public final class StateLoader<S> {
       EventFold<S> fold,
       MutationGuard<S> guard,
       StateCache<S> cache,
+      Optimism optimism,
       Optional<SnapshotStore<S>> snapshots,
       int snapshotEvery) {
     this.client = client;
@@ -81,6 +86,7 @@ public final class StateLoader<S> {
     this.fold = fold;
     this.guard = guard;
     this.cache = cache.forLog(client.logName());
+    this.optimism = optimism;
     this.snapshots = snapshots;
     this.snapshotEvery = snapshotEvery;
   }
@@ -111,7 +117,8 @@ public final class StateLoader<S> {
       return this;
     }
     if (other.logName().equals(client.logName())) {
-      return new StateLoader<>(other, aggregate, fold, guard, cache, snapshots, snapshotEvery);
+      return new StateLoader<>(
+          other, aggregate, fold, guard, cache, optimism, snapshots, snapshotEvery);
     }
     Optional<SnapshotStore<S>> ofLog =
         snapshots.map(
@@ -123,7 +130,7 @@ public final class StateLoader<S> {
                             new IllegalStateException(
                                 store.getClass().getName()
                                     + " would mix the snapshots of different logs: override its forLog")));
-    return new StateLoader<>(other, aggregate, fold, guard, cache, ofLog, snapshotEvery);
+    return new StateLoader<>(other, aggregate, fold, guard, cache, optimism, ofLog, snapshotEvery);
   }
 
   /**
@@ -132,8 +139,13 @@ public final class StateLoader<S> {
    */
   public Optional<StateCache.Entry<S>> probablyCurrent(String source) {
     return cached(source)
-        .filter(
-            entry -> !entry.outdated() && !isSnapshotDue(entry.state(), entry.snapshotVersion()));
+        .filter(entry -> optimism.pays() && !entry.outdated())
+        .filter(entry -> !isSnapshotDue(entry.state(), entry.snapshotVersion()));
+  }
+
+  /** Reports that an append has proved a state from {@link #probablyCurrent}. */
+  public void proved() {
+    optimism.record(false);
   }
 
   private boolean isSnapshotDue(AggregateState<S> state, long snapshotVersion) {
@@ -202,15 +214,53 @@ public final class StateLoader<S> {
   }
 
   private EventStream read(String source, long fromVersion) {
-    return client.read(
-        ReadOptions.builder().source(source).fromVersion(fromVersion).tellMissing().build());
+    return read(source, fromVersion, Freshness.LINEARIZABLE);
+  }
+
+  private EventStream read(String source, long fromVersion, Freshness freshness) {
+    ReadOptions.Builder options =
+        ReadOptions.builder().source(source).fromVersion(fromVersion).tellMissing();
+    if (freshness == Freshness.OWN_WRITES && client instanceof ReadsAtLeader reads) {
+      ReadConsistency ownWrites = ReadConsistency.atLeast(client.knownHead().orElse(0));
+      return reads.readAtLeader(options.consistency(ownWrites).build());
+    }
+    return client.read(options.build());
+  }
+
+  /** Which appends a load sees. */
+  public enum Freshness {
+    LINEARIZABLE,
+
+    /** At least those that this client has seen. It needs no read index. */
+    OWN_WRITES
+  }
+
+  /** What suffices for a state that an append will prove. */
+  public Freshness provable() {
+    // A snapshot of a stale state could bring erased data back.
+    return snapshots.isEmpty() && client instanceof ReadsAtLeader
+        ? Freshness.OWN_WRITES
+        : Freshness.LINEARIZABLE;
+  }
+
+  /** Reads a state for a decision, which shows whether the cached one would have done. */
+  public StateCache.Entry<S> forDecision(String source, Freshness freshness) {
+    Optional<StateCache.Entry<S>> before = cached(source).filter(entry -> !entry.outdated());
+    StateCache.Entry<S> entry = caughtUp(source, freshness);
+    before.ifPresent(old -> optimism.record(old.state().version() != entry.state().version()));
+    return entry;
   }
 
   /** The current state. */
   public StateCache.Entry<S> caughtUp(String source) {
+    return caughtUp(source, Freshness.LINEARIZABLE);
+  }
+
+  private StateCache.Entry<S> caughtUp(String source, Freshness freshness) {
     boolean wasMutable = guard.isMutable();
     Optional<UUID> before = client.logIdentity();
-    StateCache.Entry<S> entry = caughtUp(cached(source).orElseGet(() -> snapshotOrNothing(source)));
+    StateCache.Entry<S> entry =
+        caughtUp(cached(source).orElseGet(() -> snapshotOrNothing(source)), freshness);
     guard.requireSeparateStates();
     // If the fold has just turned out to change states, this one may have been shared.
     return guard.isMutable() == wasMutable && !isForgotten(before)
@@ -228,14 +278,19 @@ public final class StateLoader<S> {
     return before.or(client::logIdentity);
   }
 
+  /** Starting again is rare, so it is always linearizable. */
   private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from) {
+    return caughtUp(from, Freshness.LINEARIZABLE);
+  }
+
+  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from, Freshness freshness) {
     String source = from.state().source();
     AggregateState<S> start = from.state();
     S state = start.state();
     long version = start.version();
     long position = start.position();
     boolean metErasure = false;
-    try (EventStream stream = read(source, version + 1)) {
+    try (EventStream stream = read(source, version + 1, freshness)) {
       for (Iterator<Event> events = stream.iterator(); events.hasNext(); ) {
         Event event = events.next();
         if (!metErasure && isErasure(event)) {

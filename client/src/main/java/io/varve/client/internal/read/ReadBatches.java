@@ -96,6 +96,7 @@ public final class ReadBatches {
         route,
         request,
         consistency,
+        false,
         deadline,
         new Reply() {
           @Override
@@ -131,10 +132,15 @@ public final class ReadBatches {
 
   /** Submits a read. If no node is known to take batches, it is unanswered before this returns. */
   void submit(
-      Route route, SmallRead request, ReadConsistency consistency, Duration deadline, Reply reply) {
+      Route route,
+      SmallRead request,
+      ReadConsistency consistency,
+      boolean atLeader,
+      Duration deadline,
+      Reply reply) {
     boolean local = consistency.answersLocally();
     Nodes nodes = route.known().orElse(null);
-    Address node = nodes == null ? null : local ? nodes.any() : nodes.leaderOrAny();
+    Address node = nodes == null ? null : local && !atLeader ? nodes.any() : nodes.leaderOrAny();
     if (node == null || !nodes.takesBatches(node)) {
       reply.unanswered(deadline);
       return;

@@ -80,12 +80,15 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
   /**
    * Starts the read in a batch, which saves most reads a call of their own. Only what its first
    * page lacks is streamed.
+   *
+   * @param atLeader whether even a local read goes to the leader
    */
-  void start(ReadBatches batches, Duration deadline) {
+  void start(ReadBatches batches, Duration deadline, boolean atLeader) {
     batches.submit(
         route,
         SmallRead.newBuilder().setEvents(request()).setFirstPage(true).build(),
         options.consistency(),
+        atLeader,
         // The batch must give up well before the consumer's first failover, at a third.
         deadline.dividedBy(2),
         new ReadBatches.Reply() {

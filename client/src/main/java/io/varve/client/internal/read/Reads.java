@@ -73,8 +73,18 @@ public final class Reads {
     return merged;
   }
 
+  /** See {@link ReadsAtLeader}. */
+  public EventStream streamAtLeader(ReadOptions options) {
+    open.requireClientOpen();
+    return read(options, ReadCall.NONE, true);
+  }
+
   /** Starts a blocking read up to {@code head}, which may be {@link ReadCall#NONE}. */
   private EventStream read(ReadOptions options, long head) {
+    return read(options, head, false);
+  }
+
+  private EventStream read(ReadOptions options, long head, boolean atLeader) {
     BlockingItems items = new BlockingItems(transport);
     ReadCall call = readCall(options, head, items);
     items.of(call);
@@ -82,7 +92,7 @@ public final class Reads {
     DefaultEventStream stream =
         new DefaultEventStream(call, items, deadline.toNanos(), open::remove);
     open.add(stream);
-    call.start(batches, deadline);
+    call.start(batches, deadline, atLeader);
     return stream;
   }
 
@@ -132,7 +142,7 @@ public final class Reads {
         () -> completions.fail(future, new ClientClosedException("the client was closed"));
     open.add(closeable);
     if (batched) {
-      call.start(batches, deadline);
+      call.start(batches, deadline, false);
     } else {
       call.start();
     }
