@@ -24,8 +24,8 @@ final class CommandDriver {
   static final int THREADS = 32;
 
   private static final int FILL_BATCH = 1_000;
-  private static final int EVENTS_PER_SOURCE = 50;
-  private static final int HOT_SOURCES = 100;
+  static final int EVENTS_PER_SOURCE = 50;
+  static final int HOT_SOURCES = 100;
   private static final int BUSY_SOURCES = 5_000;
   private static final int LOADS_PER_CLOCK_CHECK = 1_000;
 
@@ -50,6 +50,16 @@ final class CommandDriver {
 
     /** Loads a source and appends an event at its version. Returns false after a conflict. */
     boolean loadAndAppend(int thread, String source, String tag) throws Exception;
+
+    /** Like {@link #loadAndAppend}, with the client's cache of states if it has one. */
+    default boolean decideOnCachedState(int thread, String source, String tag) throws Exception {
+      return loadAndAppend(thread, source, tag);
+    }
+
+    /** Like {@link #loadSource}, with the promise of a primary: it may have been deposed. */
+    default int loadSourceLocally(int thread, String source) throws Exception {
+      return loadSource(thread, source);
+    }
 
     /** Creates a source that no load reads, and erases it. */
     default void eraseUnrelatedSource() {
@@ -108,6 +118,16 @@ final class CommandDriver {
               skewed(count),
               (thread, key) -> requireHistory(store.loadTag(thread, tag(key))));
       case "append" -> run(callers, skewed(count), this::appendWithRetries);
+      case "command" ->
+          run(
+              callers,
+              skewed(count),
+              (thread, key) -> retry(store::decideOnCachedState, thread, key));
+      case "local" ->
+          run(
+              callers,
+              random.ints(count, 0, hot),
+              (thread, key) -> requireHistory(store.loadSourceLocally(thread, source(key))));
       case "erasure" -> loadBusyAfter(store::eraseUnrelatedSource, callers, count);
       case "no_erasure" -> loadBusyAfter(() -> {}, callers, count);
       // The hot sources with even keys get an expired event.
@@ -183,12 +203,20 @@ final class CommandDriver {
     return IntStream.range(0, count).map(i -> random.nextInt(i % 10 < 9 ? busy : sources));
   }
 
-  /** Every command adds exactly one event, so that the stores grow alike. */
   private void appendWithRetries(int thread, int key) throws Exception {
+    retry(store::loadAndAppend, thread, key);
+  }
+
+  private interface Attempt {
+    boolean appends(int thread, String source, String tag) throws Exception;
+  }
+
+  /** Every command adds exactly one event, so that the stores grow alike. */
+  private void retry(Attempt attempt, int thread, int key) throws Exception {
     String tag = tag(random.nextInt(sources));
     boolean appended;
     do {
-      appended = store.loadAndAppend(thread, source(key), tag);
+      appended = attempt.appends(thread, source(key), tag);
     } while (!appended);
   }
 

@@ -14,6 +14,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.postgresql.PGConnection;
 
 /**
@@ -30,6 +32,7 @@ public final class PostgresCommands implements CommandDriver.Store {
 
   private final Connection admin;
   private final List<Session> sessions = new ArrayList<>();
+  private final Map<String, Integer> versions = new ConcurrentHashMap<>();
 
   private PostgresCommands(String url, String password) throws SQLException {
     admin = DriverManager.getConnection(url, "postgres", password);
@@ -95,9 +98,26 @@ public final class PostgresCommands implements CommandDriver.Store {
 
   @Override
   public boolean loadAndAppend(int thread, String source, String tag) throws SQLException {
+    return insert(thread, source, loadSource(thread, source) + 1, tag);
+  }
+
+  /** Uses sources of its own, so that {@link #loadAndAppend} does not outdate the cache. */
+  @Override
+  public boolean decideOnCachedState(int thread, String source, String tag) throws SQLException {
+    String own = source + "/cached";
+    Integer cached = versions.remove(own);
+    int version = 1 + (cached != null ? cached : loadSource(thread, own));
+    boolean inserted = insert(thread, own, version, tag);
+    if (inserted) {
+      versions.put(own, version);
+    }
+    return inserted;
+  }
+
+  private boolean insert(int thread, String source, int version, String tag) throws SQLException {
     PreparedStatement insert = sessions.get(thread).insert();
     insert.setString(1, source);
-    insert.setInt(2, loadSource(thread, source) + 1);
+    insert.setInt(2, version);
     insert.setString(3, tag);
     insert.setString(4, Payment.TYPE);
     insert.setString(5, Payment.SOURCE_TYPE);

@@ -8,6 +8,7 @@ import io.varve.client.EventStream;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.SubscribeOptions;
@@ -34,20 +35,22 @@ import java.util.stream.IntStream;
  * Varve under a {@link CommandDriver}, with one client for all threads. It is compiled against the
  * client of each measured build, so it may use only released API.
  */
-public final class VarveCommands implements CommandDriver.Store {
+public class VarveCommands implements CommandDriver.Store {
   private static final int FILL_IN_FLIGHT = 8;
   private static final String LONG_SOURCE = "account-long";
   private static final int LONG_SOURCE_BATCH = 1_000;
 
-  private final VarveClient client;
+  final VarveClient client;
   private final Commands commands;
   private final boolean throughCommands;
   private final Deque<CompletableFuture<AppendResult>> pending = new ArrayDeque<>();
+  private final VarveTenantLoads tenant;
+  private final VarveUpdates updates;
   private volatile boolean hasGaps;
   private long beforeLongSource;
   private long longSourceEvents;
 
-  private VarveCommands(String targets, boolean throughCommands) {
+  VarveCommands(String targets, boolean throughCommands) {
     this.client =
         VarveClient.builder()
             .targets(List.of(targets.split(",", -1)))
@@ -55,6 +58,8 @@ public final class VarveCommands implements CommandDriver.Store {
             .build();
     this.commands = Commands.of(client).withRetry(RetryPolicy.none());
     this.throughCommands = throughCommands;
+    this.tenant = new VarveTenantLoads(client);
+    this.updates = new VarveUpdates(client);
   }
 
   /** Arguments: the nodes' addresses, the number of sources, and "client" or "commands". */
@@ -84,12 +89,18 @@ public final class VarveCommands implements CommandDriver.Store {
   @Override
   public int loadSource(int thread, String source) {
     ReadOptions.Builder options = ReadOptions.builder().source(source);
-    return load((hasGaps ? options.tellMissing() : options).build());
+    return load(client, (hasGaps ? options.tellMissing() : options).build());
+  }
+
+  @Override
+  public int loadSourceLocally(int thread, String source) {
+    return load(
+        client, ReadOptions.builder().source(source).consistency(ReadConsistency.local()).build());
   }
 
   @Override
   public int loadTag(int thread, String tag) {
-    return load(ReadOptions.matching(Filter.tags(tag)));
+    return load(client, ReadOptions.matching(Filter.tags(tag)));
   }
 
   @Override
@@ -120,9 +131,18 @@ public final class VarveCommands implements CommandDriver.Store {
     }
   }
 
-  /** Loading the long source and catching up read the same events. All rates are of events. */
   @Override
-  public double measureOther(String load, int count) {
+  public double measureOther(String load, int count) throws Exception {
+    return switch (load) {
+      case "tenant" -> tenant.measureWhileWriting(count);
+      case "idle_tenant" -> tenant.measure(count);
+      case "update", "read_first" -> updates.measure(count, load.equals("read_first"));
+      default -> measureLongSource(load, count);
+    };
+  }
+
+  /** Loading the long source and catching up read the same events. All rates are of events. */
+  private double measureLongSource(String load, int count) {
     long began = System.nanoTime();
     if (load.equals("fill_long")) {
       fillLongSource(count);
@@ -131,7 +151,7 @@ public final class VarveCommands implements CommandDriver.Store {
     for (int i = 0; i < count; i++) {
       long events =
           switch (load) {
-            case "long" -> load(ReadOptions.ofSource(LONG_SOURCE));
+            case "long" -> load(client, ReadOptions.ofSource(LONG_SOURCE));
             case "catch_up" -> catchUp();
             default -> throw new IllegalArgumentException("unknown load: " + load);
           };
@@ -180,7 +200,7 @@ public final class VarveCommands implements CommandDriver.Store {
     }
   }
 
-  private int load(ReadOptions options) {
+  static int load(VarveClient client, ReadOptions options) {
     int events = 0;
     try (EventStream stream = client.read(options)) {
       for (Event event : stream) {
@@ -194,7 +214,7 @@ public final class VarveCommands implements CommandDriver.Store {
     return event.type().equals(Payment.TYPE) && !event.data().isEmpty();
   }
 
-  private static NewEvent event(String source, String tag) {
+  static NewEvent event(String source, String tag) {
     return NewEvent.builder(source, Payment.TYPE)
         .sourceType(Payment.SOURCE_TYPE)
         .tag(tag)
