@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,9 +32,13 @@ class SharedProjectionTest extends ProjectionTestBase {
 
   private static final int PARTITIONS = 8;
   private static final int SOURCES = 40;
+  private static final int MAX_BACKLOG = 500;
   private static final Duration LEASE = Duration.ofSeconds(2);
 
   private Database database;
+
+  /** The events that handlers have received, including those of rolled-back batches. */
+  private final AtomicLong handled = new AtomicLong();
 
   /** A store with a seeded bug: commits skip the token and position checks. */
   private static final class Unfenced extends ForwardingStore<Connection> {
@@ -77,7 +83,11 @@ class SharedProjectionTest extends ProjectionTestBase {
                   .partitions(PARTITIONS)
                   .lease(LEASE)
                   .batchEvents(5)
-                  .handler(Database.recording(name))
+                  .handler(
+                      (event, connection) -> {
+                        Database.record(name, event, connection);
+                        handled.incrementAndGet();
+                      })
                   .build());
     }
 
@@ -102,11 +112,15 @@ class SharedProjectionTest extends ProjectionTestBase {
   }
 
   private long appendSome(Random random) {
+    return append(someSources(random));
+  }
+
+  private static String[] someSources(Random random) {
     String[] sources = new String[1 + random.nextInt(5)];
     for (int i = 0; i < sources.length; i++) {
       sources[i] = "s" + random.nextInt(SOURCES);
     }
-    return append(sources);
+    return sources;
   }
 
   @Test
@@ -147,8 +161,16 @@ class SharedProjectionTest extends ProjectionTestBase {
         new Thread(
             () -> {
               Random own = new Random(seed);
+              long appended = 0;
               while (!over.get()) {
-                appendSome(own);
+                // A writer that outruns the runners would make each round longer than the last.
+                if (appended - handled.get() > MAX_BACKLOG) {
+                  LockSupport.parkNanos(1_000_000);
+                } else {
+                  String[] sources = someSources(own);
+                  append(sources);
+                  appended += sources.length;
+                }
               }
             });
     writer.start();
