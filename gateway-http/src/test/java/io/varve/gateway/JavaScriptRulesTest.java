@@ -52,9 +52,10 @@ class JavaScriptRulesTest {
   }
 
   @Test
-  void minifiedLibraryIsTheSameProgram() throws IOException, InterruptedException {
+  void minifiedLibraryIsTheSameProgram() throws Exception {
     Path built = CHECKOUT.resolve("client/local/target/varve-local.js");
-    Path served = Path.of("target/classes/io/varve/gateway/static/varve-local.js").toAbsolutePath();
+    Path served =
+        Path.of(getClass().getResource("/io/varve/gateway/static/varve-local.js").toURI());
 
     assertThat(normalized(served)).contains("openVarve").isEqualTo(normalized(built));
     assertThat(Files.size(served)).isLessThan(Files.size(built) * 3 / 4);

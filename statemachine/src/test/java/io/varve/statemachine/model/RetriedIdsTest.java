@@ -254,7 +254,7 @@ class RetriedIdsTest {
 
     /** The restore cuts one more entry, so that it rebuilds the rows of ids. */
     void checkAfterRestoreAndMove() {
-      long until = raftLog.size() - 1;
+      long until = raftLog.size() - 1L;
       for (String log : LOGS) {
         send(log, append(Planner.id(-1), models.get(log).head(), 1));
       }
