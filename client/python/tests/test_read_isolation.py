@@ -33,7 +33,7 @@ def reader():
     shared = batches.ReadBatches(Cluster("node:1", None, None, 60, False))
     shared.supported.add("node:1")
     return lambda source, local: asyncio.create_task(
-        shared.first_page(pb.ReadRequest(source=source, consistency={"local": local}), 5)
+        shared.first_page(pb.ReadRequest(source=source, consistency={"local": local}), 5, not local)
     )
 
 
@@ -69,6 +69,18 @@ def test_cancelled_read_is_not_sent(sent):
     asyncio.run(main())
 
     assert sent == [["wanted"]]
+
+
+def test_read_that_gives_up_on_its_batch_leaves_the_silent_leader(sent):
+    async def main():
+        cluster = Cluster("node:1,node:2", None, None, 60, False)
+        cluster.nodes.leader = "node:1"
+        shared = batches.ReadBatches(cluster)
+        shared.supported.add("node:1")
+        assert await shared.first_page(pb.ReadRequest(source="a"), 0.3, True) is None
+        assert cluster.nodes.choose(True) == "node:2"
+
+    asyncio.run(main())
 
 
 def test_failover_tries_a_lagging_node_last():

@@ -3,7 +3,7 @@
 import asyncio
 
 from .._clock import monotonic
-from .._errors import VarveError
+from .._errors import UnavailableError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import UnaryCall
 from .._transport.cluster import Cluster
@@ -47,11 +47,17 @@ class _Queue:
         self._waiting.append((request, timeout, answer))
         if len(self._senders) < _MAX_CALLS and len(self._waiting) % _MAX_READS == 1:
             self._start_sender()
-        timer = loop.call_later(timeout, _settle, answer, None)
+        timer = loop.call_later(timeout, self._give_up, answer, self._cluster.nodes.choose(self._at_leader), timeout)
         try:
             return await answer
         finally:
             timer.cancel()
+
+    def _give_up(self, answer: asyncio.Future[pb.SmallAnswer | None], address: str, timeout: float) -> None:
+        # The batch may time out later, and the read's own call would then wait for the same node.
+        if not answer.done():
+            self._cluster.blame_attempt(address, UnavailableError(f"{address} is silent"), timeout, timeout)
+            answer.set_result(None)
 
     def _start_sender(self) -> None:
         sender = asyncio.create_task(self._send())
