@@ -7,7 +7,7 @@ from uuid import UUID
 import pytest
 from bank import BALANCE, Deposited, Frozen, Withdrawn
 
-from varve_client import AsyncClient, Client, ConflictError, NewEvent, Rejection
+from varve_client import AsyncClient, Client, ConflictError, EventsGoneError, LogNotFoundError, NewEvent, Rejection
 from varve_client._append import appender, pending
 from varve_client._read.read import Read
 from varve_client._transport.nodes import Nodes
@@ -65,16 +65,21 @@ def test_first_load_needs_no_read_index_and_a_warm_command_only_appends(client, 
     assert calls_of(withdraw(2), attempts=1) == ["linearizable", "append"]
 
 
+def read_dropped_log():
+    raise LogNotFoundError("the stale state names it")
+
+
 @pytest.mark.parametrize(
     "when_stale",
     [
         lambda: Rejection("stale"),
         lambda: 1 / 0,
+        read_dropped_log,
         lambda: None,
         lambda: NewEvent.of(ADA, Withdrawn(0)),
         lambda: NewEvent.of(ADA, Frozen()),
     ],
-    ids=["rejection", "exception", "empty result", "conflict", "event that cannot be folded"],
+    ids=["rejection", "exception", "failed call", "empty result", "conflict", "event that cannot be folded"],
 )
 def test_stale_state_changes_no_outcome(client, rival, when_stale):
     rival(1)
@@ -82,6 +87,27 @@ def test_stale_state_changes_no_outcome(client, rival, when_stale):
     rival(1)
     client.decide(lambda decision: when_stale() if decision.load(BALANCE, ADA) == 1 else NewEvent.of(ADA, Withdrawn(2)))
     assert client.load(BALANCE, ADA) == 0
+
+
+def test_command_cannot_catch_the_failure_of_a_stale_load(client, rival, monkeypatch):
+    pages, seen = Read.pages, []
+
+    def lagging(self):
+        if self._rest.consistency.local:
+            raise EventsGoneError("only in the stale history")
+        return pages(self)
+
+    def command(decision):
+        try:
+            seen.append(decision.load(BALANCE, ADA))
+        except EventsGoneError:
+            seen.append(-1)
+        return NewEvent.of("other", Deposited(1))
+
+    rival(5)
+    monkeypatch.setattr(Read, "pages", lagging)
+    client.decide(command)
+    assert seen == [5]
 
 
 def test_only_conflicts_on_current_states_use_up_the_attempts(client, rival):

@@ -76,7 +76,14 @@ export interface DecisionLog extends StateLog {
 
 /** A run has appended nothing, and its states may have been stale. It is repeated, and does not count as an attempt. */
 const UNPROVEN = Symbol('unproven');
-const REFUSALS = ['EVENTS_GONE', 'INVALID_ARGUMENT', 'PERMISSION_DENIED', 'FAILED_PRECONDITION', 'STORAGE_FULL'];
+const REFUSALS = [
+  'EVENTS_GONE',
+  'INVALID_ARGUMENT',
+  'PERMISSION_DENIED',
+  'FAILED_PRECONDITION',
+  'SCOPE_TOO_WIDE',
+  'STORAGE_FULL',
+];
 
 /** The attempt whose decider has started the current code. */
 const deciding = new AsyncLocalStorage<Attempt | undefined>();
@@ -129,9 +136,8 @@ class Attempt implements CommandDecision {
   /** Bound, so that a command can destructure it. */
   readonly load: CommandDecision['load'] = (aggregate, what) =>
     this.track(async () => {
-      // Before the load, whose events may fail the fold only because they are stale.
-      this.isUnproven ||= this.mayGuess && typeof what === 'string';
-      const loaded = await loadState(this.log, aggregate, what, this.mayGuess ? 'guess' : 'decision');
+      const guess = this.mayGuess && typeof what === 'string' ? await this.guess(aggregate, what) : undefined;
+      const loaded = guess ?? (await loadState(this.log, aggregate, what, 'decision'));
       const { selected, reached } = loaded;
       if (selected.filter) this.scope(selected.filter, reached);
       else this.expect(selected.source, reached);
@@ -188,6 +194,18 @@ class Attempt implements CommandDecision {
       for (const condition of check.conditions) this.expect(condition.source, condition.version);
       return check.access === access || check.access === 'readAndAppend';
     });
+  }
+
+  /** Returns undefined if stale events may have failed the load: a decider may catch that, and no append would prove it. */
+  private async guess<S>(aggregate: Aggregate<S>, source: string): Promise<Loaded<S> | undefined> {
+    try {
+      const loaded = await loadState(this.log, aggregate, source, 'guess');
+      this.isUnproven = true;
+      return loaded;
+    } catch (error) {
+      if (isFailedCall(error)) throw error;
+      return undefined;
+    }
   }
 
   /** The earliest read of a filter covers the later ones. */
@@ -271,7 +289,7 @@ async function decideOnce(
   try {
     [events, committed] = await attempt.run(decider);
   } catch (refusal) {
-    const done = !(refusal instanceof VarveError) || isRefusal(refusal) ? await checkReads() : undefined;
+    const done = attempt.isUnproven || !isFailedCall(refusal) ? await checkReads() : undefined;
     if (done) return done;
     throw refusal;
   }
@@ -289,4 +307,8 @@ async function decideOnce(
 /** Whether a call has committed nothing, for a reason that other events could have avoided. */
 function isRefusal(error: unknown): boolean {
   return error instanceof VarveError && REFUSALS.includes(error.code);
+}
+
+function isFailedCall(error: unknown): boolean {
+  return error instanceof VarveError && !isRefusal(error);
 }

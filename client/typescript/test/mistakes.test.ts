@@ -91,13 +91,14 @@ test('a decision is not appended to a log that the application accepts meanwhile
   }
   restore(1);
   await client.decide(async ({ load, attempt }) => (await load(Account, 'a'), attempt === 1 ? restore(2) : []));
-  const rejected = client.decide(async ({ load, attempt }) => {
+  let runs = 0;
+  const rejected = client.decide(async ({ load }) => {
     await load(Account, 'a');
-    if (attempt === 1) restore(4);
-    if (attempt === 1) await load(Account, 'b');
-    throw new varve.Rejection(`in attempt ${attempt}`);
+    if (++runs === 1) restore(4);
+    if (runs === 1) await load(Account, 'b');
+    throw new varve.Rejection(`in run ${runs}`);
   });
-  await assert.rejects(rejected, /in attempt 2/);
+  await assert.rejects(rejected, /in run 2/);
 
   await client.head();
   const waiting = client.append(EVENT, { conditions: [{ source: 's', version: 0n }] });

@@ -1,7 +1,7 @@
 // Commands that decide on a state which may be stale.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { type Command, ConflictError, Rejection } from '../src/index.js';
+import { type Command, ConflictError, Rejection, VarveError } from '../src/index.js';
 import { Account, Withdrawn } from './bank.js';
 import { MockNode } from './mock-node.js';
 
@@ -57,6 +57,7 @@ test('a first load needs no read index, and a warm command only appends', async 
 for (const [outcome, whenStale] of [
   ['rejection', () => Promise.reject(new Rejection('stale'))],
   ['exception', () => Promise.reject(new Error('stale'))],
+  ['failed call', () => Promise.reject(new VarveError('LOG_NOT_FOUND', 'the stale state names it'))],
   ['empty result', () => []],
   ['conflict', () => Withdrawn('a', { amount: 0 })],
   ['event that cannot be folded', () => ({ source: 'a', type: 'Closed' })],
@@ -73,6 +74,20 @@ for (const [outcome, whenStale] of [
     });
     assert.deepEqual([attempts, (await client.load(Account, 'a')).balance], [[1, 1], 0]);
   });
+
+test('a command cannot catch the failure of a stale load', async (t) => {
+  const { node, rival, callsOf } = await account(t);
+  rival(5);
+  const current = node.onRead;
+  node.onRead = (request) =>
+    request.consistency?.local ? [{ source: 'a', type: 'ErasedSince', version: 1n, position: 1n }] : current(request);
+  const seen: number[] = [];
+  await callsOf(async ({ load }) => {
+    seen.push((await load(Account, 'a').catch(() => ({ balance: -1 }))).balance);
+    return Withdrawn('a', { amount: 1 });
+  });
+  assert.deepEqual(seen, [5]);
+});
 
 test('conflicts on current states use up the attempts', async (t) => {
   const { rival, callsOf } = await account(t);

@@ -30,7 +30,18 @@ S = TypeVar("S")
 T = TypeVar("T")
 
 # These calls have committed nothing, for a reason that other events could have avoided.
-_REFUSALS = ("EVENTS_GONE", "INVALID_ARGUMENT", "PERMISSION_DENIED", "FAILED_PRECONDITION", "STORAGE_FULL")
+_REFUSALS = (
+    "EVENTS_GONE",
+    "INVALID_ARGUMENT",
+    "PERMISSION_DENIED",
+    "FAILED_PRECONDITION",
+    "SCOPE_TOO_WIDE",
+    "STORAGE_FULL",
+)
+
+
+def _is_failed_call(error: Exception) -> bool:
+    return isinstance(error, VarveError) and error.code not in _REFUSALS
 
 
 class _UnprovenError(Exception):
@@ -119,15 +130,25 @@ class AsyncDecision:
         return entries, fold_new_events(self._loads, entries)
 
     async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
-        # Before the load, whose events may fail the fold only because they are stale.
-        self._is_unproven |= self._may_guess and isinstance(what, str)
-        loaded = await self._log._load(aggregate, what, self._timeout, "guess" if self._may_guess else "decision")
+        guess = await self._guess(aggregate, what) if self._may_guess and isinstance(what, str) else None
+        loaded = guess or await self._log._load(aggregate, what, self._timeout, "decision")
         if isinstance(loaded.selected, str):
             self._require(ExpectedVersion(loaded.selected, loaded.reached))
         else:
             self._require_scope(loaded.selected, loaded.reached)
         self._loads.append(loaded)
         return loaded.state()
+
+    async def _guess(self, aggregate: Aggregate[S], source: str) -> Loaded[S] | None:
+        """Returns None if stale events may have failed the load: a decider may catch that, and no append proves it."""
+        try:
+            loaded = await self._log._load(aggregate, source, self._timeout, "guess")
+        except Exception as error:
+            if _is_failed_call(error):
+                raise
+            return None
+        self._is_unproven = True
+        return loaded
 
     async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
         if source is None and filter is None:
@@ -214,8 +235,7 @@ async def decide(
         try:
             events, cache_states = await decision._run(decider)
         except Exception as refusal:
-            is_failed_call = isinstance(refusal, VarveError) and refusal.code not in _REFUSALS
-            if not is_failed_call and (earlier := await check_reads()):
+            if (decision._is_unproven or not _is_failed_call(refusal)) and (earlier := await check_reads()):
                 return earlier
             raise
         if not events:

@@ -11,9 +11,11 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
 import io.varve.client.aggregates.UpdateDecider.Decided;
 import io.varve.client.commands.RejectedException;
 import io.varve.client.internal.aggregates.ActiveDecision;
+import io.varve.client.internal.aggregates.DecisionStates;
 import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.internal.aggregates.MutationGuard;
 import io.varve.client.internal.aggregates.SameLog;
@@ -192,10 +194,11 @@ public final class Aggregates<S> {
               + " return its events from handle(), or run a nested command");
     }
     boolean wasMutable = guard.isMutable();
-    Optional<StateCache.Entry<S>> cached = states.probablyCurrent(source);
+    DecisionRetry retries = new DecisionRetry(retry);
+    Optional<StateCache.Entry<S>> cached =
+        retries.mayFollow(1) ? states.probablyCurrent(source) : Optional.empty();
     boolean asked = cached.isEmpty();
     StateCache.Entry<S> entry = cached.orElseGet(() -> read(source));
-    DecisionRetry retries = new DecisionRetry(retry);
     int attempt = 1;
     while (true) {
       // After each read, which may have included the events of an earlier attempt.
@@ -219,7 +222,8 @@ public final class Aggregates<S> {
         appendId.ifPresent(request::appendId);
         AppendRequest append = request.build();
         SameLog.require(client, entry.identity());
-        AppendResult result = client.append(reaction.map(append::reactingTo).orElse(append));
+        AppendResult result =
+            append(reaction.map(append::reactingTo).orElse(append), asked).orElse(null);
         if (result instanceof AppendResult.Appended appended) {
           if (!asked) {
             states.proved();
@@ -227,17 +231,31 @@ public final class Aggregates<S> {
           return new UpdateResult.Updated<>(
               committed(entry, decided.get(), appended), appended, attempt);
         }
-        if (!retries.mayFollow(attempt)) {
-          return new UpdateResult.Conflict<>(((AppendResult.Conflict) result).failed(), attempt);
-        }
-        // A first conflict usually means a stale cache.
-        if (attempt++ > 1) {
-          retries.pause("the update was retried");
+        if (result instanceof AppendResult.Conflict conflict) {
+          if (!retries.mayFollow(attempt)) {
+            return new UpdateResult.Conflict<>(conflict.failed(), attempt);
+          }
+          // A first conflict usually means a stale cache.
+          if (attempt++ > 1) {
+            retries.pause("the update was retried");
+          }
         }
       }
       wasMutable = guard.isMutable();
       entry = read(source);
       asked = true;
+    }
+  }
+
+  /** Returns empty if the events were refused, and a state read from the log may lead to others. */
+  private Optional<AppendResult> append(AppendRequest request, boolean asked) {
+    try {
+      return Optional.of(client.append(request));
+    } catch (VarveException failure) {
+      if (asked || !DecisionStates.isRefusal(failure)) {
+        throw failure;
+      }
+      return Optional.empty();
     }
   }
 

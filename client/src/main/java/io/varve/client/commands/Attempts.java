@@ -1,10 +1,6 @@
 package io.varve.client.commands;
 
-import io.varve.client.FailedPreconditionException;
-import io.varve.client.InvalidArgumentException;
-import io.varve.client.PermissionDeniedException;
 import io.varve.client.RetryPolicy;
-import io.varve.client.StorageFullException;
 import io.varve.client.internal.aggregates.DecisionStates;
 import io.varve.client.retry.DecisionRetry;
 import java.util.Optional;
@@ -62,13 +58,8 @@ final class Attempts {
   }
 
   Next afterFailure(Throwable failure, DecisionStates states) {
-    // These say that nothing has committed, and the current state may lead to another result.
     boolean isRefusal =
-        failure instanceof CommandFailedException
-            || failure instanceof InvalidArgumentException
-            || failure instanceof PermissionDeniedException
-            || failure instanceof FailedPreconditionException
-            || failure instanceof StorageFullException;
+        failure instanceof CommandFailedException || DecisionStates.isRefusal(failure);
     return isRefusal && repeatsUnproven(states) ? Next.RUN_NOW : Next.RETURN;
   }
 

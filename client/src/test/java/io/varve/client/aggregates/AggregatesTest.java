@@ -7,10 +7,12 @@ import io.varve.client.AppendId;
 import io.varve.client.Erasures;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
+import io.varve.client.SchemaMode;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.RejectedException;
@@ -167,6 +169,35 @@ class AggregatesTest {
                   return List.of(new Withdrawn(5));
                 }))
         .isInstanceOf(UpdateResult.Updated.class);
+  }
+
+  @Test
+  void refusedAppendOnStaleCacheIsRetriedOnFreshState() {
+    client.logs().create(account);
+    VarveClient log = client.log(account);
+    log.schemas().add("Withdrawn", "{\"properties\":{\"amount\":{\"minimum\":1}}}");
+    log.schemas().setMode(SchemaMode.ENFORCE);
+    Aggregates<Integer> own = Aggregates.of(log, TYPES, balance);
+    Function<Integer, List<?>> payOut = amount -> List.of(new Withdrawn(amount));
+    own.update(account, amount -> List.of(new Deposited(0)));
+    Aggregates.of(log, TYPES, balance).update(account, amount -> List.of(new Deposited(100)));
+
+    assertThat(updated(own.update(account, payOut)).after().state()).isZero();
+    assertThatThrownBy(() -> own.update(account, payOut))
+        .isInstanceOf(InvalidArgumentException.class);
+  }
+
+  @Test
+  void updateWithoutRetriesReadsFirst() {
+    Aggregates<Integer> once =
+        Aggregates.builder(client, TYPES, balance).retry(RetryPolicy.none()).build();
+    deposit(account, 1);
+    once.load(account);
+    deposit(account, 5);
+
+    assertThat(
+            updated(once.update(account, amount -> List.of(new Withdrawn(amount)))).after().state())
+        .isZero();
   }
 
   @Test

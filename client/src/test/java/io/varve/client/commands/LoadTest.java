@@ -188,6 +188,36 @@ class LoadTest extends CommandTest {
   }
 
   @Test
+  void commandCannotCatchTheFailureOfAStaleLoad() {
+    VarveClient lagging =
+        (VarveClient)
+            Proxy.newProxyInstance(
+                VarveClient.class.getClassLoader(),
+                new Class<?>[] {VarveClient.class, ReadsAtLeader.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("readAtLeader")) {
+                    throw new EventsGoneException("only in the stale history");
+                  }
+                  return method.invoke(client, arguments);
+                });
+    rival(100);
+
+    Commands.of(lagging)
+        .run(
+            new Decide(
+                decision -> {
+                  try {
+                    seen.add(decision.load(balance, account));
+                  } catch (EventsGoneException e) {
+                    seen.add(-1L);
+                  }
+                  return Effect.append(id("other"), new Moved(batch, 1));
+                }));
+
+    assertThat(seen).containsExactly(100L);
+  }
+
+  @Test
   void ownAppendWithoutLoadCausesReadInsteadOfConflict() {
     rival(100);
     commands.run(withdraw(10));

@@ -2,8 +2,13 @@ package io.varve.client.internal.aggregates;
 
 import io.varve.client.AppendResult;
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.FailedPreconditionException;
 import io.varve.client.Filter;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.ScopeTooWideException;
+import io.varve.client.StorageFullException;
 import io.varve.client.UnavailableException;
 import io.varve.client.aggregates.AggregateState;
 import io.varve.client.internal.aggregates.StateLoader.Freshness;
@@ -33,6 +38,15 @@ public final class DecisionStates {
     return !sources.isEmpty() || !filters.isEmpty();
   }
 
+  /** Whether an append has committed nothing, for a reason that other events could have avoided. */
+  public static boolean isRefusal(Throwable failure) {
+    return failure instanceof InvalidArgumentException
+        || failure instanceof PermissionDeniedException
+        || failure instanceof FailedPreconditionException
+        || failure instanceof ScopeTooWideException
+        || failure instanceof StorageFullException;
+  }
+
   /** Whether a state may be stale, so that only a committed append proves it. */
   public boolean isUnverified() {
     return unverified;
@@ -58,15 +72,18 @@ public final class DecisionStates {
   }
 
   private <S> StateCache.Entry<S> read(StateLoader<S> states, String source, Freshness freshness) {
-    boolean wasUnverified = unverified;
-    // Before the read, whose events may fail the fold only because they are stale.
-    unverified |= freshness != Freshness.LINEARIZABLE;
-    try {
-      return states.forDecision(source, freshness);
-    } catch (UnavailableException | DeadlineExceededException outage) {
-      unverified = wasUnverified; // Another run would wait as long again.
-      throw outage;
+    if (freshness != Freshness.LINEARIZABLE) {
+      try {
+        StateCache.Entry<S> entry = states.forDecision(source, freshness);
+        unverified = true;
+        return entry;
+      } catch (UnavailableException | DeadlineExceededException outage) {
+        throw outage; // Another read would wait as long again.
+      } catch (RuntimeException perhapsStale) {
+        // No append would prove this failure, which the command may catch. So read again.
+      }
     }
+    return states.forDecision(source, Freshness.LINEARIZABLE);
   }
 
   /** Records a load by a filter. */
