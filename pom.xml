@@ -27,6 +27,7 @@
     <module>deploy/backup</module>
     <module>deploy/demo</module>
     <module>deploy/cli</module>
+    <module>client/kafka-connect</module>
     <module>deploy/tests/faults</module>
     <module>deploy/netty</module>
     <module>deploy/distribution</module>
@@ -66,7 +67,7 @@
     <icu4j.version>78.1</icu4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
-    <!-- Also in deploy/benchmark/peers/kafka-server/pom.xml. -->
+    <!-- Also in deploy/tests/kafka/pom.xml. -->
     <kafka.version>4.4.0</kafka.version>
     <kubernetes.version>27.0.1</kubernetes.version>
     <logback.version>1.6.10</logback.version>

@@ -14,6 +14,7 @@ from load import Driver, listens
 
 CLIENT = Path(__file__).resolve().parent / "peers"
 ROOT = CLIENT.parents[2]
+KAFKA = ROOT / "deploy/tests/kafka"
 STARTER = ROOT / "client/spring-boot-starter"
 START_LIMIT_SECONDS = 120
 
@@ -35,7 +36,7 @@ class Peers:
         if "etcd" in names:
             require("etcd", "etcd-server")
         self.client_classes = build(CLIENT, ROOT / "pom.xml", *CLIENT.glob("src/**/*.java")) if names else None
-        self.kafka_classes = build(CLIENT / "kafka-server") if "kafka" in names else None
+        self.kafka_classes = build(KAFKA) if "kafka" in names else None
 
     @contextlib.contextmanager
     def etcd(self, mode):

@@ -6,18 +6,32 @@
 
   <!-- It has no parent, so that Kafka runs on its own versions of libraries and not on Varve's. -->
   <groupId>io.varve</groupId>
-  <artifactId>varve-benchmark-kafka-server</artifactId>
+  <artifactId>varve-kafka-servers</artifactId>
   <version>0.8.0</version>
   <packaging>pom</packaging>
-  <name>Varve: Kafka's server</name>
-  <description>The class path on which deploy/benchmark/peers.py starts Kafka. Never published.</description>
+  <name>Varve: Kafka's servers</name>
+  <description>The class path on which tests and benchmarks start Kafka's broker, Connect and tools. Never published.</description>
+
+  <properties>
+    <!-- Also in the root pom.xml. -->
+    <kafka.version>4.4.0</kafka.version>
+  </properties>
 
   <dependencies>
-    <!-- Keep this version equal to kafka.version in the root pom.xml. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>4.4.0</version>
+      <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-runtime</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>${kafka.version}</version>
     </dependency>
     <!-- Without a logger, a node that fails to start would not say why. -->
     <dependency>

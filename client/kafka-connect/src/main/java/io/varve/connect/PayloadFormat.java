@@ -1,0 +1,129 @@
+package io.varve.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.io.NumberOutput;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.varve.client.Bytes;
+import io.varve.client.Event;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The form in which a payload goes to the transforms and the value converter. It follows from the
+ * converter, because each one garbles the other forms.
+ */
+enum PayloadFormat {
+  BYTES,
+  TEXT,
+  /** Maps and lists without a schema, on which transforms can work. */
+  JSON;
+
+  private static final Pattern JSON_TYPE = Pattern.compile("(?i)|[^;]*[/+]json\\s*(;.*)?");
+  private static final JsonMapper PARSER =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .build();
+
+  /** Accepts a class name or one of the aliases that Connect derives from it. */
+  static PayloadFormat forConverter(String converter) {
+    return switch (converter.substring(converter.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
+      case "jsonconverter", "json" -> JSON;
+      case "stringconverter", "string" -> TEXT;
+      default -> BYTES;
+    };
+  }
+
+  /**
+   * Converts a payload, and adds a header if that changes its encoding. The value is never
+   * Connect's null, which would be a tombstone. Empty if this format cannot hold the payload.
+   */
+  Optional<SchemaAndValue> convert(Event event, Headers headers) {
+    return switch (this) {
+      case BYTES -> Optional.of(bytesOf(event));
+      case TEXT -> textOf(event.data()).map(text -> new SchemaAndValue(Schema.STRING_SCHEMA, text));
+      case JSON ->
+          jsonOf(event)
+              .or(
+                  () -> {
+                    headers.addString("varve_encoding", "base64");
+                    return Optional.of(bytesOf(event));
+                  });
+    };
+  }
+
+  /** Empty if the bytes are not UTF-8. */
+  static Optional<String> textOf(Bytes bytes) {
+    try {
+      return Optional.of(UTF_8.newDecoder().decode(bytes.asByteBuffer()).toString());
+    } catch (CharacterCodingException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static SchemaAndValue bytesOf(Event event) {
+    return new SchemaAndValue(Schema.BYTES_SCHEMA, event.data().toByteArray());
+  }
+
+  private static Optional<SchemaAndValue> jsonOf(Event event) {
+    if (!JSON_TYPE.matcher(event.contentType()).matches()) {
+      return Optional.empty();
+    }
+    try {
+      JsonNode json = PARSER.readTree(event.data().toByteArray());
+      // With a schema, the converter writes the JSON null instead of a tombstone.
+      Schema schema = json.isNull() ? Schema.OPTIONAL_STRING_SCHEMA : null;
+      return Optional.of(
+          new SchemaAndValue(schema, json.isMissingNode() ? Map.of() : valueOf(json)));
+    } catch (IOException | NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static @Nullable Object valueOf(JsonNode json) {
+    if (json.isObject()) {
+      Map<String, @Nullable Object> map = new LinkedHashMap<>();
+      json.forEachEntry((name, member) -> map.put(name, valueOf(member)));
+      return map;
+    }
+    if (json.isArray()) {
+      List<@Nullable Object> list = new ArrayList<>();
+      json.forEach(element -> list.add(valueOf(element)));
+      return list;
+    }
+    if (json.isNumber()) {
+      return numberOf(json);
+    }
+    return json.isBoolean() ? (Object) json.booleanValue() : json.textValue();
+  }
+
+  /** Without a schema, Connect has only longs and doubles. Text keeps the digits of the rest. */
+  private static Object numberOf(JsonNode number) {
+    if (number.isIntegralNumber()) {
+      return number.canConvertToLong() ? (Object) number.longValue() : number.asText();
+    }
+    double rounded = number.doubleValue();
+    boolean exact =
+        Double.isFinite(rounded)
+            && new BigDecimal(NumberOutput.toString(rounded, true)).compareTo(number.decimalValue())
+                == 0;
+    return exact ? (Object) rounded : number.asText();
+  }
+}
