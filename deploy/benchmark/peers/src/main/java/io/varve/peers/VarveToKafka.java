@@ -47,7 +47,8 @@ public final class VarveToKafka {
     }
   }
 
-  private static double copy(VarveClient log, KafkaProducer<String, byte[]> producer, String topic) {
+  private static double copy(
+      VarveClient log, KafkaProducer<String, byte[]> producer, String topic) {
     long head = log.head().position();
     long began = 0;
     producer.beginTransaction();
@@ -55,7 +56,9 @@ public final class VarveToKafka {
       for (SubscriptionItem item : items) {
         if (item instanceof Event event) {
           // The commit reports failures.
-          var unused = producer.send(new ProducerRecord<>(topic, event.source(), event.data().toByteArray()));
+          var unused =
+              producer.send(
+                  new ProducerRecord<>(topic, event.source(), event.data().toByteArray()));
           if (event.position() == head) {
             break;
           }
