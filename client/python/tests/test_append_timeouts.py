@@ -72,7 +72,7 @@ def test_retries_get_until_the_last_deadline_but_at_most_ten_seconds(node, timeo
 def test_narrowing_scopes_does_not_restart_the_timeout(monkeypatch):
     timeouts = []
 
-    async def reject(self, append, timeout):
+    async def reject(self, append, timeout, identity):
         timeouts.append(timeout)
         raise ScopeTooWideError("too wide")
 
