@@ -46,6 +46,15 @@ class TimerCommandsTest {
     return node;
   }
 
+  private TestCluster atLevel(int level) {
+    return TestCluster.whole(
+            directory.resolve("level-" + level),
+            1,
+            config -> config.raftBuilder().storeBuilder().formatLevel(level))
+        .start()
+        .awaitReady();
+  }
+
   @Test
   void setsReplacesListsCancelsAndFires() {
     try (TestCluster node = start()) {
@@ -105,14 +114,9 @@ class TimerCommandsTest {
 
   @Test
   void olderFormatLevelRejectsTimersAndMovedLogsWithTimers() {
-    try (TestCluster older =
-            TestCluster.whole(
-                    directory.resolve("older"),
-                    1,
-                    config -> config.raftBuilder().storeBuilder().formatLevel(5))
-                .start()
-                .awaitReady();
-        TestCluster node = start()) {
+    try (TestCluster older = atLevel(5);
+        TestCluster node = atLevel(8)) {
+      cli = cli.with("VARVE_TARGET", node.target());
       run("log create shop --json").done();
       String move = "log move shop --yes --force --to " + older.target();
       run("timer pause --log shop --json").done();

@@ -17,7 +17,13 @@ class BomTest {
 
   /** Published artifacts that applications do not depend on. */
   private static final List<String> NOT_LISTED =
-      List.of("varve-bom", "varve-backup", "varve-cli", "varve-demo", "varve-gateway-http");
+      List.of(
+          "varve-bom",
+          "varve-backup",
+          "varve-cli",
+          "varve-demo",
+          "varve-gateway-http",
+          "varve-kafka-connect");
 
   @Test
   void listsEveryLibraryOfTheProject() throws IOException {
