@@ -28,6 +28,7 @@
     <module>deploy/demo</module>
     <module>deploy/cli</module>
     <module>client/kafka-connect</module>
+    <module>client/pekko</module>
     <module>deploy/tests/faults</module>
     <module>deploy/netty</module>
     <module>deploy/distribution</module>
@@ -84,6 +85,8 @@
     <mariadb.version>3.5.6</mariadb.version>
     <sqlite.version>3.53.4.0</sqlite.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
+    <pekko.version>1.7.0</pekko.version>
+    <pekko-projection.version>1.0.0</pekko-projection.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>

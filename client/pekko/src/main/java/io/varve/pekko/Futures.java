@@ -1,0 +1,39 @@
+package io.varve.pekko;
+
+import io.varve.client.LogIdentityMismatchException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import scala.concurrent.Future;
+import scala.concurrent.Promise;
+
+/** Passes the client's results and failures to Pekko. */
+final class Futures {
+  private Futures() {}
+
+  static <T> Future<T> toScala(CompletionStage<T> stage) {
+    Promise<T> promise = Promise.apply();
+    stage.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            promise.success(value);
+          } else {
+            promise.failure(explain(failure));
+          }
+        });
+    return promise.future();
+  }
+
+  /** Unwraps a failure, and adds the remedy where the client's own does not apply. */
+  static Throwable explain(Throwable failure) {
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      return explain(failure.getCause());
+    }
+    if (failure instanceof LogIdentityMismatchException) {
+      return new IllegalStateException(
+          "the log was restored or replaced, so running entities may hold events that it lacks."
+              + " Restart the actor system",
+          failure);
+    }
+    return failure;
+  }
+}

@@ -1,0 +1,121 @@
+package io.varve.pekko;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.varve.client.Bytes;
+import io.varve.client.Event;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.zip.GZIPInputStream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.apache.pekko.serialization.jackson.JacksonJsonSerializer;
+import scala.Option;
+
+/**
+ * Converts events and snapshots with Pekko's serializers. The payload has only the serializer's
+ * bytes, so that other clients can read it; all else is in the event's JSON metadata.
+ */
+final class Payloads {
+  /** The nodes' default limit. */
+  static final int MAX_BYTES = 1 << 20;
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  record Serialized(byte[] data, ObjectNode metadata) {
+    String contentType() {
+      return isJson(data) ? "application/json" : "application/octet-stream";
+    }
+  }
+
+  private final Serialization serialization;
+
+  Payloads(ActorSystem system) {
+    serialization = SerializationExtension.get(system);
+  }
+
+  /** Serializes a value, and Pekko's optional metadata about it. */
+  Serialized serialize(Object value, Option<Object> about) {
+    Serializer serializer = serialization.findSerializerFor(value);
+    byte[] data = serialization.serialize(value).get();
+    ObjectNode metadata =
+        JSON.createObjectNode()
+            .put("serializerId", serializer.identifier())
+            .put("serializerManifest", Serializers.manifestFor(serializer, value));
+    if (about.isDefined()) {
+      Serialized nested = serialize(about.get(), Option.empty());
+      metadata.set(
+          "pekkoMetadata",
+          nested.metadata().put("data", Base64.getEncoder().encodeToString(nested.data())));
+    }
+    return new Serialized(
+        serializer instanceof JacksonJsonSerializer ? uncompressed(data) : data, metadata);
+  }
+
+  Object deserialize(byte[] data, JsonNode metadata) {
+    return serialization
+        .deserialize(
+            data, metadata.get("serializerId").asInt(), metadata.get("serializerManifest").asText())
+        .get();
+  }
+
+  Option<Object> pekkoMetadata(JsonNode metadata) {
+    JsonNode nested = metadata.get("pekkoMetadata");
+    return nested == null
+        ? Option.empty()
+        : Option.apply(deserialize(Base64.getDecoder().decode(nested.get("data").asText()), nested));
+  }
+
+  /** Parses the metadata of an event that has a serialized value. */
+  static JsonNode metadata(Event event) {
+    JsonNode metadata = parse(event.metadata());
+    if (!metadata.has("serializerId") || !metadata.has("serializerManifest")) {
+      throw new IllegalStateException(
+          "version %d of '%s' was not written by Pekko: its metadata names no serializer"
+              .formatted(event.version(), event.source()));
+    }
+    return metadata;
+  }
+
+  /** Returns a missing node for anything but JSON. */
+  static JsonNode parse(Bytes json) {
+    try {
+      return JSON.readTree(json.toByteArray());
+    } catch (IOException notJson) {
+      return JSON.missingNode();
+    }
+  }
+
+  /** Pekko compresses JSON above 32 KiB by default, and also reads it uncompressed. */
+  private static byte[] uncompressed(byte[] data) {
+    if (data.length < 2 || data[0] != (byte) 0x1f || data[1] != (byte) 0x8b) {
+      return data;
+    }
+    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(data))) {
+      byte[] plain = in.readNBytes(MAX_BYTES + 1);
+      return plain.length <= MAX_BYTES ? plain : data;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static boolean isJson(byte[] data) {
+    if (data.length == 0 || (data[0] != '{' && data[0] != '[')) {
+      return false;
+    }
+    try (JsonParser parser = JSON.createParser(data)) {
+      parser.nextToken();
+      return parser.skipChildren().nextToken() == null;
+    } catch (IOException notJson) {
+      return false;
+    }
+  }
+}

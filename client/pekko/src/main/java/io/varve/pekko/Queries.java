@@ -1,0 +1,195 @@
+package io.varve.pekko;
+
+import com.typesafe.config.Config;
+import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
+import io.varve.client.Filter;
+import io.varve.client.Head;
+import io.varve.client.ListSourcesOptions;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
+import io.varve.client.SourceState;
+import io.varve.client.SourcesPage;
+import io.varve.client.SubscribeOptions;
+import io.varve.client.VarveClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.stream.javadsl.JavaFlowSupport;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Runs the queries of both read journals: current ones as reads, live ones as subscriptions. */
+final class Queries {
+  enum Mode {
+    CURRENT,
+    LIVE
+  }
+
+  private final ActorSystem system;
+  private final String pluginId;
+  private final VarveClient log;
+  private final Deletions deletions;
+  private final JournalEvents mapping;
+  private final Envelopes envelopes;
+  private final boolean skipsGaps;
+
+  Queries(ActorSystem system, Config config, String pluginId) {
+    this.system = system;
+    this.pluginId = pluginId;
+    log = Clients.of(system, pluginId);
+    deletions = new Deletions(log);
+    mapping = new JournalEvents(system);
+    envelopes = new Envelopes(system, config, pluginId, mapping);
+    skipsGaps = config.getBoolean("skip-gaps");
+  }
+
+  Source<EventEnvelope, NotUsed> byPersistenceId(Mode mode, String id, long from, long to) {
+    return deferred(
+        () ->
+            head()
+                .thenCombine(
+                    deletions.deletedUpTo(id),
+                    (head, deleted) -> {
+                      long after = Math.max(Math.max(from, 1) - 1, deleted);
+                      if (after >= to) {
+                        return Source.empty();
+                      }
+                      VarveOffset start = new VarveOffset(head.logIdentity(), 0);
+                      Source<Event, NotUsed> events =
+                          mode == Mode.LIVE
+                              ? subscribe(SubscribeOptions.builder().source(id).afterVersion(after))
+                              : upTo(head, Pages.after(log, id, after));
+                      return events
+                          .takeWhile(event -> event.version() < to, true)
+                          .mapConcat(
+                              event -> {
+                                if (event.isMissing()) {
+                                  throw new EventsGoneException(
+                                      event, "Pekko has not deleted them. Query later events");
+                                }
+                                return envelopes.of(event, start);
+                              });
+                    }));
+  }
+
+  Source<EventEnvelope, NotUsed> byTag(Mode mode, String tag, Offset offset) {
+    return matching(mode, Filter.tags(tag), Queries::isEntity, offset);
+  }
+
+  <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> bySlices(
+      Mode mode, String entityType, int minSlice, int maxSlice, Offset offset) {
+    int slices = Persistence.get(system).numberOfSlices();
+    if (entityType.isEmpty() || entityType.contains("|")) {
+      throw new IllegalArgumentException(
+          "the entity type must be the text before '|' in the persistence ids: '" + entityType + "'");
+    }
+    if (minSlice < 0 || minSlice > maxSlice || maxSlice >= slices) {
+      throw new IllegalArgumentException(
+          "the slices must be a range within 0 to %d: %d to %d"
+              .formatted(slices - 1, minSlice, maxSlice));
+    }
+    Predicate<String> inRange =
+        id ->
+            JournalEvents.entityType(id).equals(entityType)
+                && mapping.slice(id) >= minSlice
+                && mapping.slice(id) <= maxSlice;
+    return matching(mode, JournalEvents.filter(entityType, minSlice, maxSlice), inRange, offset)
+        .map(envelopes::typed);
+  }
+
+  <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> one(
+      String persistenceId, long sequenceNr) {
+    return byPersistenceId(Mode.CURRENT, persistenceId, sequenceNr, sequenceNr)
+        .map(envelopes::typed);
+  }
+
+  Source<String, NotUsed> persistenceIds() {
+    return Pages.of(
+            ListSourcesOptions.all(), log::listSourcesPageAsync, SourcesPage::sources, SourcesPage::next)
+        .map(SourceState::source)
+        .filter(Queries::isEntity);
+  }
+
+  private static boolean isEntity(String source) {
+    return !source.startsWith(Deletions.PREFIX) && !source.startsWith("_varve/");
+  }
+
+  private Source<EventEnvelope, NotUsed> matching(
+      Mode mode, Filter filter, Predicate<String> sources, Offset offset) {
+    return deferred(
+        () ->
+            head()
+                .thenApply(
+                    head -> {
+                      VarveOffset start = start(offset, head);
+                      return events(mode, filter, start.position(), head)
+                          .filter(
+                              event ->
+                                  event.isMissing() ? skipGap(event) : sources.test(event.source()))
+                          .mapConcat(event -> envelopes.of(event, start));
+                    }));
+  }
+
+  private Source<Event, NotUsed> events(Mode mode, Filter filter, long after, Head head) {
+    if (mode == Mode.LIVE) {
+      return subscribe(SubscribeOptions.builder().filter(filter).afterPosition(after).tellErasures());
+    }
+    return upTo(
+        head,
+        Pages.events(log, ReadOptions.builder().filter(filter).fromPosition(after + 1).tellErasures()));
+  }
+
+  /** A marker does not tell whose events have expired, nor whether Pekko had deleted them. */
+  private boolean skipGap(Event marker) {
+    if (!skipsGaps) {
+      throw new EventsGoneException(
+          marker, "turn on " + pluginId + ".skip-gaps if this query does not need them");
+    }
+    return false;
+  }
+
+  private VarveOffset start(Offset offset, Head head) {
+    if (offset.equals(Offset.noOffset()) || offset.equals(Offset.sequence(0))) {
+      return new VarveOffset(head.logIdentity(), 0);
+    }
+    if (!(offset instanceof VarveOffset start)) {
+      throw new IllegalArgumentException(
+          "the offset " + offset + " is not from Varve. Rebuild the projection from NoOffset");
+    }
+    if (!start.logIdentity().equals(head.logIdentity()) || start.position() > head.position()) {
+      throw new IllegalStateException(
+          "the offset %s is from another log, or from before a restore: the log '%s' has the identity %s, and ends at position %d. Rebuild the projection from NoOffset"
+              .formatted(start, log.logName(), head.logIdentity(), head.position()));
+    }
+    return start;
+  }
+
+  private CompletableFuture<Head> head() {
+    return log.headAsync(ReadConsistency.linearizable());
+  }
+
+  /** Ends a read whose pages would otherwise follow a busy log forever. */
+  private static Source<Event, NotUsed> upTo(Head head, Source<Event, NotUsed> events) {
+    return events.takeWhile(event -> event.isMissing() || event.position() <= head.position());
+  }
+
+  private Source<Event, NotUsed> subscribe(SubscribeOptions.Builder options) {
+    return JavaFlowSupport.Source.fromPublisher(
+            log.subscribe(options.tellMissing().name("pekko/" + system.name()).build()))
+        .collectType(Event.class);
+  }
+
+  /** Starts anew for each run of the stream. */
+  private static <T> Source<T, NotUsed> deferred(Supplier<CompletionStage<Source<T, NotUsed>>> start) {
+    return Source.lazyCompletionStageSource(start::get)
+        .mapMaterializedValue(started -> NotUsed.getInstance())
+        .mapError(new PFBuilder<Throwable, Throwable>().matchAny(Futures::explain).build());
+  }
+}

@@ -1,0 +1,91 @@
+package io.varve.pekko;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.varve.client.ClusterOptions;
+import io.varve.client.TlsOptions;
+import io.varve.client.VarveClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reads a block of the configuration that has the form of {@code varve.pekko}. */
+final class Settings {
+  static final String DEFAULT_PATH = "varve.pekko";
+
+  private static final Config CLUSTER_DEFAULTS =
+      ConfigFactory.parseString(
+          """
+          target = "", token = "", tls { enabled = off, ca-file = "", certificate-file = "", key-file = "" }
+          """);
+  private static final Set<String> OTHER_KEYS =
+      Set.of("log", "learn-addresses", "other-clusters", "journal", "snapshot", "query");
+
+  private Settings() {}
+
+  /** Returns the path of the block that contains a plugin's block. */
+  static String blockOf(String pluginId) {
+    int dot = pluginId.lastIndexOf('.');
+    if (dot < 0) {
+      throw new ConfigException.BadValue(
+          pluginId, "a Varve plugin must be inside a copy of the whole block " + DEFAULT_PATH);
+    }
+    return pluginId.substring(0, dot);
+  }
+
+  /** Creates a client of the block's log. */
+  static VarveClient newClient(Config root, String path) {
+    Config block = root.getConfig(path);
+    ClusterOptions first = cluster(block, path, OTHER_KEYS);
+    if (block.getString("log").isEmpty()) {
+      throw new ConfigException.BadValue(block.origin(), path + ".log", "must not be empty");
+    }
+    VarveClient.Builder builder =
+        VarveClient.builder()
+            .targets(first.targets())
+            .log(block.getString("log"))
+            .learnAddresses(block.getBoolean("learn-addresses"))
+            // A write must have ended before Pekko gives up on it and restarts the entity.
+            .deadline(
+                block.getDuration("journal.circuit-breaker.call-timeout").multipliedBy(4).dividedBy(5));
+    first.tls().ifPresent(builder::tls);
+    first.token().ifPresent(builder::token);
+    for (Config other : block.getConfigList("other-clusters")) {
+      builder.otherCluster(cluster(other, path + ".other-clusters", Set.of()));
+    }
+    return builder.build();
+  }
+
+  private static ClusterOptions cluster(Config given, String path, Set<String> otherKeys) {
+    // A misspelt setting would otherwise select the default log, or turn TLS off.
+    for (var entry : given.entrySet()) {
+      String key = entry.getKey();
+      if (!CLUSTER_DEFAULTS.hasPath(key) && !otherKeys.contains(key.split("\\.", -1)[0])) {
+        throw new ConfigException.BadValue(
+            entry.getValue().origin(), path + "." + key, "unknown setting");
+      }
+    }
+    Config cluster = given.withFallback(CLUSTER_DEFAULTS);
+    if (text(cluster, "target").isEmpty()) {
+      throw new ConfigException.BadValue(
+          given.origin(), path + ".target", "set it to the nodes, as comma-separated HOST:PORT");
+    }
+    List<String> targets =
+        Stream.of(cluster.getString("target").split(",", -1)).map(String::strip).toList();
+    TlsOptions tls =
+        new TlsOptions(
+            text(cluster, "tls.ca-file").map(Path::of),
+            text(cluster, "tls.certificate-file").map(Path::of),
+            text(cluster, "tls.key-file").map(Path::of));
+    boolean usesTls = cluster.getBoolean("tls.enabled") || !tls.equals(TlsOptions.systemTrust());
+    return new ClusterOptions(
+        targets, usesTls ? Optional.of(tls) : Optional.empty(), text(cluster, "token"));
+  }
+
+  private static Optional<String> text(Config config, String key) {
+    return Optional.of(config.getString(key)).filter(value -> !value.isEmpty());
+  }
+}

@@ -1,0 +1,116 @@
+package io.varve.pekko;
+
+import com.typesafe.config.Config;
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
+import org.apache.pekko.stream.javadsl.Sink;
+import scala.concurrent.Future;
+
+/** The plugin {@code varve.pekko.snapshot}. Pekko creates it. */
+public final class VarveSnapshotStore extends SnapshotStore {
+  private final ActorSystem system = context().system();
+  private final PendingWrites pending = new PendingWrites();
+  private final VarveClient journal;
+  private final Deletions deletions;
+  private final Snapshots snapshots;
+
+  /** Pekko passes the plugin's settings and their path. */
+  public VarveSnapshotStore(Config config, String pluginId) {
+    journal = Clients.of(system, pluginId);
+    deletions = new Deletions(journal);
+    snapshots = new Snapshots(journal.log(journal.logName() + "-snapshots"), system);
+  }
+
+  @Override
+  public Future<Optional<SelectedSnapshot>> doLoadAsync(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
+    return Futures.toScala(
+        pending
+            .read(persistenceId, () -> snapshots.find(persistenceId, criteria))
+            .thenCompose(
+                found ->
+                    found.isPresent()
+                        ? unlessErased(found.get())
+                        : requireEventsIfLost(persistenceId).thenApply(done -> Optional.empty())));
+  }
+
+  private CompletionStage<Optional<SelectedSnapshot>> unlessErased(Event snapshot) {
+    long sequenceNr = Snapshots.sequenceNr(snapshot);
+    return removalAfter(snapshot.source(), sequenceNr)
+        .thenCompose(
+            removal -> {
+              if (removal.isEmpty()) {
+                return snapshots.decode(snapshot).thenApply(Optional::of);
+              }
+              if (removal.get().isErasureNotice()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+              }
+              // Even if Pekko has deleted those events, an erasure's notice may have been among them.
+              throw new IncompleteHistoryException(
+                  snapshot.source(),
+                  "events after its snapshot at sequence number %d have expired, %s"
+                      .formatted(sequenceNr, removal.get().data().toUtf8()));
+            });
+  }
+
+  /** Pekko deletes events because a snapshot replaces them, so that snapshot is not just a cache. */
+  private CompletionStage<Void> requireEventsIfLost(String persistenceId) {
+    return snapshots
+        .areLost(persistenceId)
+        .thenCompose(
+            lost -> lost ? deletions.deletedUpTo(persistenceId) : CompletableFuture.completedFuture(0L))
+        .thenCompose(
+            deleted ->
+                deleted == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : removalAfter(persistenceId, deleted)
+                        .thenAccept(
+                            removal -> {
+                              // Otherwise the replay decides.
+                              if (removal.isEmpty()) {
+                                throw new IncompleteHistoryException(
+                                    persistenceId,
+                                    "its snapshots were erased or have expired, and Pekko has deleted its events up to "
+                                        + deleted);
+                              }
+                            }));
+  }
+
+  /** Finds an erasure's notice after a version of the entity, or else a gap marker. */
+  private CompletionStage<Optional<Event>> removalAfter(String persistenceId, long version) {
+    return Pages.after(journal, persistenceId, version)
+        .filter(event -> event.isErasureNotice() || event.isMissing())
+        .takeWhile(Event::isMissing, true)
+        .runWith(Sink.lastOption(), system);
+  }
+
+  @Override
+  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object state) {
+    List<NewEvent> events = snapshots.encode(metadata, state);
+    return Futures.toScala(pending.write(metadata.persistenceId(), () -> snapshots.save(events)));
+  }
+
+  @Override
+  public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+    long sequenceNr = metadata.sequenceNr();
+    return doDeleteAsync(
+        metadata.persistenceId(),
+        new SnapshotSelectionCriteria(sequenceNr, Long.MAX_VALUE, sequenceNr, 0));
+  }
+
+  @Override
+  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
+    return Futures.toScala(
+        pending.write(persistenceId, () -> snapshots.delete(persistenceId, criteria)));
+  }
+}
