@@ -1,0 +1,230 @@
+package io.varve.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.testing.Eventually;
+import io.varve.testing.Ports;
+import io.varve.testing.processes.CuttingProxy;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.journal.EventAdapter;
+import org.apache.pekko.persistence.journal.EventSeq;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class JournalTest extends OnOneNode {
+  record Note(String text) implements Account.Json {}
+
+  /** Throws for negative numbers. */
+  public static final class PickyAdapter implements EventAdapter {
+    @Override
+    public String manifest(Object event) {
+      return "number";
+    }
+
+    @Override
+    public Object toJournal(Object event) {
+      if ((Integer) event < 0) {
+        throw new IllegalArgumentException("negative");
+      }
+      return event;
+    }
+
+    @Override
+    public EventSeq fromJournal(Object event, String manifest) {
+      return EventSeq.single(manifest + event);
+    }
+  }
+
+  @Test
+  void secondWriterOfAnEntityFails() {
+    ActorSystem system = start("");
+    Entity first = new Entity(system, "a");
+    Entity second = new Entity(system, "a");
+    assertThat(second.state()).isEmpty();
+
+    first.persist("1");
+
+    assertThatThrownBy(() -> second.persist("2")).hasMessageContaining("another instance");
+    assertThat(new Entity(system, "a").state()).isEqualTo("1");
+  }
+
+  @Test
+  void conflictsDoNotStopOtherEntities() {
+    ActorSystem system = start("");
+    List<Entity> writers = IntStream.range(0, 30).mapToObj(i -> new Entity(system, "a")).toList();
+    writers.forEach(Entity::state);
+    new Entity(system, "a").persist("1");
+
+    writers.forEach(
+        late -> assertThatThrownBy(() -> late.persist("2")).hasMessageContaining("another instance"));
+
+    assertThat(new Entity(system, "b").persist("1")).isEqualTo("1");
+  }
+
+  @Test
+  void entityContinuesAfterRejectedEvents() {
+    ActorSystem system =
+        start(
+            """
+            varve.pekko.journal {
+              event-adapters.picky = "io.varve.pekko.JournalTest$PickyAdapter"
+              event-adapter-bindings."java.lang.Integer" = picky
+            }
+            """);
+    Entity entity = new Entity(system, "a");
+
+    entity.persistRejected("lost", new Object());
+    entity.persist("a");
+    entity.persistRejected(-1);
+    entity.persist(1);
+
+    assertThat(new Entity(system, "a").persist("b")).isEqualTo("anumber1b");
+    assertThat(log.version("a")).isEqualTo(6);
+  }
+
+  @Test
+  void batchLargerThanAnAppendIsStoredInOrder() {
+    ActorSystem system = start("");
+    List<String> small = IntStream.range(0, 5_000).mapToObj(Integer::toString).toList();
+    List<String> large = Collections.nCopies(12, "x".repeat(600_000));
+    Entity entity = new Entity(system, "a");
+
+    entity.persistEach(small);
+    entity.persistEach(large);
+
+    assertThat(new Entity(system, "a").state().hashCode())
+        .isEqualTo((String.join("", small) + String.join("", large)).hashCode());
+  }
+
+  @Test
+  void recoveryWaitsForTheWriteOfThePreviousIncarnation() {
+    int port = Integer.parseInt(node.address(0).split(":", -1)[1]);
+    try (CuttingProxy proxy = new CuttingProxy(Ports.reserve(), port)) {
+      ActorSystem system =
+          start("varve.pekko { learn-addresses = off, target = \"" + proxy.address() + "\" }");
+      Entity previous = new Entity(system, "a");
+      previous.persist("1");
+
+      // Reads have another connection, and would overtake the append's retry.
+      proxy.cutAfterRequestBytes(50_000);
+      CompletableFuture<String> written = previous.persistAsync("2".repeat(100_000));
+      Eventually.holds(() -> proxy.cutConnections() > 0);
+      Entity next = new Entity(system, "a");
+      proxy.forward();
+
+      assertThat(next.persist("3")).hasSize(100_002);
+      assertThat(Entity.await(written)).hasSize(100_001);
+    }
+  }
+
+  @Test
+  void jsonEventsAreReadableAndIndexable() {
+    ActorSystem system = start("");
+    String large = "x".repeat(100_000);
+    String tooLargeUncompressed = "x".repeat(2_000_000);
+
+    new Entity(system, "Diary|7")
+        .persist(
+            new Tagged(new Note("hello"), Set.of("mood:good")),
+            new Note(large),
+            new Note(tooLargeUncompressed));
+
+    List<Event> events =
+        log.readAsync(ReadOptions.builder().filter(Filter.sourceType("Diary")).limit(9).build()).join();
+    assertThat(events).extracting(Event::type).containsOnly("Note");
+    assertThat(events)
+        .extracting(Event::contentType)
+        .containsExactly("application/json", "application/json", "application/octet-stream");
+    assertThat(events.get(0).tags()).containsExactly("mood:good");
+    assertThat(events.get(1).data().toUtf8()).isEqualTo("{\"text\":\"" + large + "\"}");
+    assertThat(new Entity(system, "Diary|7").state()).contains(large, tooLargeUncompressed);
+
+    String name = log.logName();
+    node.cli().run("index", "create", "text", "--path", "text", "--log", name, "--json").done();
+    JsonNode found =
+        node.cli().run("read", "--where", "text=hello", "--log", name, "--json").json().get(0);
+    assertThat(found.at("/data/text").asText()).isEqualTo("hello");
+  }
+
+  @Test
+  void foreignEventFailsTheRecovery() {
+    log.append(NewEvent.builder("a", "Other").data("{}").build());
+
+    assertThatThrownBy(new Entity(start(""), "a")::state)
+        .hasMessageContaining("version 1 of 'a' was not written by Pekko");
+  }
+
+  @Test
+  void persistenceIdOfADeletionRecordIsRefused() {
+    Entity entity = new Entity(start(""), "pekko-deleted/a");
+
+    assertThatThrownBy(() -> entity.persist("1")).hasMessageContaining("must not start with");
+  }
+
+  @Test
+  void thousandEntitiesDeleteAtOnce() {
+    ActorSystem system = start("");
+    List<Entity> entities = IntStream.range(0, 1_000).mapToObj(i -> new Entity(system, "e" + i)).toList();
+    entities.stream().map(entity -> entity.persistAsync("1", "2")).toList().forEach(Entity::await);
+
+    entities.stream().map(entity -> entity.deleteEventsAsync(1)).toList().forEach(Entity::await);
+
+    assertThat(new Entity(system, "e999").state()).isEqualTo("2");
+  }
+
+  @Test
+  void concurrentDeletionsKeepTheHighestLimit() {
+    ActorSystem system = start("");
+    Entity entity = new Entity(system, "a");
+    entity.persist(1, 2, 3, 4, 5, 6, 7, 8, 9);
+
+    IntStream.of(3, 8, 1, 7, 2, 6).mapToObj(entity::deleteEventsAsync).toList().forEach(Entity::await);
+    assertThat(new Entity(system, "a").state()).isEqualTo("9");
+
+    entity.deleteEvents(Long.MAX_VALUE);
+    entity.persist("later");
+    assertThat(new Entity(system, "a").state()).isEqualTo("later");
+  }
+
+  @Test
+  void largeSnapshotIsStoredInChunksAndDeletedWhole() {
+    ActorSystem system = start("");
+    Entity entity = new Entity(system, "a");
+    String state = entity.persistEach(IntStream.range(0, 9).mapToObj(i -> ("" + i).repeat(700_000)).toList());
+    entity.snapshot();
+    entity.snapshot();
+    entity.deleteEvents(9);
+
+    assertThat(new Entity(system, "a").state().hashCode()).isEqualTo(state.hashCode());
+
+    entity.deleteSnapshots(9);
+    try (var keys = snapshots.readLatest("a")) {
+      assertThat(keys.iterator()).isExhausted();
+    }
+  }
+
+  @Test
+  void snapshotAheadOfTheJournalFailsTheRecovery() {
+    Entity entity = new Entity(start(""), "a");
+    entity.persist("1", "2");
+    entity.snapshot();
+    log.logs().drop(log.logName());
+    log.logs().create(List.of(log.logName()));
+
+    assertThatThrownBy(new Entity(start(""), "a")::state)
+        .hasMessageContaining("snapshot at sequence number 2, but only 0 events");
+  }
+}
