@@ -30,6 +30,11 @@
       </dependency>
       <dependency>
         <groupId>io.varve</groupId>
+        <artifactId>varve-pekko</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
         <artifactId>varve-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -50,7 +50,8 @@ final class Envelopes {
       return List.of();
     }
     PersistentRepr repr = mapping.decode(event);
-    var adapted = adapters.get(repr.payload().getClass()).fromJournal(repr.payload(), repr.manifest());
+    var adapted =
+        adapters.get(repr.payload().getClass()).fromJournal(repr.payload(), repr.manifest());
     return wrap(event, start, CollectionConverters.asJava(adapted.events()), repr.metadata());
   }
 

@@ -71,7 +71,8 @@ final class Payloads {
     JsonNode nested = metadata.get("pekkoMetadata");
     return nested == null
         ? Option.empty()
-        : Option.apply(deserialize(Base64.getDecoder().decode(nested.get("data").asText()), nested));
+        : Option.apply(
+            deserialize(Base64.getDecoder().decode(nested.get("data").asText()), nested));
   }
 
   /** Parses the metadata of an event that has a serialized value. */

@@ -88,7 +88,9 @@ final class Queries {
     int slices = Persistence.get(system).numberOfSlices();
     if (entityType.isEmpty() || entityType.contains("|")) {
       throw new IllegalArgumentException(
-          "the entity type must be the text before '|' in the persistence ids: '" + entityType + "'");
+          "the entity type must be the text before '|' in the persistence ids: '"
+              + entityType
+              + "'");
     }
     if (minSlice < 0 || minSlice > maxSlice || maxSlice >= slices) {
       throw new IllegalArgumentException(
@@ -112,7 +114,10 @@ final class Queries {
 
   Source<String, NotUsed> persistenceIds() {
     return Pages.of(
-            ListSourcesOptions.all(), log::listSourcesPageAsync, SourcesPage::sources, SourcesPage::next)
+            ListSourcesOptions.all(),
+            log::listSourcesPageAsync,
+            SourcesPage::sources,
+            SourcesPage::next)
         .map(SourceState::source)
         .filter(Queries::isEntity);
   }
@@ -139,11 +144,13 @@ final class Queries {
 
   private Source<Event, NotUsed> events(Mode mode, Filter filter, long after, Head head) {
     if (mode == Mode.LIVE) {
-      return subscribe(SubscribeOptions.builder().filter(filter).afterPosition(after).tellErasures());
+      return subscribe(
+          SubscribeOptions.builder().filter(filter).afterPosition(after).tellErasures());
     }
     return upTo(
         head,
-        Pages.events(log, ReadOptions.builder().filter(filter).fromPosition(after + 1).tellErasures()));
+        Pages.events(
+            log, ReadOptions.builder().filter(filter).fromPosition(after + 1).tellErasures()));
   }
 
   /** A marker does not tell whose events have expired, nor whether Pekko had deleted them. */
@@ -187,7 +194,8 @@ final class Queries {
   }
 
   /** Starts anew for each run of the stream. */
-  private static <T> Source<T, NotUsed> deferred(Supplier<CompletionStage<Source<T, NotUsed>>> start) {
+  private static <T> Source<T, NotUsed> deferred(
+      Supplier<CompletionStage<Source<T, NotUsed>>> start) {
     return Source.lazyCompletionStageSource(start::get)
         .mapMaterializedValue(started -> NotUsed.getInstance())
         .mapError(new PFBuilder<Throwable, Throwable>().matchAny(Futures::explain).build());

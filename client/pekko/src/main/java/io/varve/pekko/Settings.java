@@ -50,7 +50,10 @@ final class Settings {
             .learnAddresses(block.getBoolean("learn-addresses"))
             // A write must have ended before Pekko gives up on it and restarts the entity.
             .deadline(
-                block.getDuration("journal.circuit-breaker.call-timeout").multipliedBy(4).dividedBy(5));
+                block
+                    .getDuration("journal.circuit-breaker.call-timeout")
+                    .multipliedBy(4)
+                    .dividedBy(5));
     first.tls().ifPresent(builder::tls);
     first.token().ifPresent(builder::token);
     for (Config other : block.getConfigList("other-clusters")) {

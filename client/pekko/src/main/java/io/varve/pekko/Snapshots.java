@@ -139,7 +139,8 @@ final class Snapshots {
     return type.thenCompose(
         name ->
             matching(persistenceId, criteria, LatestOptions.MAX_PAGE_SIZE)
-                .map(e -> NewEvent.builder(persistenceId, name).key(e.key()).tombstone(true).build())
+                .map(
+                    e -> NewEvent.builder(persistenceId, name).key(e.key()).tombstone(true).build())
                 .grouped(TOMBSTONES_PER_APPEND)
                 .mapAsync(1, tombstones -> log.appendAsync(AppendRequest.of(tombstones, List.of())))
                 .runForeach(AppendResult::orThrow, system)
@@ -170,7 +171,8 @@ final class Snapshots {
   }
 
   private Source<Event, NotUsed> latest(LatestOptions.Builder options) {
-    return Pages.of(options.build(), log::readLatestPageAsync, LatestPage::events, LatestPage::next);
+    return Pages.of(
+        options.build(), log::readLatestPageAsync, LatestPage::events, LatestPage::next);
   }
 
   private static boolean matches(Event event, SnapshotSelectionCriteria criteria) {

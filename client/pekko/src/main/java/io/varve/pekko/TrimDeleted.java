@@ -28,7 +28,8 @@ public final class TrimDeleted {
       System.exit(2);
     }
     Duration minAge = ConfigFactory.parseMap(Map.of("MIN_AGE", args[0])).getDuration("MIN_AGE");
-    long events = run(ConfigFactory.load(), args.length > 1 ? args[1] : Settings.DEFAULT_PATH, minAge);
+    long events =
+        run(ConfigFactory.load(), args.length > 1 ? args[1] : Settings.DEFAULT_PATH, minAge);
     System.out.println("trimmed " + events + " events");
   }
 

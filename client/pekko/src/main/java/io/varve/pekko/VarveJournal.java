@@ -47,14 +47,17 @@ public final class VarveJournal extends AsyncWriteJournal {
     try {
       return super.preparePersistentBatch(batch);
     } catch (Exception e) {
-      return batch
-          .filter(envelope -> envelope instanceof AtomicWrite)
-          .map(
-              write ->
-                  new AtomicWrite(
-                      ((AtomicWrite) write)
-                          .payload()
-                          .map(repr -> repr.withPayload(new AdapterFailure(e)))));
+      List<AtomicWrite> writes = new ArrayList<>();
+      for (PersistentEnvelope envelope : CollectionConverters.asJava(batch)) {
+        if (envelope instanceof AtomicWrite write) {
+          List<PersistentRepr> failed =
+              CollectionConverters.asJava(write.payload()).stream()
+                  .map(event -> event.withPayload(new AdapterFailure(e)))
+                  .toList();
+          writes.add(new AtomicWrite(CollectionConverters.asScala(failed).toList()));
+        }
+      }
+      return CollectionConverters.asScala(writes).toList();
     }
   }
 
@@ -129,14 +132,18 @@ public final class VarveJournal extends AsyncWriteJournal {
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long snapshotSequenceNr) {
     return Futures.toScala(
         pending
-            .read(persistenceId, () -> log.sourceAsync(persistenceId, ReadConsistency.linearizable()))
+            .read(
+                persistenceId, () -> log.sourceAsync(persistenceId, ReadConsistency.linearizable()))
             .thenApply(
                 source -> {
                   if (source.version() < snapshotSequenceNr) {
                     throw new IllegalStateException(
                         "'%s' has a snapshot at sequence number %d, but only %d events in the log '%s'. Delete that snapshot, or restore the events"
                             .formatted(
-                                persistenceId, snapshotSequenceNr, source.version(), log.logName()));
+                                persistenceId,
+                                snapshotSequenceNr,
+                                source.version(),
+                                log.logName()));
                   }
                   return source.version();
                 }));

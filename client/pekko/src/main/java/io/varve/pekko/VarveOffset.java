@@ -59,6 +59,11 @@ public final class VarveOffset extends Offset {
 
   @Override
   public String toString() {
-    return "VarveOffset(" + logIdentity + ", " + position + (delivered > 0 ? "+" + delivered : "") + ")";
+    return "VarveOffset("
+        + logIdentity
+        + ", "
+        + position
+        + (delivered > 0 ? "+" + delivered : "")
+        + ")";
   }
 }

@@ -32,7 +32,8 @@ public final class VarveOffsetSerializer extends SerializerWithStringManifest {
   @Override
   public byte[] toBinary(Object value) {
     VarveOffset offset = (VarveOffset) value;
-    return (offset.logIdentity() + ":" + offset.position() + ":" + offset.delivered).getBytes(UTF_8);
+    return (offset.logIdentity() + ":" + offset.position() + ":" + offset.delivered)
+        .getBytes(UTF_8);
   }
 
   @Override

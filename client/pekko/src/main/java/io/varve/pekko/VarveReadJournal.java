@@ -61,7 +61,8 @@ public final class VarveReadJournal
   }
 
   @Override
-  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(String id, long from, long to) {
+  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
+      String id, long from, long to) {
     return queries.byPersistenceId(CURRENT, id, from, to);
   }
 
@@ -76,14 +77,16 @@ public final class VarveReadJournal
   }
 
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
-      String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String entityType, int minSlice, int maxSlice, Offset offset) {
     return queries.bySlices(LIVE, entityType, minSlice, maxSlice, offset);
   }
 
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(
-      String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return queries.bySlices(CURRENT, entityType, minSlice, maxSlice, offset);
   }
 
@@ -107,8 +110,9 @@ public final class VarveReadJournal
 
   /** Fails with {@link NoSuchElementException} if the event is absent, deleted or erased. */
   @Override
-  public <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
-      String persistenceId, long sequenceNr) {
+  public <E>
+      CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
+          String persistenceId, long sequenceNr) {
     return queries
         .<E>one(persistenceId, sequenceNr)
         .runWith(Sink.headOption(), system)

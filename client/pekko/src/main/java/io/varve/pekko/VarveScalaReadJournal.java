@@ -44,7 +44,8 @@ public final class VarveScalaReadJournal
   }
 
   @Override
-  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(String id, long from, long to) {
+  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
+      String id, long from, long to) {
     return journal.currentEventsByPersistenceId(id, from, to).asScala();
   }
 
@@ -59,14 +60,16 @@ public final class VarveScalaReadJournal
   }
 
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
-      String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String entityType, int minSlice, int maxSlice, Offset offset) {
     return journal.<E>eventsBySlices(entityType, minSlice, maxSlice, offset).asScala();
   }
 
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(
-      String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return journal.<E>currentEventsBySlices(entityType, minSlice, maxSlice, offset).asScala();
   }
 

@@ -55,7 +55,8 @@ public final class VarveSnapshotStore extends SnapshotStore {
               if (removal.get().isErasureNotice()) {
                 return CompletableFuture.completedFuture(Optional.empty());
               }
-              // Even if Pekko has deleted those events, an erasure's notice may have been among them.
+              // Even if Pekko has deleted those events, an erasure's notice may have been among
+              // them.
               throw new IncompleteHistoryException(
                   snapshot.source(),
                   "events after its snapshot at sequence number %d have expired, %s"
@@ -63,12 +64,15 @@ public final class VarveSnapshotStore extends SnapshotStore {
             });
   }
 
-  /** Pekko deletes events because a snapshot replaces them, so that snapshot is not just a cache. */
+  /**
+   * Pekko deletes events because a snapshot replaces them, so that snapshot is not just a cache.
+   */
   private CompletionStage<Void> requireEventsIfLost(String persistenceId) {
     return snapshots
         .areLost(persistenceId)
         .thenCompose(
-            lost -> lost ? deletions.deletedUpTo(persistenceId) : CompletableFuture.completedFuture(0L))
+            lost ->
+                lost ? deletions.deletedUpTo(persistenceId) : CompletableFuture.completedFuture(0L))
         .thenCompose(
             deleted ->
                 deleted == 0

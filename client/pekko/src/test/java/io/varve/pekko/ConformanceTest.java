@@ -11,15 +11,15 @@ import org.apache.pekko.persistence.japi.snapshot.JavaSnapshotStoreSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.scalatest.Args;
-import org.scalatest.ConfigMap;
+import org.scalatest.ConfigMap$;
+import org.scalatest.Filter;
 import org.scalatest.Filter$;
+import org.scalatest.Stopper;
 import org.scalatest.Stopper$;
 import org.scalatest.Suite;
-import org.scalatest.Filter;
-import org.scalatest.Stopper;
 import org.scalatest.Tracker;
-import org.scalatest.events.Ordinal;
 import org.scalatest.events.Event;
+import org.scalatest.events.Ordinal;
 import org.scalatest.events.TestFailed;
 import org.scalatest.events.TestSucceeded;
 import scala.Option;
@@ -70,7 +70,7 @@ class ConformanceTest extends OnOneNode {
             events::add,
             stopper,
             filter,
-            ConfigMap.empty(),
+            ConfigMap$.MODULE$.empty(),
             Option.empty(),
             new Tracker(new Ordinal(0)),
             Set$.MODULE$.empty(),

@@ -69,7 +69,8 @@ class JournalTest extends OnOneNode {
     new Entity(system, "a").persist("1");
 
     writers.forEach(
-        late -> assertThatThrownBy(() -> late.persist("2")).hasMessageContaining("another instance"));
+        late ->
+            assertThatThrownBy(() -> late.persist("2")).hasMessageContaining("another instance"));
 
     assertThat(new Entity(system, "b").persist("1")).isEqualTo("1");
   }
@@ -143,7 +144,8 @@ class JournalTest extends OnOneNode {
             new Note(tooLargeUncompressed));
 
     List<Event> events =
-        log.readAsync(ReadOptions.builder().filter(Filter.sourceType("Diary")).limit(9).build()).join();
+        log.readAsync(ReadOptions.builder().filter(Filter.sourceType("Diary")).limit(9).build())
+            .join();
     assertThat(events).extracting(Event::type).containsOnly("Note");
     assertThat(events)
         .extracting(Event::contentType)
@@ -153,7 +155,7 @@ class JournalTest extends OnOneNode {
     assertThat(new Entity(system, "Diary|7").state()).contains(large, tooLargeUncompressed);
 
     String name = log.logName();
-    node.cli().run("index", "create", "text", "--path", "text", "--log", name, "--json").done();
+    node.cli().run("index", "create", "text", "--data", "/text", "--wait", "--log", name);
     JsonNode found =
         node.cli().run("read", "--where", "text=hello", "--log", name, "--json").json().get(0);
     assertThat(found.at("/data/text").asText()).isEqualTo("hello");
@@ -177,7 +179,8 @@ class JournalTest extends OnOneNode {
   @Test
   void thousandEntitiesDeleteAtOnce() {
     ActorSystem system = start("");
-    List<Entity> entities = IntStream.range(0, 1_000).mapToObj(i -> new Entity(system, "e" + i)).toList();
+    List<Entity> entities =
+        IntStream.range(0, 1_000).mapToObj(i -> new Entity(system, "e" + i)).toList();
     entities.stream().map(entity -> entity.persistAsync("1", "2")).toList().forEach(Entity::await);
 
     entities.stream().map(entity -> entity.deleteEventsAsync(1)).toList().forEach(Entity::await);
@@ -191,7 +194,10 @@ class JournalTest extends OnOneNode {
     Entity entity = new Entity(system, "a");
     entity.persist(1, 2, 3, 4, 5, 6, 7, 8, 9);
 
-    IntStream.of(3, 8, 1, 7, 2, 6).mapToObj(entity::deleteEventsAsync).toList().forEach(Entity::await);
+    IntStream.of(3, 8, 1, 7, 2, 6)
+        .mapToObj(entity::deleteEventsAsync)
+        .toList()
+        .forEach(Entity::await);
     assertThat(new Entity(system, "a").state()).isEqualTo("9");
 
     entity.deleteEvents(Long.MAX_VALUE);
@@ -203,7 +209,8 @@ class JournalTest extends OnOneNode {
   void largeSnapshotIsStoredInChunksAndDeletedWhole() {
     ActorSystem system = start("");
     Entity entity = new Entity(system, "a");
-    String state = entity.persistEach(IntStream.range(0, 9).mapToObj(i -> ("" + i).repeat(700_000)).toList());
+    String state =
+        entity.persistEach(IntStream.range(0, 9).mapToObj(i -> ("" + i).repeat(700_000)).toList());
     entity.snapshot();
     entity.snapshot();
     entity.deleteEvents(9);

@@ -84,7 +84,8 @@ class OperationsTest {
     assertThatThrownBy(() -> entity.persist(4)).hasMessageContaining("Restart the actor system");
     new Entity(after, "A|1").persist(4, 5, 6);
     assertThatThrownBy(() -> lastOffset(after, offset)).hasMessageContaining("before a restore");
-    assertThatThrownBy(() -> lastOffset(before, offset)).hasMessageContaining("Restart the actor system");
+    assertThatThrownBy(() -> lastOffset(before, offset))
+        .hasMessageContaining("Restart the actor system");
   }
 
   @Test

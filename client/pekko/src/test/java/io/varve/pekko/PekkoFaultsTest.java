@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +41,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import java.util.UUID;
 
 /**
  * Two actor systems write the same entities on three nodes, through faults. Every event is a unique
@@ -48,7 +48,8 @@ import java.util.UUID;
  */
 @Tag("faults")
 class PekkoFaultsTest {
-  private static final List<String> IDS = IntStream.range(0, 24).mapToObj(i -> "A|" + i * 41).toList();
+  private static final List<String> IDS =
+      IntStream.range(0, 24).mapToObj(i -> "A|" + i * 41).toList();
   private static final String ERASED = IDS.get(0);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
@@ -82,7 +83,8 @@ class PekkoFaultsTest {
                       + "varve.pekko { learn-addresses = off, query { erasure-notices = on, skip-gaps = on } }"));
       for (int i = 0; i < 4; i++) {
         Random random = new Random(seed * 10L + i);
-        writers.add(CompletableFuture.runAsync(() -> write(random), task -> new Thread(task).start()));
+        writers.add(
+            CompletableFuture.runAsync(() -> write(random), task -> new Thread(task).start()));
       }
     }
 
@@ -112,7 +114,9 @@ class PekkoFaultsTest {
 
     Service withProjections() {
       var typed = Adapter.toTyped(system);
-      Entity.await(JdbcProjection.createTablesIfNotExists(() -> new Session(database), typed).toCompletableFuture());
+      Entity.await(
+          JdbcProjection.createTablesIfNotExists(() -> new Session(database), typed)
+              .toCompletableFuture());
       for (var range : EventSourcedProvider.sliceRanges(typed, VarveReadJournal.IDENTIFIER, 4)) {
         var projection =
             JdbcProjection.exactlyOnce(
@@ -142,7 +146,9 @@ class PekkoFaultsTest {
       session.update("DELETE FROM events WHERE entity = ?", envelope.persistenceId());
     } else {
       session.update(
-          "INSERT INTO events (entity, event) VALUES (?, ?)", envelope.persistenceId(), envelope.getEvent());
+          "INSERT INTO events (entity, event) VALUES (?, ?)",
+          envelope.persistenceId(),
+          envelope.getEvent());
     }
   }
 
@@ -179,7 +185,8 @@ class PekkoFaultsTest {
   private void loseResponses() {
     long lost = proxies.stream().mapToLong(CuttingProxy::swallowedBytes).sum();
     proxies.forEach(CuttingProxy::swallowReplies);
-    Eventually.holds(() -> proxies.stream().mapToLong(CuttingProxy::swallowedBytes).sum() > lost + 200);
+    Eventually.holds(
+        () -> proxies.stream().mapToLong(CuttingProxy::swallowedBytes).sum() > lost + 200);
     proxies.forEach(CuttingProxy::forward);
     awaitProgress();
   }
@@ -214,7 +221,9 @@ class PekkoFaultsTest {
     List<String> violations = new ArrayList<>();
     for (var write : acknowledged) {
       String state = write.getValue();
-      int last = Integer.parseInt(state.substring(state.lastIndexOf(',', state.length() - 2) + 1, state.length() - 1));
+      int last =
+          Integer.parseInt(
+              state.substring(state.lastIndexOf(',', state.length() - 2) + 1, state.length() - 1));
       boolean erased = write.getKey().equals(ERASED) && last <= lastErasedEvent;
       if (!erased && !histories.get(write.getKey()).startsWith(state)) {
         violations.add("lost or wrong state of " + write.getKey() + " at event " + last);
@@ -254,7 +263,8 @@ class PekkoFaultsTest {
     Map<String, String> histories = histories();
     assertThat(violations(histories, lastErasedEvent)).isEmpty();
     Eventually.holds("the projection to equal the log", () -> projected().equals(histories));
-    assertThat(TrimDeleted.run(first.system.settings().config(), "varve.pekko", Duration.ZERO)).isPositive();
+    assertThat(TrimDeleted.run(first.system.settings().config(), "varve.pekko", Duration.ZERO))
+        .isPositive();
     for (String id : IDS) {
       assertThat(new Entity(first.system, id).state()).as(id).isEqualTo(histories.get(id));
     }
@@ -275,6 +285,9 @@ class PekkoFaultsTest {
     entity.deleteEvents(1);
     acknowledged.add(Map.entry(id, new Entity(service.system, id).persist(event())));
 
-    assertThat(violations(histories(), 0)).singleElement().asString().startsWith("lost or wrong state of " + id);
+    assertThat(violations(histories(), 0))
+        .singleElement()
+        .asString()
+        .startsWith("lost or wrong state of " + id);
   }
 }

@@ -51,7 +51,8 @@ class QueriesTest extends OnOneNode {
   private void open(String config) {
     system = start(config);
     journal =
-        PersistenceQuery.get(system).getReadJournalFor(VarveReadJournal.class, VarveReadJournal.IDENTIFIER);
+        PersistenceQuery.get(system)
+            .getReadJournalFor(VarveReadJournal.class, VarveReadJournal.IDENTIFIER);
   }
 
   private static Tagged tagged(Object event) {
@@ -83,7 +84,8 @@ class QueriesTest extends OnOneNode {
     entity.persist(5, 6);
     entity.deleteEvents(1);
 
-    assertThat(events(journal.currentEventsByPersistenceId("a", 0, END))).containsExactly(2, 3, 5, 6);
+    assertThat(events(journal.currentEventsByPersistenceId("a", 0, END)))
+        .containsExactly(2, 3, 5, 6);
     assertThat(events(journal.currentEventsByPersistenceId("a", 3, 4))).containsExactly(3);
     assertThat(events(journal.currentEventsByPersistenceId("a", 9, END))).isEmpty();
     assertThat(events(journal.eventsByPersistenceId("a", 0, 0))).isEmpty();
@@ -122,7 +124,10 @@ class QueriesTest extends OnOneNode {
       var envelopes = all(journal.currentEventsBySlices("A", range.first(), range.second(), START));
 
       assertThat(envelopes)
-          .allMatch(e -> e.entityType().equals("A") && e.slice() == journal.sliceForPersistenceId(e.persistenceId()))
+          .allMatch(
+              e ->
+                  e.entityType().equals("A")
+                      && e.slice() == journal.sliceForPersistenceId(e.persistenceId()))
           .map(e -> (String) e.getEvent())
           .containsExactlyInAnyOrderElementsOf(
               ids.stream()
@@ -165,8 +170,10 @@ class QueriesTest extends OnOneNode {
         .hasMessageContaining("not from Varve");
     assertThatThrownBy(() -> all(journal.eventsByTag("t", new VarveOffset(identity, 7))))
         .hasMessageContaining("ends at position 0");
-    assertThatThrownBy(() -> journal.eventsBySlices("", 0, 1, START)).hasMessageContaining("entity type");
-    assertThatThrownBy(() -> journal.eventsBySlices("A", 0, 1024, START)).hasMessageContaining("0 to 1023");
+    assertThatThrownBy(() -> journal.eventsBySlices("", 0, 1, START))
+        .hasMessageContaining("entity type");
+    assertThatThrownBy(() -> journal.eventsBySlices("A", 0, 1024, START))
+        .hasMessageContaining("0 to 1023");
   }
 
   @Test
@@ -202,7 +209,8 @@ class QueriesTest extends OnOneNode {
     erase(log, "A|1");
     new Entity(system, "A|1").persist(tagged("later"));
     assertThat(events(journal.currentEventsByTag("t", START))).containsExactly("later");
-    assertThat(events(journal.currentEventsByPersistenceId("A|1", 0, END))).containsExactly("later");
+    assertThat(events(journal.currentEventsByPersistenceId("A|1", 0, END)))
+        .containsExactly("later");
 
     open("varve.pekko.query.erasure-notices = on");
 
@@ -218,9 +226,11 @@ class QueriesTest extends OnOneNode {
   void scalaJournalAnswersEveryQuery() {
     open("");
     new Entity(system, "A|1").persist(tagged(1), 2);
-    VarveScalaReadJournal scala = PersistenceQuery.get(system).readJournalFor(VarveReadJournal.IDENTIFIER);
+    VarveScalaReadJournal scala =
+        PersistenceQuery.get(system).readJournalFor(VarveReadJournal.IDENTIFIER);
 
-    assertThat(events(scala.currentEventsByPersistenceId("A|1", 2, END).asJava())).containsExactly(2);
+    assertThat(events(scala.currentEventsByPersistenceId("A|1", 2, END).asJava()))
+        .containsExactly(2);
     assertThat(events(scala.eventsByPersistenceId("A|1", 0, 1).asJava())).containsExactly(1);
     assertThat(events(scala.currentEventsByTag("t", START).asJava())).containsExactly(1);
     assertThat(events(scala.eventsByTag("t", START).asJava().take(1))).containsExactly(1);

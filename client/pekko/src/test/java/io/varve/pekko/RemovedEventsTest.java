@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Path;
 
 /** Recovery after deletions, trims and erasures. The entity starts with the events 1 to 4. */
 @Tag("integration")
@@ -83,9 +83,7 @@ class RemovedEventsTest extends OnOneNode {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "0, never", "2, never", "2, before", "2, after", "4, never", "4, before", "4, after"
-  })
+  @CsvSource({"0, never", "2, never", "2, before", "2, after", "4, never", "4, before", "4, after"})
   void erasedEntityStartsEmptyDespiteItsSnapshot(int deleted, String trim) {
     entity.snapshot();
     entity.deleteEvents(deleted);
@@ -187,7 +185,9 @@ class RemovedEventsTest extends OnOneNode {
     assertIncomplete("its snapshots were erased or have expired");
 
     log.append(
-        NewEvent.builder("pekko-deleted/a", "PekkoEventsDeleted").data("{\"upToVersion\":0}").build());
+        NewEvent.builder("pekko-deleted/a", "PekkoEventsDeleted")
+            .data("{\"upToVersion\":0}")
+            .build());
     assertThat(trimDeleted(Duration.ZERO)).isZero();
     assertThat(recover()).isEqualTo("12345");
   }

@@ -53,6 +53,7 @@ class SettingsTest {
 
   @Test
   void pluginOutsideABlockIsRefused() {
-    assertThatThrownBy(() -> Settings.blockOf("journal")).hasMessageContaining("copy of the whole block");
+    assertThatThrownBy(() -> Settings.blockOf("journal"))
+        .hasMessageContaining("copy of the whole block");
   }
 }

@@ -29,7 +29,8 @@ final class Systems implements AfterEachCallback {
     Config logging =
         ConfigFactory.parseString(
             "pekko { loggers = [org.apache.pekko.event.slf4j.Slf4jLogger], log-dead-letters = 0 }");
-    ActorSystem system = ActorSystem.create("test", ConfigFactory.load(config.withFallback(logging)));
+    ActorSystem system =
+        ActorSystem.create("test", ConfigFactory.load(config.withFallback(logging)));
     started.add(system);
     return system;
   }

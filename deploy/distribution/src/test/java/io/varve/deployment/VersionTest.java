@@ -39,6 +39,7 @@ class VersionTest {
       docs/examples/bank-kotlin/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
       docs/java-service.md;                   (?:Version |varve-bom\\D{1,40})(\\d[\\w.-]+)
       docs/kafka-connect.md;                  varve-kafka-connect-(.*).zip
+      docs/pekko.md;                          varve-pekko:([^`]*)
       docs/theatre.md;                        varve-client-(.*).tgz
       docs/typescript-client.md;              varve-client-(.*).tgz
       docs/upgrade.md;                        (\\S+) . this version

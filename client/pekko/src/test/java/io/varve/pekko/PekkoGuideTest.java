@@ -1,0 +1,203 @@
+package io.varve.pekko;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
+import io.varve.client.ErasureNotice;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.Manual;
+import io.varve.testing.ProgramRun;
+import io.varve.testing.SelfSigned;
+import io.varve.testing.SnippetPage;
+import io.varve.testing.processes.QuickJava;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs docs/pekko.md against a node with TLS and tokens. */
+@Tag("integration")
+class PekkoGuideTest {
+  private static final String DATABASE = "guide";
+
+  @RegisterExtension private final Systems systems = new Systems();
+
+  private final Path directory;
+  private final CliNodes node;
+  private final SelfSigned certificate;
+
+  PekkoGuideTest(@TempDir Path directory) throws Exception {
+    this.directory = directory;
+    certificate = SelfSigned.make(directory, "node", "IP:127.0.0.1,DNS:varve-node");
+    byte[] hash = MessageDigest.getInstance("SHA-256").digest("administrator".getBytes(UTF_8));
+    node =
+        new CliNodes(directory, List.of("n1"))
+            .with(
+                Map.of(
+                    "VARVE_TLS_CERTIFICATE_CHAIN", certificate.certificate().toString(),
+                    "VARVE_TLS_PRIVATE_KEY", certificate.key().toString(),
+                    "VARVE_TLS_TRUSTED_CERTIFICATES", certificate.certificate().toString(),
+                    "VARVE_TLS_CLIENT_CERTIFICATES", "optional",
+                    "VARVE_SECURITY_ADMINISTRATOR_HASHES", HexFormat.of().formatHex(hash)));
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  /** Runs a block of the guide as the administrator, and returns the last command's output. */
+  private String run(String snippet) {
+    Cli cli =
+        node.cli()
+            .with("VARVE_TOKEN", "administrator")
+            .with("VARVE_TLS_CA", certificate.certificate().toString());
+    String output = "";
+    for (String line : snippet.lines().toList()) {
+      Cli.Result result = cli.run(line.replaceAll("^varve |'", "").split(" ", -1));
+      assertThat(result.exit()).as(result.toString()).isZero();
+      output = result.out().strip();
+    }
+    return output;
+  }
+
+  private String configuration(String token) {
+    return Manual.snippet("pekko-config")
+            .replace("com.example.Account", Account.class.getName())
+            .replace("127.0.0.1:4700,127.0.0.1:4701,127.0.0.1:4702", node.addresses())
+        + Manual.snippet("pekko-security")
+            .replace("/etc/varve/ca.crt", certificate.certificate().toString())
+        + Manual.snippet("pekko-notices")
+        + Session.CONFIG
+        + "VARVE_TOKEN = \""
+        + token
+        + "\"\n";
+  }
+
+  private ActorSystem<Void> start(Config config) {
+    ActorSystem<Void> system = Adapter.toTyped(systems.start(config));
+    Supplier<Session> sessions = () -> new Session(DATABASE);
+    Entity.await(JdbcProjection.createTablesIfNotExists(sessions, system).toCompletableFuture());
+    // snippet: pekko-projection
+    var events =
+        EventSourcedProvider.eventsBySlices(
+            system, VarveReadJournal.IDENTIFIER, "Account", 0, 1023);
+    var projection =
+        JdbcProjection.exactlyOnce(
+            ProjectionId.of("deposits", "all"),
+            events,
+            sessions,
+            () -> JdbcHandler.fromFunction(this::handle),
+            system);
+    system.systemActorOf(ProjectionBehavior.create(projection), "deposits", Props.empty());
+    // end
+    return system;
+  }
+
+  // snippet: pekko-handler
+  void handle(Session session, EventEnvelope<Object> envelope) {
+    String account = envelope.persistenceId();
+    if (envelope.getEvent() instanceof Account.Deposited deposited) {
+      session.update("INSERT INTO deposits VALUES (?, ?)", account, deposited.amount());
+    } else if (envelope.getEvent() instanceof ErasureNotice) {
+      session.update("DELETE FROM deposits WHERE account = ?", account);
+    }
+  }
+
+  // end
+
+  private static long deposit(ActorSystem<Void> system, int times) {
+    ActorRef<Account.Deposit> account =
+        Adapter.spawnAnonymous(Adapter.toClassic(system), new Account("42"));
+    long balance = 0;
+    for (int i = 0; i < times; i++) {
+      CompletionStage<Long> reply =
+          AskPattern.ask(
+              account, to -> new Account.Deposit(100, to), Eventually.TIMEOUT, system.scheduler());
+      balance = Entity.await(reply.toCompletableFuture());
+    }
+    return balance;
+  }
+
+  private static void awaitProjectedTotal(String total) {
+    Eventually.holds(
+        "the total " + total,
+        () -> Session.query(DATABASE, "SELECT SUM(amount) FROM deposits").contains(total));
+  }
+
+  @Test
+  void accountIsPersistedProjectedAndErased() throws Exception {
+    node.startAll();
+    try (Session session = new Session(DATABASE)) {
+      session.update("CREATE TABLE deposits (account VARCHAR, amount BIGINT)");
+    }
+    run(Manual.snippet("pekko-logs"));
+    Config config = ConfigFactory.parseString(configuration(run(Manual.snippet("pekko-token"))));
+
+    ActorSystem<Void> first = start(config);
+    assertThat(deposit(first, 450)).isEqualTo(45_000);
+    awaitProjectedTotal("45000");
+    assertThat(run(Manual.snippet("pekko-read"))).contains("Deposited", "{\"amount\":100}");
+    Systems.stop(Adapter.toClassic(first));
+
+    ActorSystem<Void> second = start(config);
+    assertThat(deposit(second, 1)).isEqualTo(45_100);
+    awaitProjectedTotal("45100");
+
+    run(Manual.snippet("pekko-snapshot-rule"));
+    assertThat(trim()).contains("trimmed 0 events");
+
+    run(Manual.snippet("pekko-erase"));
+    assertThat(deposit(second, 1)).isEqualTo(100);
+    awaitProjectedTotal("100");
+  }
+
+  private String trim() throws IOException, InterruptedException {
+    List<String> lines = Manual.snippet("pekko-trim").lines().toList();
+    Path file =
+        Files.writeString(
+            directory.resolve("application.conf"),
+            configuration(run("varve " + lines.get(0).replaceAll(".*\\(varve |\\)$", ""))));
+    List<String> command = QuickJava.command(List.of("-Dconfig.file=" + file));
+    command.addAll(List.of(lines.get(1).replace("java -cp service.jar ", "").split(" ", -1)));
+    ProgramRun trim = ProgramRun.of(directory, Eventually.TIMEOUT, command.toArray(String[]::new));
+    assertThat(trim.exit()).as(trim.output()).isZero();
+    return trim.output();
+  }
+
+  @Test
+  void guideShowsThisCode() throws IOException {
+    Path sources = Checkout.file("client/pekko/src/test/java/io/varve/pekko");
+
+    SnippetPage.assertShows(
+        Checkout.file("docs/pekko.md"),
+        sources.resolve("Account.java"),
+        sources.resolve("PekkoGuideTest.java"));
+  }
+}
