@@ -154,6 +154,13 @@ def build(module, *sources):
     return f"{module / 'target/classes'}:{listing.read_text()}"
 
 
+def package(module):
+    """Builds a module that the distribution lacks, and returns its target directory."""
+    print(f"building {module} …", file=sys.stderr)
+    run([require("mvn", "maven"), "-B", "-q", "-f", ROOT / "pom.xml", "-Dmaven.test.skip=true", "-pl", module, "-am", "package"])
+    return ROOT / module / "target"
+
+
 def require(program, package):
     return shutil.which(program) or sys.exit(f"{program} is missing. On Debian: apt-get install {package}")
 

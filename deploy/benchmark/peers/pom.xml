@@ -111,6 +111,18 @@
             </exclusion>
           </exclusions>
         </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-persistence-query_2.13</artifactId>
+          <version>${pekko.version}</version>
+          <exclusions>
+            <!-- It disagrees with Pekko on their libraries' versions. -->
+            <exclusion>
+              <groupId>com.typesafe</groupId>
+              <artifactId>ssl-config-core_2.13</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -56,27 +56,38 @@ final class Queries {
             head()
                 .thenCombine(
                     deletions.deletedUpTo(id),
-                    (head, deleted) -> {
-                      long after = Math.max(Math.max(from, 1) - 1, deleted);
-                      if (after >= to) {
-                        return Source.empty();
-                      }
-                      VarveOffset start = new VarveOffset(head.logIdentity(), 0);
-                      Source<Event, NotUsed> events =
-                          mode == Mode.LIVE
-                              ? subscribe(SubscribeOptions.builder().source(id).afterVersion(after))
-                              : upTo(head, Pages.after(log, id, after));
-                      return events
-                          .takeWhile(event -> event.version() < to, true)
-                          .mapConcat(
-                              event -> {
-                                if (event.isMissing()) {
-                                  throw new EventsGoneException(
-                                      event, "Pekko has not deleted them. Query later events");
-                                }
-                                return envelopes.of(event, start);
-                              });
-                    }));
+                    (head, deleted) ->
+                        ofEntity(mode, id, Math.max(Math.max(from, 1) - 1, deleted), to, head)));
+  }
+
+  private Source<EventEnvelope, NotUsed> ofEntity(
+      Mode mode, String id, long after, long to, Head head) {
+    if (after >= to) {
+      return Source.empty();
+    }
+    VarveOffset start = new VarveOffset(head.logIdentity(), 0);
+    return (mode == Mode.LIVE ? follow(id, after) : upTo(head, Pages.after(log, id, after)))
+        .takeWhile(event -> event.version() < to, true)
+        .mapConcat(
+            event -> {
+              if (event.isMissing()) {
+                throw new EventsGoneException(
+                    event, "Pekko has not deleted them. Query later events");
+              }
+              return envelopes.of(event, start);
+            });
+  }
+
+  /** A subscription cannot start after a version that the source has not reached. */
+  private Source<Event, NotUsed> follow(String id, long after) {
+    return Source.completionStage(log.sourceAsync(id, ReadConsistency.linearizable()))
+        .flatMapConcat(
+            source ->
+                subscribe(
+                    SubscribeOptions.builder()
+                        .source(id)
+                        .afterVersion(Math.min(after, source.version()))))
+        .filter(event -> event.version() > after);
   }
 
   Source<EventEnvelope, NotUsed> byTag(Mode mode, String tag, Offset offset) {

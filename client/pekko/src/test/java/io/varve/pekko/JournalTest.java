@@ -9,14 +9,13 @@ import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.testing.Eventually;
-import io.varve.testing.Ports;
-import io.varve.testing.processes.CuttingProxy;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.journal.EventAdapter;
 import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.Tagged;
@@ -112,23 +111,16 @@ class JournalTest extends OnOneNode {
 
   @Test
   void recoveryWaitsForTheWriteOfThePreviousIncarnation() {
-    int port = Integer.parseInt(node.address(0).split(":", -1)[1]);
-    try (CuttingProxy proxy = new CuttingProxy(Ports.reserve(), port)) {
-      ActorSystem system =
-          start("varve.pekko { learn-addresses = off, target = \"" + proxy.address() + "\" }");
-      Entity previous = new Entity(system, "a");
-      previous.persist("1");
+    ActorSystem system = start("");
+    // Each of these takes an append of its own.
+    List<String> batch = Collections.nCopies(30, "x".repeat(600_000));
+    CompletableFuture<String> written =
+        CompletableFuture.supplyAsync(() -> new Entity(system, "a").persistEach(batch));
+    Eventually.holds(() -> log.version("a") > 0);
 
-      // Reads have another connection, and would overtake the append's retry.
-      proxy.cutAfterRequestBytes(50_000);
-      CompletableFuture<String> written = previous.persistAsync("2".repeat(100_000));
-      Eventually.holds(() -> proxy.cutConnections() > 0);
-      Entity next = new Entity(system, "a");
-      proxy.forward();
+    String recovered = new Entity(system, "a").state();
 
-      assertThat(next.persist("3")).hasSize(100_002);
-      assertThat(Entity.await(written)).hasSize(100_001);
-    }
+    assertThat(recovered.length()).isEqualTo(Entity.await(written).length());
   }
 
   @Test
@@ -225,11 +217,8 @@ class JournalTest extends OnOneNode {
 
   @Test
   void snapshotAheadOfTheJournalFailsTheRecovery() {
-    Entity entity = new Entity(start(""), "a");
-    entity.persist("1", "2");
-    entity.snapshot();
-    log.logs().drop(log.logName());
-    log.logs().create(List.of(log.logName()));
+    snapshots.append(
+        new Snapshots(snapshots, start("")).encode(SnapshotMetadata.apply("a", 2, 0), "12").get(0));
 
     assertThatThrownBy(new Entity(start(""), "a")::state)
         .hasMessageContaining("snapshot at sequence number 2, but only 0 events");

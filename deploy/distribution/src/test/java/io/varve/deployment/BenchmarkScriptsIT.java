@@ -116,6 +116,7 @@ class BenchmarkScriptsIT {
           fleet failover --rounds 1                        | peak memory, MiB:
           kafka-connect --events 50000 --logs 4 --rounds 1 | peak resident set, MiB:
           lists --rounds 1                                 | a changed reducer, offline:
+          pekko --entities 20 --rounds 1                   | median ms, Varve ÷ JDBC:
           python --callers 2 --rounds 1 --seconds 0.1      | ratio:
           typescript --rounds 1 --seconds 2 --warmup 1     | ratio:
           """)
