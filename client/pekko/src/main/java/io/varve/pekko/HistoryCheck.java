@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a replay gives an entity its whole history. Only two things may be absent: the events
- * that Pekko has deleted, and everything before an erasure of the whole entity.
+ * Checks that a replay gives an entity the rest of its history. Events may be absent only before an
+ * erasure of the whole entity.
  */
 final class HistoryCheck {
   private static final String ERASED = "some of its events were erased, but not all";
@@ -23,12 +23,12 @@ final class HistoryCheck {
 
   /**
    * @param afterSnapshot whether the entity already has a state
-   * @param deletedUpTo the replay skips the versions up to this
+   * @param skippedUpTo the replay skips the versions up to this
    */
-  HistoryCheck(String persistenceId, boolean afterSnapshot, long deletedUpTo) {
+  HistoryCheck(String persistenceId, boolean afterSnapshot, long skippedUpTo) {
     this.persistenceId = persistenceId;
     this.hasState = afterSnapshot;
-    this.unread = deletedUpTo;
+    this.unread = skippedUpTo;
   }
 
   /** Returns whether the entity gets the source's next event. */
@@ -36,7 +36,7 @@ final class HistoryCheck {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
     if (event.isMissing()) {
       unread = event.version();
-      problem = "events have expired that Pekko has not deleted, " + event.data().toUtf8();
+      problem = "events that it needs have expired, " + event.data().toUtf8();
     } else if (notice.isPresent() && !hasState && coversUnread(notice.get())) {
       unread = 0;
       problem = null;

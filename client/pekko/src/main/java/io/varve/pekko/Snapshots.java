@@ -7,6 +7,7 @@ import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
+import io.varve.client.LogNotFoundException;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import java.io.ByteArrayOutputStream;
@@ -37,8 +38,8 @@ final class Snapshots {
   private static final String CHUNK = "SnapshotChunk";
   private static final String DELETED = "SnapshotDeleted";
 
-  /** The type of the tombstones of a deletion that leaves the entity without a snapshot. */
-  private static final String LAST_DELETED = "LastSnapshotDeleted";
+  /** Follows the tombstones of a deletion that leaves the entity without a snapshot. */
+  private static final String NONE_LEFT = "NoSnapshotLeft";
 
   private static final int KEY_DIGITS = 19;
   private static final int TOMBSTONES_PER_APPEND = 1_000;
@@ -47,8 +48,8 @@ final class Snapshots {
   private final ActorSystem system;
   private final Payloads payloads;
 
-  Snapshots(VarveClient log, ActorSystem system) {
-    this.log = log;
+  Snapshots(VarveClient journal, ActorSystem system) {
+    this.log = journal.log(journal.logName() + "-snapshots");
     this.system = system;
     this.payloads = new Payloads(system);
   }
@@ -131,31 +132,34 @@ final class Snapshots {
   }
 
   CompletionStage<Void> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
-    CompletionStage<String> type =
+    Source<NewEvent, NotUsed> noneLeft =
         matching(persistenceId, SnapshotSelectionCriteria.latest(), 1)
             .filter(event -> event.type().equals(SNAPSHOT) && !matches(event, criteria))
-            .runWith(Sink.headOption(), system)
-            .thenApply(remaining -> remaining.isPresent() ? DELETED : LAST_DELETED);
-    return type.thenCompose(
-        name ->
-            matching(persistenceId, criteria, LatestOptions.MAX_PAGE_SIZE)
-                .map(
-                    e -> NewEvent.builder(persistenceId, name).key(e.key()).tombstone(true).build())
-                .grouped(TOMBSTONES_PER_APPEND)
-                .mapAsync(1, tombstones -> log.appendAsync(AppendRequest.of(tombstones, List.of())))
-                .runForeach(AppendResult::orThrow, system)
-                .thenRun(() -> {}));
+            .take(1)
+            .fold(
+                List.of(NewEvent.builder(persistenceId, NONE_LEFT).build()),
+                (marker, kept) -> List.of())
+            .mapConcat(marker -> marker);
+    return matching(persistenceId, criteria, LatestOptions.MAX_PAGE_SIZE)
+        .map(
+            event ->
+                NewEvent.builder(persistenceId, DELETED).key(event.key()).tombstone(true).build())
+        .concat(noneLeft)
+        .grouped(TOMBSTONES_PER_APPEND)
+        .mapAsync(1, events -> log.appendAsync(AppendRequest.of(events, List.of())))
+        .runForeach(AppendResult::orThrow, system)
+        .thenRun(() -> {});
   }
 
-  /** Returns whether an entity has had snapshots, and none is left although Pekko has kept one. */
-  CompletionStage<Boolean> areLost(String persistenceId) {
+  /** Returns whether Pekko has kept a snapshot of an entity, even one that is erased or expired. */
+  CompletableFuture<Boolean> anyKept(String persistenceId) {
     return Pages.newest(log, persistenceId)
-        .thenCompose(
-            newest ->
-                newest.isEmpty() || newest.get().type().equals(LAST_DELETED)
+        .thenApply(newest -> newest.filter(event -> !event.type().equals(NONE_LEFT)).isPresent())
+        .exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof LogNotFoundException
                     ? CompletableFuture.completedFuture(false)
-                    : find(persistenceId, SnapshotSelectionCriteria.latest())
-                        .thenApply(Optional::isEmpty));
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** Lists the snapshots that match, with their chunks, newest first. */

@@ -55,12 +55,10 @@ public final class TrimDeleted {
 
   private static long trim(VarveClient log, SourceState records, Instant cutoff) {
     String entity = records.source().substring(Deletions.PREFIX.length());
-    long upTo = Long.MAX_VALUE;
     try (EventStream newestFirst =
         log.read(ReadOptions.builder().source(records.source()).backward().tellMissing().build())) {
       for (Event record : newestFirst) {
-        // A later record with a lower version has undone a deletion.
-        upTo = Math.min(upTo, Deletions.upTo(record));
+        long upTo = Deletions.upTo(record);
         if (upTo > 0 && !record.recorded().isAfter(cutoff)) {
           boolean due = log.source(entity).expiredUpToVersion() < upTo;
           long events = due ? log.rules().trim(entity, upTo) : 0;

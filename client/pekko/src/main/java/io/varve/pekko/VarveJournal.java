@@ -34,11 +34,13 @@ public final class VarveJournal extends AsyncWriteJournal {
   private final PendingWrites pending = new PendingWrites();
   private final VarveClient log;
   private final Deletions deletions;
+  private final Snapshots snapshots;
 
   /** Pekko passes the plugin's settings and their path. */
   public VarveJournal(Config config, String pluginId) {
     log = Clients.of(system, pluginId);
     deletions = new Deletions(log);
+    snapshots = new Snapshots(log, system);
   }
 
   /** Pekko would reject the batch itself, and so leave its sequence numbers without versions. */
@@ -152,16 +154,15 @@ public final class VarveJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> entity) {
+    boolean afterSnapshot = from > 1;
     return Futures.toScala(
-        deletions
-            .deletedUpTo(persistenceId)
+        (afterSnapshot ? CompletableFuture.completedFuture(from - 1) : discardedUpTo(persistenceId))
             .thenCompose(
-                deleted -> {
-                  long after = Math.max(from - 1, deleted);
+                after -> {
                   if (after >= to || max == 0) {
                     return CompletableFuture.<Void>completedFuture(null);
                   }
-                  HistoryCheck check = new HistoryCheck(persistenceId, from > 1, deleted);
+                  HistoryCheck check = new HistoryCheck(persistenceId, afterSnapshot, after);
                   return Pages.after(log, persistenceId, after)
                       .takeWhile(event -> event.version() < to, true)
                       .filter(check::accept)
@@ -169,6 +170,21 @@ public final class VarveJournal extends AsyncWriteJournal {
                       .runForeach(event -> entity.accept(mapping.decode(event)), system)
                       .thenRun(check::finish);
                 }));
+  }
+
+  /**
+   * Returns the version up to which events were deleted without a snapshot to replace them. An
+   * entity needs other deleted events unless it has loaded that snapshot, which may be lost, or may
+   * have been saved by another instance during this recovery.
+   */
+  private CompletableFuture<Long> discardedUpTo(String persistenceId) {
+    return deletions
+        .deletedUpTo(persistenceId)
+        .thenCompose(
+            deleted ->
+                deleted == 0
+                    ? CompletableFuture.completedFuture(0L)
+                    : snapshots.anyKept(persistenceId).thenApply(kept -> kept ? 0 : deleted));
   }
 
   @Override

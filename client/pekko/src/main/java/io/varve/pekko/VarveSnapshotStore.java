@@ -21,14 +21,12 @@ public final class VarveSnapshotStore extends SnapshotStore {
   private final ActorSystem system = context().system();
   private final PendingWrites pending = new PendingWrites();
   private final VarveClient journal;
-  private final Deletions deletions;
   private final Snapshots snapshots;
 
   /** Pekko passes the plugin's settings and their path. */
   public VarveSnapshotStore(Config config, String pluginId) {
     journal = Clients.of(system, pluginId);
-    deletions = new Deletions(journal);
-    snapshots = new Snapshots(journal.log(journal.logName() + "-snapshots"), system);
+    snapshots = new Snapshots(journal, system);
   }
 
   @Override
@@ -41,7 +39,7 @@ public final class VarveSnapshotStore extends SnapshotStore {
                 found ->
                     found.isPresent()
                         ? unlessErased(found.get())
-                        : requireEventsIfLost(persistenceId).thenApply(done -> Optional.empty())));
+                        : CompletableFuture.completedFuture(Optional.empty())));
   }
 
   private CompletionStage<Optional<SelectedSnapshot>> unlessErased(Event snapshot) {
@@ -62,32 +60,6 @@ public final class VarveSnapshotStore extends SnapshotStore {
                   "events after its snapshot at sequence number %d have expired, %s"
                       .formatted(sequenceNr, removal.get().data().toUtf8()));
             });
-  }
-
-  /**
-   * Pekko deletes events because a snapshot replaces them, so that snapshot is not just a cache.
-   */
-  private CompletionStage<Void> requireEventsIfLost(String persistenceId) {
-    return snapshots
-        .areLost(persistenceId)
-        .thenCompose(
-            lost ->
-                lost ? deletions.deletedUpTo(persistenceId) : CompletableFuture.completedFuture(0L))
-        .thenCompose(
-            deleted ->
-                deleted == 0
-                    ? CompletableFuture.completedFuture(null)
-                    : removalAfter(persistenceId, deleted)
-                        .thenAccept(
-                            removal -> {
-                              // Otherwise the replay decides.
-                              if (removal.isEmpty()) {
-                                throw new IncompleteHistoryException(
-                                    persistenceId,
-                                    "its snapshots were erased or have expired, and Pekko has deleted its events up to "
-                                        + deleted);
-                              }
-                            }));
   }
 
   /** Finds an erasure's notice after a version of the entity, or else a gap marker. */

@@ -218,7 +218,7 @@ class JournalTest extends OnOneNode {
   @Test
   void snapshotAheadOfTheJournalFailsTheRecovery() {
     snapshots.append(
-        new Snapshots(snapshots, start("")).encode(SnapshotMetadata.apply("a", 2, 0), "12").get(0));
+        new Snapshots(log, start("")).encode(SnapshotMetadata.apply("a", 2, 0), "12").get(0));
 
     assertThatThrownBy(new Entity(start(""), "a")::state)
         .hasMessageContaining("snapshot at sequence number 2, but only 0 events");

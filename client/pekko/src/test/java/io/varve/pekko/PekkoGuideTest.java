@@ -161,14 +161,14 @@ class PekkoGuideTest {
     Config config = ConfigFactory.parseString(configuration(run(Manual.snippet("pekko-token"))));
 
     ActorSystem<Void> first = start(config);
-    assertThat(deposit(first, 450)).isEqualTo(45_000);
-    awaitProjectedTotal("45000");
+    assertThat(deposit(first, 120)).isEqualTo(12_000);
+    awaitProjectedTotal("12000");
     assertThat(run(Manual.snippet("pekko-read"))).contains("Deposited", "{\"amount\":100}");
     Systems.stop(Adapter.toClassic(first));
 
     ActorSystem<Void> second = start(config);
-    assertThat(deposit(second, 1)).isEqualTo(45_100);
-    awaitProjectedTotal("45100");
+    assertThat(deposit(second, 1)).isEqualTo(12_100);
+    awaitProjectedTotal("12100");
 
     run(Manual.snippet("pekko-snapshot-rule"));
     assertThat(trim()).contains("trimmed 0 events");

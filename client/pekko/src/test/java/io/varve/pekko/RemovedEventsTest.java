@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Erasures;
-import io.varve.client.NewEvent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +50,7 @@ class RemovedEventsTest extends OnOneNode {
     entity.deleteEvents(1);
     log.rules().trim("a", upTo);
 
-    assertIncomplete("expired that Pekko has not deleted");
+    assertIncomplete("events that it needs have expired");
 
     erase(log, "a");
     assertThat(recover()).isEmpty();
@@ -159,18 +158,9 @@ class RemovedEventsTest extends OnOneNode {
     assertIncomplete("events after its snapshot");
   }
 
-  @Test
-  void lostSnapshotIsReplacedByTheEvents() {
-    entity.snapshot();
-
-    erase(snapshots, "a");
-
-    assertThat(recover()).isEqualTo("1234");
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void lostSnapshotOfDeletedEventsFailsTheRecoveryUntilTheDeletionIsUndone(boolean erased) {
+  void deletedEventsReplaceALostSnapshotUntilTheyAreTrimmed(boolean erased) {
     entity.snapshot();
     entity.persist(5);
     entity.snapshot();
@@ -181,15 +171,35 @@ class RemovedEventsTest extends OnOneNode {
     } else {
       snapshots.rules().trim("a", 2);
     }
-
-    assertIncomplete("its snapshots were erased or have expired");
-
-    log.append(
-        NewEvent.builder("pekko-deleted/a", "PekkoEventsDeleted")
-            .data("{\"upToVersion\":0}")
-            .build());
-    assertThat(trimDeleted(Duration.ZERO)).isZero();
     assertThat(recover()).isEqualTo("12345");
+
+    trimDeleted(Duration.ZERO);
+    assertIncomplete("events that it needs have expired");
+
+    entity.deleteEvents(Long.MAX_VALUE);
+    entity.deleteSnapshots(Long.MAX_VALUE);
+    assertThat(recover()).isEmpty();
+  }
+
+  @Test
+  void deletedEventsAfterTheSnapshotAreReplayed() {
+    entity.snapshot();
+    entity.persist(5, 6);
+
+    // As by another instance, whose newer snapshot this recovery has missed.
+    entity.deleteEvents(5);
+
+    assertThat(recover()).isEqualTo("123456");
+  }
+
+  @Test
+  void deletionNeedsNoLogOfSnapshots() {
+    log.logs().drop(snapshots.logName());
+    system = start("pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store");
+
+    new Entity(system, "a").deleteEvents(3);
+
+    assertThat(recover()).isEqualTo("4");
   }
 
   @Test
