@@ -1000,8 +1000,9 @@
                     <!-- These only bring others. -->
                     <artifact>::pom</artifact>
                     <artifact>:*spring-boot-starter*</artifact>
-                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy, and the tests' Browser and GatewaySite. -->
+                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy, and the tests' Browser, GatewaySite and CliNodes. -->
                     <artifact>:varve-testkit</artifact>
+                    <artifact>:varve-cli</artifact>
                     <artifact>:selenium-chrome-driver</artifact>
                     <artifact>:h2</artifact>
                     <artifact>:mariadb-java-client</artifact>

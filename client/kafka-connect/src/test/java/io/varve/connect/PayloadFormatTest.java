@@ -69,7 +69,9 @@ class PayloadFormatTest {
   @Test
   void numberThatWouldLoseDigitsBecomesText() {
     assertThat(json("[9223372036854775808, 1234567890.12345678901, 1e400, 2e23]", "").value())
-        .isEqualTo(List.of("9223372036854775808", "1234567890.12345678901", "1E+400", 2e23));
+        .isEqualTo(
+            List.of(
+                "9223372036854775808", "1234567890.12345678901", "1E+400", Double.valueOf("2e23")));
   }
 
   @Test

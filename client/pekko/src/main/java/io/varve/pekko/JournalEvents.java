@@ -1,7 +1,6 @@
 package io.varve.pekko;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
@@ -41,7 +40,7 @@ final class JournalEvents {
         NewEvent.builder(repr.persistenceId(), typeOf(value))
             .sourceType(entityType(repr.persistenceId()))
             .streamId(Integer.toString(slice(repr.persistenceId()) / SLICES_PER_STREAM))
-            .data(Bytes.wrap(serialized.data()))
+            .data(serialized.data())
             .contentType(serialized.contentType())
             .metadata(serialized.metadata().toString());
     if (repr.payload() instanceof Tagged tagged) {

@@ -30,11 +30,7 @@ final class Payloads {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  record Serialized(byte[] data, ObjectNode metadata) {
-    String contentType() {
-      return isJson(data) ? "application/json" : "application/octet-stream";
-    }
-  }
+  record Serialized(Bytes data, String contentType, ObjectNode metadata) {}
 
   private final Serialization serialization;
 
@@ -54,10 +50,15 @@ final class Payloads {
       Serialized nested = serialize(about.get(), Option.empty());
       metadata.set(
           "pekkoMetadata",
-          nested.metadata().put("data", Base64.getEncoder().encodeToString(nested.data())));
+          nested
+              .metadata()
+              .put("data", Base64.getEncoder().encodeToString(nested.data().toByteArray())));
     }
+    byte[] stored = serializer instanceof JacksonJsonSerializer ? uncompressed(data) : data;
     return new Serialized(
-        serializer instanceof JacksonJsonSerializer ? uncompressed(data) : data, metadata);
+        Bytes.wrap(stored),
+        isJson(stored) ? "application/json" : "application/octet-stream",
+        metadata);
   }
 
   Object deserialize(byte[] data, JsonNode metadata) {

@@ -62,10 +62,10 @@ final class Snapshots {
         NewEvent.builder(snapshot.persistenceId(), CHUNK)
             .occurred(Instant.ofEpochMilli(snapshot.timestamp()));
     List<NewEvent> events = new ArrayList<>();
-    byte[] data = serialized.data();
-    if (data.length <= Payloads.MAX_BYTES) {
-      event.data(Bytes.wrap(data)).contentType(serialized.contentType());
+    if (serialized.data().size() <= Payloads.MAX_BYTES) {
+      event.data(serialized.data()).contentType(serialized.contentType());
     } else {
+      byte[] data = serialized.data().toByteArray();
       // Unique, so that a failed overwrite leaves the earlier snapshot whole.
       String prefix = key + "/" + UUID.randomUUID() + "/";
       for (int from = 0; from < data.length; from += Payloads.MAX_BYTES) {
