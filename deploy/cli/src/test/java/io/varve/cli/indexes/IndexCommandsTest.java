@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexCommandsTest {
   @TempDir static Path directory;
   private static TestCluster node;
+  private static TestCluster level8;
   private Cli cli = new Cli().with("VARVE_TARGET", node.target());
 
   @BeforeAll
@@ -32,6 +33,9 @@ class IndexCommandsTest {
   @AfterAll
   static void stop() {
     node.close();
+    if (level8 != null) {
+      level8.close();
+    }
   }
 
   private Cli.Result run(String words) {
@@ -178,6 +182,7 @@ class IndexCommandsTest {
 
   @Test
   void logWithLabelExpiryMarksIsRefusedByLevel7() {
+    useLevel8();
     createLogWithMail("marked");
     done("append --source presence --type Seen --data {} --log marked");
     done("trim presence --up-to-version 1 --yes --log marked");
@@ -197,6 +202,14 @@ class IndexCommandsTest {
                   .out())
           .contains("by tag alone", "varve cluster activate");
     }
+  }
+
+  /** At level 9, any append of this client makes its log need that level. */
+  private void useLevel8() {
+    if (level8 == null) {
+      level8 = startAtLevel(8);
+    }
+    cli = cli.with("VARVE_TARGET", level8.target());
   }
 
   private TestCluster startAtLevel(int level) {
@@ -227,6 +240,7 @@ class IndexCommandsTest {
 
   @Test
   void copiesKeepIndexesAndOlderClustersRefuseThem() {
+    useLevel8();
     createLogWithMail("original");
     Path backups = directory.resolve("backups");
     done("backup " + backups);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
+import io.varve.client.AppendRequest;
 import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
@@ -342,6 +343,12 @@ class ShareRestoreTest {
 
   @Test
   void moveAndExactCopyToLevelSixAreRefused() {
+    String name = "older-log";
+    world.client.logs().create(name);
+    VarveClient log = world.client.log(name);
+    // A generated append id would make the log need level 9.
+    log.append(AppendRequest.builder().share(GIVEN).share(KEPT).withoutAppendId().build())
+        .orThrow();
     try (TestCluster older =
         TestCluster.whole(
                 directory.resolve("older"),
@@ -349,7 +356,7 @@ class ShareRestoreTest {
                 config -> config.raftBuilder().storeBuilder().formatLevel(6))
             .start()
             .awaitReady()) {
-      assertThat(world.run("log", "move", LOG, "--yes", "--force", "--to=" + older.target()).err())
+      assertThat(world.run("log", "move", name, "--yes", "--force", "--to=" + older.target()).err())
           .contains("the target needs format level 7");
       assertThat(
               world
@@ -358,15 +365,15 @@ class ShareRestoreTest {
                       "restore",
                       target,
                       backUp(),
-                      "--from=" + LOG,
+                      "--from=" + name,
                       "--as=copy",
                       "--exact",
                       "--target=" + older.target())
                   .err())
           .contains("the target needs format level 7");
     }
-    append(tenant(), WITHDRAWN);
-    assertShares(LOG, KEPT);
+    append(log, WITHDRAWN);
+    assertShares(name, KEPT);
   }
 
   /** Returns the flag that cuts the withdrawal. */
