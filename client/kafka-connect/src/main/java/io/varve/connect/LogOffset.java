@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * How far a log has been copied: Connect's source partition and source offset.
  *
  * @param position everything up to and including this position has been handled
- * @param identity the log identity to which the position belongs; empty = whichever the log has
+ * @param identity the log identity to which the position belongs; empty until a log without an
+ *     offset is first read
  */
 record LogOffset(String log, long position, Optional<UUID> identity) {
   private static final String LOG = "log";
@@ -33,16 +34,16 @@ record LogOffset(String log, long position, Optional<UUID> identity) {
     Object position = offset.get(POSITION);
     if (!(position instanceof Long || position instanceof Integer)
         || ((Number) position).longValue() < 0
-        || !Set.of(POSITION, IDENTITY).containsAll(offset.keySet())) {
+        || !Set.of(POSITION, IDENTITY).equals(offset.keySet())) {
       throw new ConnectException(
-          "the offset of the log %s must have a \"position\", which is an integer from 0, and may have an \"identity\": %s"
+          "the offset of the log %s must have a \"position\", which is an integer from 0, and the \"identity\" that 'varve head' shows: %s"
               .formatted(log, offset));
     }
     try {
       return new LogOffset(
           log,
           ((Number) position).longValue(),
-          Optional.ofNullable(offset.get(IDENTITY)).map(text -> UUID.fromString(text.toString())));
+          Optional.of(UUID.fromString(String.valueOf(offset.get(IDENTITY)))));
     } catch (IllegalArgumentException e) {
       throw new ConnectException(
           "the \"identity\" in the offset of the log %s is not a UUID: %s".formatted(log, offset));

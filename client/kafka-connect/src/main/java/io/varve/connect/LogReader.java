@@ -142,9 +142,10 @@ final class LogReader {
     return new ConnectException(
         ("The log %s was restored or replaced. It was copied up to position %d under the identity %s,"
                 + " so Kafka may have events that the log has lost. Stop the connector, set this log's"
-                + " offset to {\"position\": N} without an identity, and resume. N is the lower of the"
+                + " offset to {\"position\": N, \"identity\": NEW}, and resume. N is the lower of the"
                 + " stored position and the lastPosition that 'varve read --log %s --source"
-                + " _varve/restores' shows for that identity.")
+                + " _varve/restores' shows for the old identity. If that source is empty, the log is"
+                + " new: delete its offset.")
             .formatted(name, offset.position(), offset.identity().orElse(null), name));
   }
 

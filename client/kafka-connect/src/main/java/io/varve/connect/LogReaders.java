@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ final class LogReaders implements AutoCloseable {
 
   private final SourceConfig config;
   private final OffsetStorageReader offsets;
+  private final Map<String, LogOffset> polled;
   private final ReadAhead readAhead;
   private final VarveClient client;
   private final List<ExecutorService> pools = new ArrayList<>();
@@ -34,7 +36,21 @@ final class LogReaders implements AutoCloseable {
   /** Keeps the logs that have left too: if one returns, its stored offset may be outdated. */
   private final Map<String, LogReader> readers = new ConcurrentHashMap<>();
 
-  LogReaders(SourceConfig config, OffsetStorageReader offsets, ReadAhead readAhead) {
+  /**
+   * The logs by their names with one separator: Kafka's topics must differ in more than '.' and
+   * '_'.
+   */
+  private final Map<String, String> byTopicName = new ConcurrentHashMap<>();
+
+  /**
+   * @param polled by log, the offsets that are newer than the stored ones
+   */
+  LogReaders(
+      SourceConfig config,
+      OffsetStorageReader offsets,
+      Map<String, LogOffset> polled,
+      ReadAhead readAhead) {
+    this.polled = polled;
     this.config = config;
     this.offsets = offsets;
     this.readAhead = readAhead;
@@ -60,6 +76,7 @@ final class LogReaders implements AutoCloseable {
     try (LogWatch watch = cluster.logs().watch(config.logPrefix().orElseThrow())) {
       while (true) {
         LogWatch.Changes changes = watch.next();
+        changes.moved().forEach(log -> checkTopic(log.name(), isAssigned));
         List<LogDescription> changed =
             changes.moved().stream().filter(log -> isAssigned.test(log.name())).toList();
         addReaders(changed.stream().map(LogDescription::name).toList());
@@ -77,6 +94,18 @@ final class LogReaders implements AutoCloseable {
     }
   }
 
+  /** With automatic topic creation, the worker would wait for ever for the second topic. */
+  private void checkTopic(String log, Predicate<String> isAssigned) {
+    String other = byTopicName.computeIfAbsent(log.replace('.', '_'), topic -> log);
+    if (!other.equals(log)
+        && isAssigned.test(log)
+        && config.getString(Settings.TOPIC).contains(Settings.LOG_PLACEHOLDER)) {
+      throw new ConnectException(
+          "Kafka cannot have topics for both logs %s and %s, whose names differ only in '.' and '_'. Set %s to one topic for all logs."
+              .formatted(other, log, Settings.TOPIC));
+    }
+  }
+
   private void addReaders(List<String> logs) {
     List<Map<String, String>> unknown =
         logs.stream().filter(log -> !readers.containsKey(log)).map(LogOffset::partitionOf).toList();
@@ -86,6 +115,7 @@ final class LogReaders implements AutoCloseable {
     Map<Map<String, String>, Map<String, Object>> stored = offsets.offsets(unknown);
     for (Map<String, String> partition : unknown) {
       LogOffset offset = LogOffset.parse(partition, stored.get(partition));
+      offset = polled.getOrDefault(offset.log(), offset);
       readers.putIfAbsent(offset.log(), new LogReader(client, config, offset, readAhead));
     }
   }

@@ -2,6 +2,8 @@ package io.varve.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -35,8 +37,16 @@ enum PayloadFormat {
   JSON;
 
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)|[^;]*[/+]json\\s*(;.*)?");
+
+  /** The converter writes at most 1,000 levels, including its own envelope. */
+  private static final int MAX_DEPTH = 900;
+
   private static final JsonMapper PARSER =
-      JsonMapper.builder()
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+                  .build())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -83,15 +93,20 @@ enum PayloadFormat {
   }
 
   private static Optional<SchemaAndValue> jsonOf(Event event) {
+    if (event.data().isEmpty()) {
+      return Optional.of(new SchemaAndValue(null, Map.of()));
+    }
     if (!JSON_TYPE.matcher(event.contentType()).matches()) {
       return Optional.empty();
     }
     try {
-      JsonNode json = PARSER.readTree(event.data().toByteArray());
+      // From bytes, the parser would guess an encoding, and accept malformed UTF-8.
+      JsonNode json = PARSER.readTree(textOf(event.data()).orElse(""));
       // With a schema, the converter writes the JSON null instead of a tombstone.
       Schema schema = json.isNull() ? Schema.OPTIONAL_STRING_SCHEMA : null;
-      return Optional.of(
-          new SchemaAndValue(schema, json.isMissingNode() ? Map.of() : valueOf(json)));
+      return json.isMissingNode()
+          ? Optional.empty()
+          : Optional.of(new SchemaAndValue(schema, valueOf(json)));
     } catch (IOException | NumberFormatException e) {
       return Optional.empty();
     }

@@ -23,6 +23,9 @@ final class Records {
 
   private static final int HEADER_OVERHEAD = 4;
 
+  /** Marks the records that are not the application's, so that transforms can skip them. */
+  private static final String CONTROL = "varve_control";
+
   private final PayloadFormat format;
   private final String topic;
   private final String heartbeatTopic;
@@ -98,14 +101,17 @@ final class Records {
 
   /** Returns a record that only carries an offset. Most transforms let a null value pass. */
   SourceRecord heartbeat(LogOffset offset) {
-    return new SourceRecord(
-        offset.partition(),
-        offset.offset(),
-        heartbeatTopic,
-        Schema.STRING_SCHEMA,
-        offset.log(),
-        null,
-        null);
+    SourceRecord record =
+        new SourceRecord(
+            offset.partition(),
+            offset.offset(),
+            heartbeatTopic,
+            Schema.STRING_SCHEMA,
+            offset.log(),
+            null,
+            null);
+    add(record.headers(), CONTROL, "true");
+    return record;
   }
 
   private String keyOf(Event event, boolean isNotice, LogOffset offset) {
@@ -133,8 +139,12 @@ final class Records {
     add(headers, "ce_source", "/varve/logs/" + offset.log());
     add(headers, "ce_type", event.type());
     add(headers, "ce_subject", event.source());
-    add(headers, "ce_time", event.occurred().orElse(event.recorded()).toString());
+    add(
+        headers,
+        "ce_time",
+        event.isMissing() ? "" : event.occurred().orElse(event.recorded()).toString());
     add(headers, "content-type", event.contentType());
+    add(headers, CONTROL, event.isErasureNotice() || event.isMissing() ? "true" : "");
     add(headers, "varve_log", offset.log());
     add(headers, "varve_identity", offset.identity().orElseThrow().toString());
     add(headers, "varve_position", Long.toString(event.position()));

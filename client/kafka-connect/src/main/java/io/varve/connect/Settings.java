@@ -53,6 +53,7 @@ final class Settings {
 
   // Connect defines these.
   static final String NAME = "name";
+  static final String KEY_CONVERTER = "key.converter";
   static final String VALUE_CONVERTER = "value.converter";
   static final String ERRORS_TOLERANCE = "errors.tolerance";
 
@@ -197,7 +198,7 @@ final class Settings {
             STRING,
             "varve.{log}",
             matching(
-                "([\\w.-]|\\{log}){1,110}",
+                "(?!\\.\\.?$)([\\w.-]|\\{log}){1,110}",
                 "must be up to 110 letters, digits, '.', '_', '-' or {log}"),
             HIGH,
             "The topic. `{log}` stands for the log's name.")
@@ -205,7 +206,7 @@ final class Settings {
             HEARTBEAT_TOPIC,
             STRING,
             "varve-heartbeats",
-            matching("[\\w.-]{1,249}", "must be a topic's name"),
+            matching("(?!\\.\\.?$)[\\w.-]{1,249}", "must be a topic's name"),
             LOW,
             "The topic for records that only advance an offset.")
         .define(

@@ -8,6 +8,7 @@ import io.varve.client.SubscriptionStream;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,13 +16,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.config.types.Password;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks a configuration, also against its clusters, and assigns each problem to a setting. */
 final class Validation {
+  private static final Logger LOG = LoggerFactory.getLogger(Validation.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String DEFAULT_LOG = "default";
 
   /** The settings of a filter, by the names of their fields in a node's errors. */
   private static final List<Map.Entry<String, String>> FILTER_FIELDS =
@@ -34,7 +41,7 @@ final class Validation {
 
   private final Map<String, String> properties;
   private final Map<String, ConfigValue> values;
-  private boolean foundLog;
+  private int clustersWithLog;
 
   private Validation(Map<String, String> properties) {
     this.properties = properties;
@@ -63,6 +70,29 @@ final class Validation {
           Settings.VALUE_CONVERTER,
           "set it on this connector, which cannot see the worker's default. To copy payloads"
               + " unchanged, use org.apache.kafka.connect.converters.ByteArrayConverter");
+    }
+    for (String list :
+        List.of(Settings.TYPES, Settings.EXCEPT_TYPES, Settings.SOURCE_PREFIXES, Settings.TAGS)) {
+      if (values.get(list).value() instanceof List<?> items
+          && items.stream().anyMatch(""::equals)) {
+        reject(list, "must not have an empty item");
+      }
+    }
+    if (!isSet(Settings.KEY_CONVERTER)) {
+      reject(
+          Settings.KEY_CONVERTER,
+          "set it on this connector. To write keys unchanged, use org.apache.kafka.connect.storage.StringConverter");
+    }
+    if (values.get(Settings.TOPIC).value() instanceof String topic
+        && topic.equals(values.get(Settings.HEARTBEAT_TOPIC).value())) {
+      reject(Settings.HEARTBEAT_TOPIC, "must differ from " + Settings.TOPIC);
+    }
+    if (values.get(Settings.LOG_PREFIX).value() instanceof String prefix
+        && (prefix.equals("*") || DEFAULT_LOG.startsWith(prefix))
+        && Settings.clusterPrefixes(properties).size() > 1) {
+      reject(
+          Settings.LOG_PREFIX,
+          "selects the log 'default', of which each cluster has its own. Use a longer prefix, and a connector per cluster for that log");
     }
     if (isSet(Settings.ERRORS_TOLERANCE)
         && !properties.get(Settings.ERRORS_TOLERANCE).strip().equalsIgnoreCase("none")) {
@@ -94,7 +124,18 @@ final class Validation {
       try (VarveClient client = config.clientOf(prefix).deadline(TIMEOUT).build()) {
         checkCluster(config, client);
       } catch (UnauthenticatedException | PermissionDeniedException e) {
-        reject(prefix + Settings.TOKEN, e.getMessage());
+        boolean lacksCertificate = e.getMessage().contains("no certificate");
+        reject(
+            prefix + (lacksCertificate ? Settings.TLS_CERTIFICATE : Settings.TOKEN),
+            e.getMessage());
+      } catch (UncheckedIOException e) {
+        reject(
+            Stream.of(Settings.TLS_KEY, Settings.TLS_CERTIFICATE)
+                .map(file -> prefix + file)
+                .filter(name -> config.text(name).filter(e.getMessage()::contains).isPresent())
+                .findFirst()
+                .orElse(prefix + Settings.TLS_CA),
+            e.getMessage());
       } catch (InvalidArgumentException e) {
         reject(
             FILTER_FIELDS.stream()
@@ -107,8 +148,20 @@ final class Validation {
         reject(prefix + Settings.TARGETS, "cannot connect: " + e.getMessage());
       }
     }
-    if (isValid() && config.log().isPresent() && !foundLog) {
+    if (!isValid()) {
+      return;
+    }
+    if (clustersWithLog == 0 && config.log().isPresent()) {
       reject(Settings.LOG, "no configured cluster has this log, or the token has no access to it");
+    } else if (clustersWithLog == 0) {
+      // Nodes do not tell a token about the logs that it is not for.
+      LOG.warn(
+          "No log matches {}={} yet, or the token is not for those logs",
+          Settings.LOG_PREFIX,
+          properties.get(Settings.LOG_PREFIX));
+    } else if (clustersWithLog > 1
+        && config.log().filter(log -> !log.equals(DEFAULT_LOG)).isPresent()) {
+      reject(Settings.LOG, "several configured clusters have a log of this name");
     }
   }
 
@@ -117,19 +170,17 @@ final class Validation {
         config.log().isPresent()
             ? client.logs().describe(config.log().get()).stream().toList()
             : client.logs().list(config.logPrefix().orElseThrow());
-    logs.stream()
-        .filter(log -> log.movedTo().isEmpty())
-        .findFirst()
-        .ifPresent(
-            log -> {
-              foundLog = true;
-              // The node checks the filter and the token's rights.
-              SubscribeOptions options =
-                  SubscribeOptions.builder().filter(config.filter()).afterHead().build();
-              try (SubscriptionStream probe = client.log(log.name()).follow(options)) {
-                var unused = probe.poll(TIMEOUT);
-              }
-            });
+    Optional<String> open =
+        logs.stream().filter(log -> log.movedTo().isEmpty()).map(LogDescription::name).findFirst();
+    if (open.isPresent()) {
+      clustersWithLog++;
+      // The node checks the filter and the token's rights.
+      SubscribeOptions options =
+          SubscribeOptions.builder().filter(config.filter()).afterHead().build();
+      try (SubscriptionStream probe = client.log(open.get()).follow(options)) {
+        var unused = probe.poll(TIMEOUT);
+      }
+    }
   }
 
   private boolean isSet(String name) {

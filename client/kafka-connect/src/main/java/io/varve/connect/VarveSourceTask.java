@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
@@ -25,20 +26,33 @@ public final class VarveSourceTask extends SourceTask {
   /** The worker creates topics one by one, within a transaction that must not time out. */
   private static final int MAX_NEW_TOPICS_PER_POLL = 20;
 
+  /** After a longer pause, events are read again, because they may have been erased since. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
+  private final LongSupplier nanoTime;
+  private final Map<String, LogOffset> polled = new HashMap<>();
   private final Set<String> topics = new HashSet<>();
 
   /** By log, the offsets that no record has carried yet. */
   private final Map<String, LogOffset> unsent = new HashMap<>();
 
   private Deque<ReadAhead.Entry> entries = new ArrayDeque<>();
+  private SourceConfig config;
   private ReadAhead readAhead;
   private Records records;
   private LogReaders readers;
   private long heartbeatIntervalNanos;
   private long lastHeartbeatNanos;
+  private long lastPollNanos;
 
   /** Called by the worker. */
-  public VarveSourceTask() {}
+  public VarveSourceTask() {
+    this(System::nanoTime);
+  }
+
+  VarveSourceTask(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
 
   @Override
   public String version() {
@@ -47,20 +61,30 @@ public final class VarveSourceTask extends SourceTask {
 
   @Override
   public void start(Map<String, String> properties) {
-    SourceConfig config = new SourceConfig(properties);
-    int number = Integer.parseInt(properties.get(NUMBER));
-    int count = Integer.parseInt(properties.get(COUNT));
+    config = new SourceConfig(properties);
     heartbeatIntervalNanos =
         Duration.ofMillis(config.getInt(Settings.HEARTBEAT_INTERVAL)).toNanos();
-    lastHeartbeatNanos = System.nanoTime();
+    lastHeartbeatNanos = nanoTime.getAsLong();
     records = new Records(config);
+    startReading();
+  }
+
+  private void startReading() {
+    int number = Integer.parseInt(config.connectSetting(NUMBER));
+    int count = Integer.parseInt(config.connectSetting(COUNT));
+    entries.clear();
     readAhead = new ReadAhead(config.getInt(Settings.BATCH_BYTES));
-    readers = new LogReaders(config, context.offsetStorageReader(), readAhead);
+    readers = new LogReaders(config, context.offsetStorageReader(), Map.copyOf(polled), readAhead);
     readers.start(log -> Math.floorMod(log.hashCode(), count) == number);
+    lastPollNanos = nanoTime.getAsLong();
   }
 
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
+    if (nanoTime.getAsLong() - lastPollNanos > MAX_PAUSE.toNanos()) {
+      readers.close();
+      startReading();
+    }
     if (entries.isEmpty()) {
       entries = readAhead.takeAll(POLL_TIMEOUT);
     }
@@ -68,7 +92,9 @@ public final class VarveSourceTask extends SourceTask {
     int maxTopics = topics.size() + MAX_NEW_TOPICS_PER_POLL;
     for (; !entries.isEmpty() && topics.size() < maxTopics; entries.remove()) {
       try {
-        add(entries.element().offset(), entries.element().event(), batch);
+        LogOffset offset = entries.element().offset();
+        add(offset, entries.element().event(), batch);
+        polled.put(offset.log(), offset);
       } catch (ConnectException e) {
         if (batch.isEmpty()) {
           throw e;
@@ -77,11 +103,12 @@ public final class VarveSourceTask extends SourceTask {
         break;
       }
     }
-    if (System.nanoTime() - lastHeartbeatNanos >= heartbeatIntervalNanos) {
-      lastHeartbeatNanos = System.nanoTime();
+    if (nanoTime.getAsLong() - lastHeartbeatNanos >= heartbeatIntervalNanos) {
+      lastHeartbeatNanos = nanoTime.getAsLong();
       unsent.values().forEach(offset -> batch.add(records.heartbeat(offset)));
       unsent.clear();
     }
+    lastPollNanos = nanoTime.getAsLong();
     return batch.isEmpty() ? null : batch;
   }
 

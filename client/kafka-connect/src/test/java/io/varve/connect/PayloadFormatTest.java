@@ -1,5 +1,6 @@
 package io.varve.connect;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Bytes;
@@ -56,6 +57,24 @@ class PayloadFormatTest {
   })
   void formatFollowsTheConverter(String converter, PayloadFormat format) {
     assertThat(PayloadFormat.forConverter(converter)).isEqualTo(format);
+  }
+
+  @Test
+  void bytesThatOnlyALenientParserTakesForJsonStayBytes() {
+    byte[] deep = ("[".repeat(1_000) + "]".repeat(1_000)).getBytes(UTF_8);
+    for (byte[] data :
+        List.of(
+            new byte[] {10},
+            new byte[] {0, '1'},
+            new byte[] {'"', (byte) 0xc0, (byte) 0xaf, '"'},
+            deep)) {
+      assertThat(
+              PayloadFormat.JSON
+                  .convert(event(Bytes.wrap(data), ""), headers)
+                  .orElseThrow()
+                  .value())
+          .isEqualTo(data);
+    }
   }
 
   @Test

@@ -85,7 +85,13 @@ class RestoresAndMovesTest {
 
     JsonNode restore =
         run(first, "read --json --source _varve/restores --log " + LOG).json().get(0);
-    connector.alterOffset(LOG, Map.of("position", restore.at("/data/lastPosition").asLong()));
+    connector.alterOffset(
+        LOG,
+        Map.of(
+            "position",
+            restore.at("/data/lastPosition").asLong(),
+            "identity",
+            run(first, "head --json --log " + LOG).onlyJson().get("logIdentity").asText()));
     connector.start(1).await(3);
     assertThat(connector.headers("ce_type")).containsExactly("Kept", "Lost", "New");
     assertThat(connector.headers("varve_version")).containsExactly("1", "2", "2");

@@ -3,6 +3,7 @@ package io.varve.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Eventually;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ final class RunningConnector implements AutoCloseable {
   final List<SourceRecord> heartbeats = new ArrayList<>();
   private final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
   private final List<VarveSourceTask> tasks = new ArrayList<>();
+  private long pausedNanos;
 
   /** Takes settings as {@code NAME=VALUE}. */
   RunningConnector(String targets, String... settings) {
@@ -35,6 +37,7 @@ final class RunningConnector implements AutoCloseable {
   static Map<String, String> properties(String targets, String... settings) {
     Map<String, String> properties = new HashMap<>();
     properties.put("name", "test: events");
+    properties.put("key.converter", "org.apache.kafka.connect.storage.StringConverter");
     properties.put("value.converter", BYTES);
     properties.put("varve.targets", targets);
     for (String setting : settings) {
@@ -49,12 +52,17 @@ final class RunningConnector implements AutoCloseable {
     VarveSourceConnector connector = new VarveSourceConnector();
     connector.start(properties);
     for (Map<String, String> config : connector.taskConfigs(maxTasks)) {
-      VarveSourceTask task = new VarveSourceTask();
+      VarveSourceTask task = new VarveSourceTask(() -> System.nanoTime() + pausedNanos);
       tasks.add(task);
       task.initialize(new Context());
       task.start(config);
     }
     return this;
+  }
+
+  /** Lets time pass without a poll. */
+  void pause(Duration duration) {
+    pausedNanos += duration.toNanos();
   }
 
   void pollUntil(String what, BooleanSupplier condition) {

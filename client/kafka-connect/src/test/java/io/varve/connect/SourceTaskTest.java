@@ -192,6 +192,29 @@ class SourceTaskTest {
   }
 
   @Test
+  void eventThatIsErasedDuringAPauseIsNotCopied() {
+    append("a", "Before");
+    start().await(1);
+    append("b", "Secret");
+    log.erasures().erase(new Erasures.Selection.Source("b"), "asked");
+    connector.pause(Duration.ofMinutes(1));
+
+    connector.await(2);
+
+    assertThat(connector.headers("ce_type")).containsExactly("Before", "_varve/ErasureNotice");
+    assertThat(connector.headers("varve_control")).containsExactly(null, "true");
+  }
+
+  @Test
+  void logsWhoseTopicsWouldCollideStopTheTask() {
+    client.logs().create(List.of(name + "-a.b", name + "-a_b"));
+    connector.properties.remove("varve.log");
+
+    assertThat(start("varve.log.prefix=" + name).awaitFailure())
+        .contains("-a.b", "-a_b", "varve.topic");
+  }
+
+  @Test
   void stubsAndSystemSourcesAreCopiedOnlyOnRequest() {
     append("person", "Named");
     append("$projection/p/1/lease/0", "Taken");
@@ -270,7 +293,8 @@ class SourceTaskTest {
   void offsetBeyondTheHeadStopsTheTask() {
     append("a", "Only");
     connector.properties.remove("varve.log");
-    connector.alterOffset(name, Map.of("position", 70));
+    connector.alterOffset(
+        name, Map.of("position", 70, "identity", log.head().logIdentity().toString()));
 
     assertThat(start("varve.log.prefix=" + name).awaitFailure()).contains(name, "beyond its head");
   }

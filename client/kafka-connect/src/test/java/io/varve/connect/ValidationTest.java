@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ValidationTest {
   private final VarveSourceConnector connector = new VarveSourceConnector();
@@ -51,6 +53,9 @@ class ValidationTest {
     "varve.filter.type=Placed, varve.filter.type",
     "varve.filter.source.type=, varve.filter.source.type",
     "varve.topic=${log}, varve.topic",
+    "varve.topic=., varve.topic",
+    "varve.topic=varve-heartbeats, varve.heartbeat.topic",
+    "key.converter, key.converter",
     "varve.mode=compacted, varve.mode",
     "varve.token=two words, varve.token",
     "varve.tls.ca.file=/no/such/file, varve.tls.ca.file",
@@ -64,6 +69,16 @@ class ValidationTest {
         .containsOnlyKeys(setting);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"*", "def"})
+  void prefixOfTheDefaultLogsOfSeveralClustersIsRefused(String prefix) {
+    Map<String, String> clusters =
+        RunningConnector.properties(
+            "127.0.0.1:1", "varve.other.clusters=b", "varve.cluster.b.targets=127.0.0.1:2");
+
+    assertThat(errors(clusters, "varve.log.prefix=" + prefix)).containsOnlyKeys("varve.log.prefix");
+  }
+
   @Test
   void nodeChecksTheLogAndTheFilter(@TempDir Path directory) {
     try (TestCluster node = TestCluster.whole(directory, 1).start().awaitReady()) {
@@ -72,6 +87,8 @@ class ValidationTest {
 
       assertThat(errors(valid)).isEmpty();
       assertThat(errors(valid, "varve.log", "varve.log.prefix=none-yet-")).isEmpty();
+      assertThat(errors(valid, "varve.log", "varve.log.prefix=none-yet-", Settings.TYPES + "=A,"))
+          .containsOnlyKeys(Settings.TYPES);
       assertThat(errors(valid, "varve.log=missing")).containsOnlyKeys("varve.log");
       for (String list :
           List.of(Settings.TYPES, Settings.EXCEPT_TYPES, Settings.SOURCE_PREFIXES, Settings.TAGS)) {
@@ -102,6 +119,15 @@ class ValidationTest {
         assertThat(errors(valid, "varve.token")).containsOnlyKeys("varve.token");
         assertThat(errors(valid, "varve.token=" + token(secured, "append")))
             .containsOnlyKeys("varve.token");
+        assertThat(
+                errors(
+                    valid,
+                    "varve.tls.ca.file=" + files.resolve("tls.key"),
+                    "varve.tls.certificate.file",
+                    "varve.tls.key.file"))
+            .containsOnlyKeys("varve.tls.ca.file");
+        assertThat(errors(valid, "varve.tls.key.file=" + files.resolve("ca.crt")))
+            .containsOnlyKeys("varve.tls.key.file");
         assertThat(errors(valid, "varve.tls.key.file")).containsOnlyKeys("varve.tls.key.file");
         assertThat(
                 errors(
@@ -126,12 +152,14 @@ class ValidationTest {
 
   @Test
   void malformedOffsetsAreRefused() {
+    String identity = new UUID(1, 2).toString();
     for (Map<String, ?> offset :
         List.<Map<String, ?>>of(
             Map.of(),
-            Map.of("position", "7"),
-            Map.of("position", 7.5),
-            Map.of("position", -1),
+            Map.of("position", 7),
+            Map.of("position", "7", "identity", identity),
+            Map.of("position", 7.5, "identity", identity),
+            Map.of("position", -1, "identity", identity),
             Map.of("position", 7, "identiy", "x"),
             Map.of("position", 7, "identity", "x"))) {
       assertThatThrownBy(() -> connector.alterOffsets(Map.of(), Map.of(Map.of("log", "a"), offset)))
