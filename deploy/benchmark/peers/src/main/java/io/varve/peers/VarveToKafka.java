@@ -36,13 +36,7 @@ public final class VarveToKafka {
         Admin admin = Admin.create(Map.of("bootstrap.servers", args[1]));
         KafkaProducer<String, byte[]> producer =
             new KafkaProducer<>(
-                Map.of(
-                    "bootstrap.servers",
-                    args[1],
-                    "transactional.id",
-                    "plain",
-                    "batch.size",
-                    262_144),
+                Map.of("bootstrap.servers", args[1], "transactional.id", "plain"),
                 new StringSerializer(),
                 new ByteArraySerializer())) {
       producer.initTransactions();
