@@ -1013,6 +1013,8 @@
                     <artifact>:grpc-protobuf</artifact>
                     <artifact>:jakarta.servlet-api</artifact>
                     <artifact>:jackson-dataformat-xml</artifact>
+                    <!-- Declared for its version. -->
+                    <artifact>:jackson-annotations</artifact>
                   </ignoredUnusedDeclaredDependencies>
                 </configuration>
               </execution>

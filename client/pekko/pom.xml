@@ -15,11 +15,6 @@
   <name>Varve: Pekko Persistence plugin</name>
   <description>A journal, a snapshot store and queries for Apache Pekko.</description>
 
-  <properties>
-    <!-- That of Pekko's serializer, which applications get. -->
-    <jackson.version>2.21.6</jackson.version>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <!-- Not Pekko's BOM, which even a build of other modules would download. -->
@@ -86,17 +81,25 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-client</artifactId>
-      <exclusions>
-        <!-- Pekko's serializer chooses the version, because its Scala module refuses any other. -->
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.datatype</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <!-- All at one depth, so that Maven takes them from here or all from Pekko: the Scala module
+         refuses any other minor version than its own. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-scala_2.13</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

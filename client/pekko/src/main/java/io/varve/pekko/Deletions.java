@@ -1,5 +1,6 @@
 package io.varve.pekko;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
@@ -7,6 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * Records Pekko's deletions in a second source per entity, whose newest event counts. The records
@@ -17,44 +19,80 @@ final class Deletions {
 
   private static final String TYPE = "PekkoEventsDeleted";
 
+  /**
+   * An entity's deletions, as versions; 0 = none.
+   *
+   * @param deleted Pekko has deleted the events up to this
+   * @param discarded no snapshot replaces the deleted events up to this. An entity needs the later
+   *     ones unless it has loaded their snapshot, which may be lost, or may have been saved by
+   *     another instance during its recovery
+   */
+  record Limits(long deleted, long discarded) {
+    static final Limits NONE = new Limits(0, 0);
+
+    /** A gap marker, and an erasure's stub or notice, have no limits. */
+    static Limits of(Event record) {
+      if (!record.type().equals(TYPE)) {
+        return NONE;
+      }
+      JsonNode data = Payloads.parse(record.data());
+      return new Limits(
+          data.path("upToVersion").asLong(), data.path("discardedUpToVersion").asLong());
+    }
+  }
+
   private final VarveClient log;
 
   Deletions(VarveClient log) {
     this.log = log;
   }
 
-  /** Returns the version up to which Pekko has deleted an entity's events; 0 = none. */
-  CompletableFuture<Long> deletedUpTo(String persistenceId) {
+  CompletableFuture<Limits> limits(String persistenceId) {
     return Pages.newest(log, PREFIX + persistenceId)
-        .thenApply(record -> record.map(Deletions::upTo).orElse(0L));
-  }
-
-  /** Returns a record's version limit; 0 for a gap marker, or an erasure's stub or notice. */
-  static long upTo(Event record) {
-    return record.type().equals(TYPE)
-        ? Payloads.parse(record.data()).path("upToVersion").asLong()
-        : 0;
+        .thenApply(record -> record.map(Limits::of).orElse(Limits.NONE));
   }
 
   /** Deletes the existing events up to a version. */
-  CompletableFuture<Void> delete(String persistenceId, long upTo) {
+  CompletableFuture<Void> delete(String persistenceId, long toVersion, boolean hasSnapshot) {
     return log.sourceAsync(persistenceId, ReadConsistency.linearizable())
-        .thenCompose(entity -> raise(PREFIX + persistenceId, Math.min(upTo, entity.version()), 0));
+        .thenApply(entity -> Math.min(toVersion, entity.version()))
+        .thenCompose(
+            upTo ->
+                update(
+                    PREFIX + persistenceId,
+                    old ->
+                        new Limits(
+                            Math.max(old.deleted(), upTo),
+                            Math.max(old.discarded(), hasSnapshot ? 0 : upTo)),
+                    0));
+  }
+
+  /** Records that Pekko has deleted an entity's last snapshot. */
+  CompletableFuture<Void> discardDeleted(String persistenceId) {
+    return update(PREFIX + persistenceId, old -> new Limits(old.deleted(), old.deleted()), 0);
   }
 
   /**
    * @param minVersion a version that the source is known to have, which a gap marker may not show
    */
-  private CompletableFuture<Void> raise(String source, long upTo, long minVersion) {
+  private CompletableFuture<Void> update(
+      String source, UnaryOperator<Limits> change, long minVersion) {
     return Pages.newest(log, source)
         .thenCompose(
             newest -> {
-              if (newest.map(Deletions::upTo).orElse(0L) >= upTo) {
+              Limits old = newest.map(Limits::of).orElse(Limits.NONE);
+              Limits limits = change.apply(old);
+              if (limits.equals(old)) {
                 return CompletableFuture.completedFuture(null);
               }
               NewEvent record =
                   NewEvent.builder(source, TYPE)
-                      .data("{\"upToVersion\":" + upTo + "}")
+                      .data(
+                          "{\"upToVersion\":"
+                              + limits.deleted()
+                              + ",\"discardedUpToVersion\":"
+                              + limits.discarded()
+                              + "}")
                       .contentType("application/json")
                       .build();
               long version = Math.max(minVersion, newest.map(Event::version).orElse(0L));
@@ -62,7 +100,7 @@ final class Deletions {
                   .thenCompose(
                       result ->
                           result instanceof AppendResult.Conflict conflict
-                              ? raise(source, upTo, conflict.failed().get(0).foundVersion())
+                              ? update(source, change, conflict.failed().get(0).foundVersion())
                               : CompletableFuture.completedFuture(null));
             });
   }

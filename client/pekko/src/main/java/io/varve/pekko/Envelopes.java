@@ -28,7 +28,7 @@ final class Envelopes {
     this.system = system;
     this.pluginId = pluginId;
     this.mapping = mapping;
-    adapters = Persistence.get(system).adaptersFor(Settings.blockOf(pluginId) + ".journal");
+    adapters = Persistence.get(system).adaptersFor(Settings.journalOf(pluginId));
     deliversNotices = config.getBoolean("erasure-notices");
   }
 

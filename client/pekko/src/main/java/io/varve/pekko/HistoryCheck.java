@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * erasure of the whole entity.
  */
 final class HistoryCheck {
-  private static final String ERASED = "some of its events were erased, but not all";
+  private static final String ERASED =
+      "it replays erased events, and no erasure of the whole entity follows them";
 
   private final String persistenceId;
   private boolean hasState;

@@ -54,10 +54,13 @@ final class Payloads {
               .metadata()
               .put("data", Base64.getEncoder().encodeToString(nested.data().toByteArray())));
     }
-    byte[] stored = serializer instanceof JacksonJsonSerializer ? uncompressed(data) : data;
+    boolean byJackson = serializer instanceof JacksonJsonSerializer;
+    byte[] stored = byJackson ? uncompressed(data) : data;
+    // Another serializer's number or text may only look like JSON.
+    boolean mayBeJson = byJackson || (stored.length > 0 && (stored[0] == '{' || stored[0] == '['));
     return new Serialized(
         Bytes.wrap(stored),
-        isJson(stored) ? "application/json" : "application/octet-stream",
+        mayBeJson && isJson(stored) ? "application/json" : "application/octet-stream",
         metadata);
   }
 
@@ -110,9 +113,6 @@ final class Payloads {
   }
 
   private static boolean isJson(byte[] data) {
-    if (data.length == 0 || (data[0] != '{' && data[0] != '[')) {
-      return false;
-    }
     try (JsonParser parser = JSON.createParser(data)) {
       parser.nextToken();
       return parser.skipChildren().nextToken() == null;

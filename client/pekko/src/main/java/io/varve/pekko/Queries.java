@@ -12,6 +12,7 @@ import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.VarveClient;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -41,12 +42,15 @@ final class Queries {
   private final boolean skipsGaps;
 
   Queries(ActorSystem system, Config config, String pluginId) {
+    Settings.requireKnown(
+        config, pluginId, Set.of("class", "skip-gaps", "erasure-notices")::contains);
     this.system = system;
     this.pluginId = pluginId;
+    mapping = new JournalEvents(system);
+    // First, because it fails unless the actor system's configuration has the journal.
+    envelopes = new Envelopes(system, config, pluginId, mapping);
     log = Clients.of(system, pluginId);
     deletions = new Deletions(log);
-    mapping = new JournalEvents(system);
-    envelopes = new Envelopes(system, config, pluginId, mapping);
     skipsGaps = config.getBoolean("skip-gaps");
   }
 
@@ -55,7 +59,7 @@ final class Queries {
         () ->
             head()
                 .thenCombine(
-                    deletions.deletedUpTo(id),
+                    deletions.limits(id).thenApply(Deletions.Limits::deleted),
                     (head, deleted) ->
                         ofEntity(mode, id, Math.max(Math.max(from, 1) - 1, deleted), to, head)));
   }

@@ -10,9 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reads a block of the configuration that has the form of {@code varve.pekko}. */
+/** Reads a journal's block of the configuration, such as {@code varve.pekko.journal}. */
 final class Settings {
   static final String DEFAULT_PATH = "varve.pekko";
 
@@ -21,25 +22,55 @@ final class Settings {
           """
           target = "", token = "", tls { enabled = off, ca-file = "", certificate-file = "", key-file = "" }
           """);
-  private static final Set<String> OTHER_KEYS =
-      Set.of("log", "learn-addresses", "other-clusters", "journal", "snapshot", "query");
+  private static final Set<String> JOURNAL_KEYS =
+      Set.of(
+          "log",
+          "learn-addresses",
+          "other-clusters",
+          "event-adapters",
+          "event-adapter-bindings",
+          "write-response-global-order");
 
   private Settings() {}
 
-  /** Returns the path of the block that contains a plugin's block. */
-  static String blockOf(String pluginId) {
+  /** Returns the id of the journal in the same block as a plugin. */
+  static String journalOf(String pluginId) {
     int dot = pluginId.lastIndexOf('.');
     if (dot < 0) {
       throw new ConfigException.BadValue(
           pluginId, "a Varve plugin must be inside a copy of the whole block " + DEFAULT_PATH);
     }
-    return pluginId.substring(0, dot);
+    return pluginId.substring(0, dot) + ".journal";
   }
 
-  /** Creates a client of the block's log. */
-  static VarveClient newClient(Config root, String path) {
-    Config block = root.getConfig(path);
-    ClusterOptions first = cluster(block, path, OTHER_KEYS);
+  /** Refuses a misspelt setting, which would otherwise select the default log, or turn TLS off. */
+  static void requireKnown(Config given, String path, Predicate<String> isKnown) {
+    for (var entry : given.entrySet()) {
+      if (!isKnown.test(entry.getKey())) {
+        throw new ConfigException.BadValue(
+            entry.getValue().origin(), path + "." + entry.getKey(), "unknown setting");
+      }
+    }
+  }
+
+  private static String firstPart(String key) {
+    return key.split("\\.", -1)[0];
+  }
+
+  /**
+   * Creates a client of a journal's log.
+   *
+   * @param block the journal's settings, which an entity may have given outside {@code root}
+   */
+  static VarveClient newClient(Config root, String path, Config block) {
+    String parent = path.substring(0, path.lastIndexOf('.'));
+    if (root.hasPath(parent)) {
+      requireKnown(
+          root.getConfig(parent), parent, key -> key.matches("(journal|snapshot|query)\\..*"));
+    }
+    Config pekkos = root.getConfig("pekko.persistence.journal-plugin-fallback");
+    ClusterOptions first =
+        cluster(block, path, key -> JOURNAL_KEYS.contains(key) || pekkos.hasPath(key));
     if (block.getString("log").isEmpty()) {
       throw new ConfigException.BadValue(block.origin(), path + ".log", "must not be empty");
     }
@@ -50,27 +81,18 @@ final class Settings {
             .learnAddresses(block.getBoolean("learn-addresses"))
             // A write must have ended before Pekko gives up on it and restarts the entity.
             .deadline(
-                block
-                    .getDuration("journal.circuit-breaker.call-timeout")
-                    .multipliedBy(4)
-                    .dividedBy(5));
+                block.getDuration("circuit-breaker.call-timeout").multipliedBy(4).dividedBy(5));
     first.tls().ifPresent(builder::tls);
     first.token().ifPresent(builder::token);
     for (Config other : block.getConfigList("other-clusters")) {
-      builder.otherCluster(cluster(other, path + ".other-clusters", Set.of()));
+      builder.otherCluster(cluster(other, path + ".other-clusters", key -> false));
     }
     return builder.build();
   }
 
-  private static ClusterOptions cluster(Config given, String path, Set<String> otherKeys) {
-    // A misspelt setting would otherwise select the default log, or turn TLS off.
-    for (var entry : given.entrySet()) {
-      String key = entry.getKey();
-      if (!CLUSTER_DEFAULTS.hasPath(key) && !otherKeys.contains(key.split("\\.", -1)[0])) {
-        throw new ConfigException.BadValue(
-            entry.getValue().origin(), path + "." + key, "unknown setting");
-      }
-    }
+  private static ClusterOptions cluster(Config given, String path, Predicate<String> isOtherKey) {
+    requireKnown(
+        given, path, key -> CLUSTER_DEFAULTS.hasPath(key) || isOtherKey.test(firstPart(key)));
     Config cluster = given.withFallback(CLUSTER_DEFAULTS);
     if (text(cluster, "target").isEmpty()) {
       throw new ConfigException.BadValue(

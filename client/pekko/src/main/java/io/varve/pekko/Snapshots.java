@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.SelectedSnapshot;
@@ -38,17 +39,16 @@ final class Snapshots {
   private static final String CHUNK = "SnapshotChunk";
   private static final String DELETED = "SnapshotDeleted";
 
-  /** Follows the tombstones of a deletion that leaves the entity without a snapshot. */
-  private static final String NONE_LEFT = "NoSnapshotLeft";
-
   private static final int KEY_DIGITS = 19;
   private static final int TOMBSTONES_PER_APPEND = 1_000;
 
+  private final VarveClient journal;
   private final VarveClient log;
   private final ActorSystem system;
   private final Payloads payloads;
 
   Snapshots(VarveClient journal, ActorSystem system) {
+    this.journal = journal;
     this.log = journal.log(journal.logName() + "-snapshots");
     this.system = system;
     this.payloads = new Payloads(system);
@@ -131,35 +131,38 @@ final class Snapshots {
             });
   }
 
-  CompletionStage<Void> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
-    Source<NewEvent, NotUsed> noneLeft =
-        matching(persistenceId, SnapshotSelectionCriteria.latest(), 1)
-            .filter(event -> event.type().equals(SNAPSHOT) && !matches(event, criteria))
-            .take(1)
-            .fold(
-                List.of(NewEvent.builder(persistenceId, NONE_LEFT).build()),
-                (marker, kept) -> List.of())
-            .mapConcat(marker -> marker);
+  CompletionStage<Done> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
     return matching(persistenceId, criteria, LatestOptions.MAX_PAGE_SIZE)
         .map(
             event ->
                 NewEvent.builder(persistenceId, DELETED).key(event.key()).tombstone(true).build())
-        .concat(noneLeft)
         .grouped(TOMBSTONES_PER_APPEND)
         .mapAsync(1, events -> log.appendAsync(AppendRequest.of(events, List.of())))
-        .runForeach(AppendResult::orThrow, system)
-        .thenRun(() -> {});
+        .runForeach(AppendResult::orThrow, system);
   }
 
-  /** Returns whether Pekko has kept a snapshot of an entity, even one that is erased or expired. */
-  CompletableFuture<Boolean> anyKept(String persistenceId) {
-    return Pages.newest(log, persistenceId)
-        .thenApply(newest -> newest.filter(event -> !event.type().equals(NONE_LEFT)).isPresent())
+  /** Returns whether an entity has a snapshot that no erasure has outdated. */
+  CompletionStage<Boolean> anyValid(String persistenceId) {
+    return find(persistenceId, SnapshotSelectionCriteria.latest())
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? CompletableFuture.completedFuture(false)
+                    : removalAfter(found.get())
+                        .thenApply(removal -> removal.filter(Event::isErasureNotice).isEmpty()))
         .exceptionallyCompose(
             failure ->
-                failure.getCause() instanceof LogNotFoundException
+                Futures.explain(failure) instanceof LogNotFoundException
                     ? CompletableFuture.completedFuture(false)
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Finds an erasure's notice among the entity's events after a snapshot, or else a gap marker. */
+  CompletionStage<Optional<Event>> removalAfter(Event snapshot) {
+    return Pages.after(journal, snapshot.source(), sequenceNr(snapshot))
+        .filter(event -> event.isErasureNotice() || event.isMissing())
+        .takeWhile(Event::isMissing, true)
+        .runWith(Sink.lastOption(), system);
   }
 
   /** Lists the snapshots that match, with their chunks, newest first. */

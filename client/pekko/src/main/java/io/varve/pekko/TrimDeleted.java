@@ -23,8 +23,9 @@ public final class TrimDeleted {
    *     configuration block, by default {@code varve.pekko}
    */
   public static void main(String[] args) {
-    if (args.length < 1 || args.length > 2) {
-      System.err.println("usage: TrimDeleted MIN_AGE [CONFIG_PATH], as in: TrimDeleted 7d");
+    if (args.length < 1 || args.length > 2 || !args[0].matches("\\d{1,9}[smhd]")) {
+      System.err.println(
+          "usage: TrimDeleted MIN_AGE [CONFIG_PATH], with an age in s, m, h or d, such as 7d");
       System.exit(2);
     }
     Duration minAge = ConfigFactory.parseMap(Map.of("MIN_AGE", args[0])).getDuration("MIN_AGE");
@@ -42,9 +43,13 @@ public final class TrimDeleted {
    * @throws io.varve.client.VarveException if a call fails
    */
   public static long run(Config config, String path, Duration minAge) {
+    if (minAge.isNegative()) {
+      throw new IllegalArgumentException("minAge must not be negative: " + minAge);
+    }
     Instant cutoff = Instant.now().minus(minAge);
     long events = 0;
-    try (VarveClient log = Settings.newClient(config, path);
+    try (VarveClient log =
+            Settings.newClient(config, path + ".journal", config.getConfig(path + ".journal"));
         Paged<SourceState> sources = log.listSources(Deletions.PREFIX)) {
       for (SourceState records : sources) {
         events += trim(log, records, cutoff);
@@ -58,7 +63,7 @@ public final class TrimDeleted {
     try (EventStream newestFirst =
         log.read(ReadOptions.builder().source(records.source()).backward().tellMissing().build())) {
       for (Event record : newestFirst) {
-        long upTo = Deletions.upTo(record);
+        long upTo = Deletions.Limits.of(record).deleted();
         if (upTo > 0 && !record.recorded().isAfter(cutoff)) {
           boolean due = log.source(entity).expiredUpToVersion() < upTo;
           long events = due ? log.rules().trim(entity, upTo) : 0;

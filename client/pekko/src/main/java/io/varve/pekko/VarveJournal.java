@@ -1,5 +1,7 @@
 package io.varve.pekko;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.Config;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
@@ -25,6 +27,9 @@ import scala.jdk.javaapi.CollectionConverters;
 public final class VarveJournal extends AsyncWriteJournal {
   /** An entity's batch is split between its atomic writes, to stay within a node's limits. */
   private static final int EVENTS_PER_APPEND = 1_000;
+
+  /** The source of its deletions must fit the nodes' default limit for names. */
+  private static final int MAX_ID_BYTES = 512 - Deletions.PREFIX.length();
 
   /** Stands for an event that an event adapter has thrown for. */
   private record AdapterFailure(Exception cause) {}
@@ -67,10 +72,6 @@ public final class VarveJournal extends AsyncWriteJournal {
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> batch) {
     AtomicWrite first = batch.iterator().next();
     String persistenceId = first.persistenceId();
-    if (persistenceId.startsWith(Deletions.PREFIX)) {
-      throw new IllegalArgumentException(
-          "a persistence id must not start with " + Deletions.PREFIX + ": " + persistenceId);
-    }
     List<Optional<Exception>> rejections = new ArrayList<>();
     List<List<NewEvent>> writes = new ArrayList<>();
     for (AtomicWrite write : batch) {
@@ -132,6 +133,8 @@ public final class VarveJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long snapshotSequenceNr) {
+    // Every entity asks this before its first write.
+    requireValid(persistenceId);
     return Futures.toScala(
         pending
             .read(
@@ -151,12 +154,25 @@ public final class VarveJournal extends AsyncWriteJournal {
                 }));
   }
 
+  private static void requireValid(String persistenceId) {
+    // A lone surrogate would be sent as '?', and so share another entity's source.
+    if (persistenceId.startsWith(Deletions.PREFIX)
+        || !UTF_8.newEncoder().canEncode(persistenceId)
+        || persistenceId.getBytes(UTF_8).length > MAX_ID_BYTES) {
+      throw new IllegalArgumentException(
+          "a persistence id must be valid Unicode of at most %d bytes, and must not start with %s: %s"
+              .formatted(MAX_ID_BYTES, Deletions.PREFIX, persistenceId));
+    }
+  }
+
   @Override
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> entity) {
     boolean afterSnapshot = from > 1;
     return Futures.toScala(
-        (afterSnapshot ? CompletableFuture.completedFuture(from - 1) : discardedUpTo(persistenceId))
+        (afterSnapshot
+                ? CompletableFuture.completedFuture(from - 1)
+                : deletions.limits(persistenceId).thenApply(Deletions.Limits::discarded))
             .thenCompose(
                 after -> {
                   if (after >= to || max == 0) {
@@ -172,23 +188,12 @@ public final class VarveJournal extends AsyncWriteJournal {
                 }));
   }
 
-  /**
-   * Returns the version up to which events were deleted without a snapshot to replace them. An
-   * entity needs other deleted events unless it has loaded that snapshot, which may be lost, or may
-   * have been saved by another instance during this recovery.
-   */
-  private CompletableFuture<Long> discardedUpTo(String persistenceId) {
-    return deletions
-        .deletedUpTo(persistenceId)
-        .thenCompose(
-            deleted ->
-                deleted == 0
-                    ? CompletableFuture.completedFuture(0L)
-                    : snapshots.anyKept(persistenceId).thenApply(kept -> kept ? 0 : deleted));
-  }
-
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return Futures.toScala(deletions.delete(persistenceId, toSequenceNr));
+    return Futures.toScala(
+        snapshots
+            .anyValid(persistenceId)
+            .thenCompose(
+                hasSnapshot -> deletions.delete(persistenceId, toSequenceNr, hasSnapshot)));
   }
 }

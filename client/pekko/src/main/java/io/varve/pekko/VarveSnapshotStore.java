@@ -13,19 +13,19 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
-import org.apache.pekko.stream.javadsl.Sink;
 import scala.concurrent.Future;
 
 /** The plugin {@code varve.pekko.snapshot}. Pekko creates it. */
 public final class VarveSnapshotStore extends SnapshotStore {
   private final ActorSystem system = context().system();
   private final PendingWrites pending = new PendingWrites();
-  private final VarveClient journal;
+  private final Deletions deletions;
   private final Snapshots snapshots;
 
   /** Pekko passes the plugin's settings and their path. */
   public VarveSnapshotStore(Config config, String pluginId) {
-    journal = Clients.of(system, pluginId);
+    VarveClient journal = Clients.of(system, pluginId);
+    deletions = new Deletions(journal);
     snapshots = new Snapshots(journal, system);
   }
 
@@ -44,7 +44,8 @@ public final class VarveSnapshotStore extends SnapshotStore {
 
   private CompletionStage<Optional<SelectedSnapshot>> unlessErased(Event snapshot) {
     long sequenceNr = Snapshots.sequenceNr(snapshot);
-    return removalAfter(snapshot.source(), sequenceNr)
+    return snapshots
+        .removalAfter(snapshot)
         .thenCompose(
             removal -> {
               if (removal.isEmpty()) {
@@ -60,14 +61,6 @@ public final class VarveSnapshotStore extends SnapshotStore {
                   "events after its snapshot at sequence number %d have expired, %s"
                       .formatted(sequenceNr, removal.get().data().toUtf8()));
             });
-  }
-
-  /** Finds an erasure's notice after a version of the entity, or else a gap marker. */
-  private CompletionStage<Optional<Event>> removalAfter(String persistenceId, long version) {
-    return Pages.after(journal, persistenceId, version)
-        .filter(event -> event.isErasureNotice() || event.isMissing())
-        .takeWhile(Event::isMissing, true)
-        .runWith(Sink.lastOption(), system);
   }
 
   @Override
@@ -87,6 +80,16 @@ public final class VarveSnapshotStore extends SnapshotStore {
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
     return Futures.toScala(
-        pending.write(persistenceId, () -> snapshots.delete(persistenceId, criteria)));
+        pending.write(
+            persistenceId,
+            () ->
+                snapshots
+                    .delete(persistenceId, criteria)
+                    .thenCompose(done -> snapshots.anyValid(persistenceId))
+                    .thenCompose(
+                        remains ->
+                            remains
+                                ? CompletableFuture.completedFuture(null)
+                                : deletions.discardDeleted(persistenceId))));
   }
 }

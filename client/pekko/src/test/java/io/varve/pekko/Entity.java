@@ -1,5 +1,7 @@
 package io.varve.pekko;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.varve.testing.Eventually;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.RuntimePluginConfig;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
@@ -34,7 +37,45 @@ final class Entity {
   private final ActorRef actor;
 
   Entity(ActorSystem system, String id) {
-    actor = system.actorOf(Props.create(Actor.class, () -> new Actor(id, failed)));
+    this(system, id, "varve.pekko", ConfigFactory.empty());
+  }
+
+  /** Uses the plugins of a block that only {@code plugins} may have. */
+  Entity(ActorSystem system, String id, String block, Config plugins) {
+    actor =
+        system.actorOf(
+            Props.create(
+                Actor.class,
+                () -> plugins.isEmpty() ? new Actor(id, failed) : withPlugins(id, block, plugins)));
+  }
+
+  private Actor withPlugins(String id, String block, Config plugins) {
+    class Configured extends Actor implements RuntimePluginConfig {
+      Configured() {
+        super(id, failed);
+      }
+
+      @Override
+      public String journalPluginId() {
+        return block + ".journal";
+      }
+
+      @Override
+      public String snapshotPluginId() {
+        return block + ".snapshot";
+      }
+
+      @Override
+      public Config journalPluginConfig() {
+        return plugins;
+      }
+
+      @Override
+      public Config snapshotPluginConfig() {
+        return plugins;
+      }
+    }
+    return new Configured();
   }
 
   String state() {
@@ -127,7 +168,7 @@ final class Entity {
     }
   }
 
-  private static final class Actor extends AbstractPersistentActor {
+  private static class Actor extends AbstractPersistentActor {
     final StringBuilder state = new StringBuilder();
     final Queue<Runnable> waiting = new ArrayDeque<>();
     private final String id;

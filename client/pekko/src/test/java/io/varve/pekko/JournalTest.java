@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
@@ -21,9 +23,15 @@ import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class JournalTest extends OnOneNode {
+  enum Mood implements Account.Json {
+    GOOD
+  }
+
   record Note(String text) implements Account.Json {}
 
   /** Throws for negative numbers. */
@@ -154,6 +162,14 @@ class JournalTest extends OnOneNode {
   }
 
   @Test
+  void jsonScalarIsReadable() {
+    new Entity(start(""), "a").persist(Mood.GOOD);
+
+    assertThat(Pages.newest(log, "a").join().orElseThrow().contentType())
+        .isEqualTo("application/json");
+  }
+
+  @Test
   void foreignEventFailsTheRecovery() {
     log.append(NewEvent.builder("a", "Other").data("{}").build());
 
@@ -162,10 +178,27 @@ class JournalTest extends OnOneNode {
   }
 
   @Test
-  void persistenceIdOfADeletionRecordIsRefused() {
-    Entity entity = new Entity(start(""), "pekko-deleted/a");
+  void badPersistenceIdsAreRefused() {
+    ActorSystem system = start("");
 
-    assertThatThrownBy(() -> entity.persist("1")).hasMessageContaining("must not start with");
+    for (String id : List.of("pekko-deleted/a", "a" + (char) 0xd800, "a".repeat(499))) {
+      assertThatThrownBy(new Entity(system, id)::state)
+          .hasMessageContaining("a persistence id must");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"varve.pekko", "tenant"})
+  void entityUsesTheLogOfItsOwnConfiguration(String block) {
+    ActorSystem system = start("varve.pekko.journal.log = absent");
+    Config plugins = ConfigFactory.load(config("")).getConfig("varve.pekko").atPath(block);
+    Entity entity = new Entity(system, "a", block, plugins);
+
+    entity.persist("1");
+    entity.snapshot();
+
+    assertThat(log.version("a")).isOne();
+    assertThat(snapshots.version("a")).isOne();
   }
 
   @Test

@@ -92,7 +92,7 @@ class OperationsTest {
   void entitiesAndOffsetsFollowAMove() {
     second.startAll();
     ActorSystem system =
-        start("varve.pekko.other-clusters = [{ target = \"" + second.addresses() + "\" }]");
+        start("varve.pekko.journal.other-clusters = [{ target = \"" + second.addresses() + "\" }]");
     Entity entity = new Entity(system, "A|1");
     entity.persist(1);
     entity.snapshot();
@@ -107,7 +107,7 @@ class OperationsTest {
 
   @Test
   void missingLogIsNamed() {
-    Entity entity = new Entity(start("varve.pekko.log = absent"), "a");
+    Entity entity = new Entity(start("varve.pekko.journal.log = absent"), "a");
 
     assertThatThrownBy(entity::state)
         .isInstanceOf(LogNotFoundException.class)

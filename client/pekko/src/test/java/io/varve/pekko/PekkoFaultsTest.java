@@ -80,7 +80,7 @@ class PekkoFaultsTest {
                   target,
                   "pekko",
                   Session.CONFIG
-                      + "varve.pekko { learn-addresses = off, query { erasure-notices = on, skip-gaps = on } }"));
+                      + "varve.pekko { journal.learn-addresses = off, query { erasure-notices = on, skip-gaps = on } }"));
       for (int i = 0; i < 4; i++) {
         Random random = new Random(seed * 10L + i);
         writers.add(

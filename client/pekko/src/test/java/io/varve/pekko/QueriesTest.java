@@ -177,6 +177,12 @@ class QueriesTest extends OnOneNode {
   }
 
   @Test
+  void misspeltSettingIsRefused() {
+    assertThatThrownBy(() -> open("varve.pekko.query.skip-gap = on"))
+        .hasStackTraceContaining("query.skip-gap': unknown setting");
+  }
+
+  @Test
   void deletedEventsReachProjectionsUntilTheyAreTrimmed() {
     open("");
     Entity entity = new Entity(system, "A|1");

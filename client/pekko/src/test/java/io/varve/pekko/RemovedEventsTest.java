@@ -192,6 +192,42 @@ class RemovedEventsTest extends OnOneNode {
     assertThat(recover()).isEqualTo("123456");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void erasedEntityDeletesItsNewEventsForGood(boolean snapshotsToo) {
+    entity.snapshot();
+    erase(log, "a");
+    if (snapshotsToo) {
+      erase(snapshots, "a");
+    }
+    Entity next = new Entity(system, "a");
+    next.persist(5);
+
+    next.deleteEvents(Long.MAX_VALUE);
+
+    assertThat(recover()).isEmpty();
+    trimDeleted(Duration.ZERO);
+    erase(snapshots, "a");
+    assertThat(recover()).isEmpty();
+  }
+
+  @Test
+  void eventsThatNoSnapshotReplacedStayDeleted() {
+    entity.deleteEvents(1);
+    new Entity(system, "a").snapshot();
+    entity.deleteEvents(3);
+
+    erase(snapshots, "a");
+
+    assertThat(recover()).isEqualTo("234");
+  }
+
+  @Test
+  void negativeAgeIsRefused() {
+    assertThatThrownBy(() -> trimDeleted(Duration.ofDays(-7)))
+        .hasMessageContaining("must not be negative");
+  }
+
   @Test
   void deletionNeedsNoLogOfSnapshots() {
     log.logs().drop(snapshots.logName());

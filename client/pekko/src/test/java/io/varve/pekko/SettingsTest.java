@@ -16,22 +16,34 @@ class SettingsTest {
     return ConfigFactory.load(ConfigFactory.parseString(text));
   }
 
+  private static VarveClient newClient(Config config, String journal) {
+    return Settings.newClient(config, journal, config.getConfig(journal));
+  }
+
+  @Test
+  void settingBesideThePluginsIsRefused() {
+    Config config = config("varve.pekko { journal.target = \"a:1\", log = bank }");
+
+    assertThatThrownBy(() -> newClient(config, "varve.pekko.journal"))
+        .hasMessageContaining("varve.pekko.log': unknown setting");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          target = ""                        | varve.pekko.target': set it to the nodes
-          log = ""                           | varve.pekko.log': must not be empty
-          logs = other                       | varve.pekko.logs': unknown setting
-          tls.cafile = a                     | varve.pekko.tls.cafile': unknown setting
-          other-clusters = [{ token = a }]   | varve.pekko.other-clusters.target': set it
-          other-clusters = [{ log = a }]     | varve.pekko.other-clusters.log': unknown setting
+          target = ""                        | varve.pekko.journal.target': set it to the nodes
+          log = ""                           | varve.pekko.journal.log': must not be empty
+          logs = other                       | varve.pekko.journal.logs': unknown setting
+          tls.cafile = a                     | varve.pekko.journal.tls.cafile': unknown setting
+          other-clusters = [{ token = a }]   | varve.pekko.journal.other-clusters.target': set it
+          other-clusters = [{ log = a }]     | varve.pekko.journal.other-clusters.log': unknown setting
           """)
   void badSettingIsNamed(String setting, String message) {
-    Config config = config("varve.pekko { target = \"a:1\", " + setting + " }");
+    Config config = config("varve.pekko.journal { target = \"a:1\", " + setting + " }");
 
-    assertThatThrownBy(() -> Settings.newClient(config, "varve.pekko"))
+    assertThatThrownBy(() -> newClient(config, "varve.pekko.journal"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
   }
@@ -41,11 +53,11 @@ class SettingsTest {
     Config config =
         config(
             """
-            varve.pekko { target = "a:1, a:2", other-clusters = [{ target = "b:1", token = t }] }
-            billing = ${varve.pekko} { log = billing }
+            varve.pekko.journal { target = "a:1, a:2", other-clusters = [{ target = "b:1", token = t }] }
+            billing = ${varve.pekko} { journal.log = billing }
             """);
 
-    try (VarveClient client = Settings.newClient(config, Settings.blockOf("billing.journal"))) {
+    try (VarveClient client = newClient(config, Settings.journalOf("billing.query"))) {
       assertThat(client.logName()).isEqualTo("billing");
       assertThat(client.clusters()).hasSize(2);
     }
@@ -53,7 +65,7 @@ class SettingsTest {
 
   @Test
   void pluginOutsideABlockIsRefused() {
-    assertThatThrownBy(() -> Settings.blockOf("journal"))
+    assertThatThrownBy(() -> Settings.journalOf("journal"))
         .hasMessageContaining("copy of the whole block");
   }
 }

@@ -17,7 +17,7 @@ final class Systems implements AfterEachCallback {
         .withFallback(
             ConfigFactory.parseString(
                 """
-                varve.pekko { target = "%s", log = "%s" }
+                varve.pekko.journal { target = "%s", log = "%s" }
                 pekko.persistence.journal.plugin = varve.pekko.journal
                 pekko.persistence.snapshot-store.plugin = varve.pekko.snapshot
                 pekko.actor.serialization-bindings."io.varve.pekko.Account$Json" = jackson-json
