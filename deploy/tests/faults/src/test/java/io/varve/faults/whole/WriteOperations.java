@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.ConflictException;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
@@ -13,6 +14,7 @@ import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
 import io.varve.client.GroupUpdate;
 import io.varve.client.Groups;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
 import io.varve.client.ReadOptions;
@@ -112,7 +114,12 @@ final class WriteOperations {
   }
 
   private void resend(ExpectedLog log, AppendRequest request) {
-    AppendResult.Appended again = world.client(log).append(request).orThrow();
+    AppendResult.Appended again;
+    try {
+      again = world.client(log).append(request).orThrow();
+    } catch (ConflictException | InvalidArgumentException takenForNew) {
+      throw new AssertionError("the retry is recognized, and not checked again", takenForNew);
+    }
     assertThat(again.replayed() || again.doneBefore())
         .as("the retry is recognized: %s", again)
         .isTrue();
