@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Bytes;
 import io.varve.client.Event;
+import io.varve.client.NewEvent;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Headers;
@@ -21,26 +21,11 @@ class PayloadFormatTest {
   private final Headers headers = new ConnectHeaders();
 
   private static Event event(Bytes data, String contentType) {
-    return new Event(
-        1,
-        "s",
-        1,
-        "T",
-        "",
-        "",
-        "",
-        List.of(),
-        "",
-        false,
-        data,
-        contentType,
-        Bytes.empty(),
-        Optional.empty(),
-        Instant.EPOCH,
-        "",
-        "",
-        "",
-        0);
+    return NewEvent.builder("s", "T")
+        .data(data)
+        .contentType(contentType)
+        .build()
+        .recordedAt(1, 1, Instant.EPOCH);
   }
 
   private SchemaAndValue json(String data, String contentType) {

@@ -208,7 +208,7 @@ final class Queries {
         .collectType(Event.class);
   }
 
-  /** Starts anew for each run of the stream. */
+  /** Calls {@code start} each time the stream is materialized. */
   private static <T> Source<T, NotUsed> deferred(
       Supplier<CompletionStage<Source<T, NotUsed>>> start) {
     return Source.lazyCompletionStageSource(start::get)

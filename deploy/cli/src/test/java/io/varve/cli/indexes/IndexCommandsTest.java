@@ -189,7 +189,7 @@ class IndexCommandsTest {
     Path backups = directory.resolve("marked-backups");
     done("backup " + backups);
 
-    try (TestCluster older = startAtLevel(7)) {
+    try (TestCluster older = TestCluster.startAtLevel(directory, 7)) {
       for (String words :
           List.of(
               "log move marked --yes --force --to ",
@@ -207,18 +207,9 @@ class IndexCommandsTest {
   /** At level 9, any append of this client makes its log need that level. */
   private void useLevel8() {
     if (level8 == null) {
-      level8 = startAtLevel(8);
+      level8 = TestCluster.startAtLevel(directory, 8);
     }
     cli = cli.with("VARVE_TARGET", level8.target());
-  }
-
-  private TestCluster startAtLevel(int level) {
-    return TestCluster.whole(
-            directory.resolve("level-" + level),
-            1,
-            config -> config.raftBuilder().storeBuilder().formatLevel(level))
-        .start()
-        .awaitReady();
   }
 
   @Test
@@ -251,7 +242,7 @@ class IndexCommandsTest {
       assertThat(positions("read --where to=ada --log " + copy)).containsExactly(1L, 2L, 3L);
     }
 
-    try (TestCluster older = startAtLevel(6)) {
+    try (TestCluster older = TestCluster.startAtLevel(directory, 6)) {
       for (String words :
           List.of("log move original --yes --force --to ", restore + "exact --exact --target ")) {
         assertThat(run(words + older.target()).err()).contains("the target needs format level 7");

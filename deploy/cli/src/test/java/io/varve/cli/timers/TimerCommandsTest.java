@@ -46,15 +46,6 @@ class TimerCommandsTest {
     return node;
   }
 
-  private TestCluster atLevel(int level) {
-    return TestCluster.whole(
-            directory.resolve("level-" + level),
-            1,
-            config -> config.raftBuilder().storeBuilder().formatLevel(level))
-        .start()
-        .awaitReady();
-  }
-
   @Test
   void setsReplacesListsCancelsAndFires() {
     try (TestCluster node = start()) {
@@ -114,8 +105,8 @@ class TimerCommandsTest {
 
   @Test
   void olderFormatLevelRejectsTimersAndMovedLogsWithTimers() {
-    try (TestCluster older = atLevel(5);
-        TestCluster node = atLevel(8)) {
+    try (TestCluster older = TestCluster.startAtLevel(directory, 5);
+        TestCluster node = TestCluster.startAtLevel(directory, 8)) {
       cli = cli.with("VARVE_TARGET", node.target());
       run("log create shop --json").done();
       String move = "log move shop --yes --force --to " + older.target();

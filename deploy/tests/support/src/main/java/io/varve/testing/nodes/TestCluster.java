@@ -125,6 +125,16 @@ public final class TestCluster implements AutoCloseable {
     return whole(directory, nodes, config -> {});
   }
 
+  /** Starts one complete node at a format level, in a subdirectory named after that level. */
+  public static TestCluster startAtLevel(Path directory, int level) {
+    return whole(
+            directory.resolve("level-" + level),
+            1,
+            config -> config.raftBuilder().storeBuilder().formatLevel(level))
+        .start()
+        .awaitReady();
+  }
+
   /** Creates stopped, complete nodes, and applies {@code change} at each node's start. */
   public static TestCluster whole(Path directory, int nodes, Consumer<NodeConfig.Builder> change) {
     return new TestCluster(
