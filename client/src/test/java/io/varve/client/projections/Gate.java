@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.RealNode;
 import io.varve.client.VarveClient;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -43,8 +44,12 @@ final class Gate {
     }
   }
 
-  VarveClient before(VarveClient client) {
-    return proxy(VarveClient.class, client, method -> true);
+  /**
+   * Returns a new client. It cannot be shared with the test or other runners, because a runner also
+   * calls it from callbacks, so a closed gate may block the client's own threads.
+   */
+  VarveClient before(RealNode node) {
+    return proxy(VarveClient.class, node.client(), method -> true);
   }
 
   DataSource before(DataSource dataSource) {

@@ -98,7 +98,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
             .lease(Duration.ofSeconds(1))
             .build();
     ProjectionRunner<Connection> paused =
-        closeLater(ProjectionRunner.start(gate.before(client), gated));
+        closeLater(ProjectionRunner.start(gate.before(node), gated));
     paused.await(append("a", "b", "c", "d"), TIMEOUT);
     gate.close();
     long last = append("a", "b", "c", "d");

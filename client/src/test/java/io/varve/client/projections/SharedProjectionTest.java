@@ -72,7 +72,7 @@ class SharedProjectionTest extends ProjectionTestBase {
     final ProjectionRunner<Connection> runner;
 
     Instance(boolean fencing) {
-      VarveClient own = gate.before(client);
+      VarveClient own = gate.before(node);
       JdbcCheckpointStore store = JdbcCheckpointStore.of(gate.before(database.dataSource()));
       runner =
           ProjectionRunner.start(
