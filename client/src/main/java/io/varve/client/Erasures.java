@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +20,18 @@ public interface Erasures {
    */
   sealed interface Selection {
     /** All events of one source, including expired ones. */
-    record Source(String name) implements Selection {}
+    record Source(String name) implements Selection {
+      public Source {
+        Names.require(name, "source");
+      }
+    }
 
     /** All events, including expired ones, of the sources with this non-empty prefix. */
-    record Prefix(String prefix) implements Selection {}
+    record Prefix(String prefix) implements Selection {
+      public Prefix {
+        Names.require(prefix, "prefix");
+      }
+    }
 
     /** All events that match the filter. */
     record Matching(Filter filter) implements Selection {}

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.util.Objects;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Objects;
 public record ExpectedVersion(String source, Expected expected) implements Condition {
 
   public ExpectedVersion {
-    Objects.requireNonNull(source, "source");
+    Names.require(source, "source");
     Objects.requireNonNull(expected, "expected");
   }
 

@@ -1,6 +1,6 @@
 package io.varve.client;
 
-import java.nio.charset.StandardCharsets;
+import io.varve.client.text.Names;
 import java.util.Objects;
 
 /**
@@ -12,11 +12,6 @@ import java.util.Objects;
 public record FieldMatch(String index, String value) {
   public FieldMatch {
     Objects.requireNonNull(index, "index");
-    Objects.requireNonNull(value, "value");
-    // Encoding would replace the surrogate with a question mark, and so select another value.
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
-      throw new IllegalArgumentException(
-          "the value for the index '" + index + "' contains an unpaired surrogate");
-    }
+    Names.require(value, "value");
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,8 +33,8 @@ public record Filter(
 
   public Filter {
     anyOf = List.copyOf(anyOf);
-    sourcePrefixes = List.copyOf(sourcePrefixes);
-    exceptTypes = exceptTypes.map(List::copyOf);
+    sourcePrefixes = Names.requireAll(sourcePrefixes, "sourcePrefix");
+    exceptTypes = exceptTypes.map(types -> Names.requireAll(types, "type"));
     if (exceptTypes.isEmpty() && !sourcePrefixes.isEmpty()) {
       requireAlternatives(anyOf);
       exceptTypes = Optional.of(List.of());

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,12 +28,12 @@ public record FilterItem(
     List<FieldMatch> fields) {
 
   public FilterItem {
-    Objects.requireNonNull(source, "source");
-    Objects.requireNonNull(sourceType, "sourceType");
-    Objects.requireNonNull(streamType, "streamType");
-    Objects.requireNonNull(streamId, "streamId");
-    types = List.copyOf(types);
-    tags = List.copyOf(tags);
+    Names.require(source, "source");
+    Names.require(sourceType, "sourceType");
+    Names.require(streamType, "streamType");
+    Names.require(streamId, "streamId");
+    types = Names.requireAll(types, "type");
+    tags = Names.requireAll(tags, "tag");
     fields = List.copyOf(fields);
   }
 

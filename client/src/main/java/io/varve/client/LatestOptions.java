@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,12 +36,12 @@ public record LatestOptions(
   public static final int MAX_PAGE_SIZE = 1_000;
 
   public LatestOptions {
-    Objects.requireNonNull(source, "source");
-    Objects.requireNonNull(keyPrefix, "keyPrefix");
-    Objects.requireNonNull(afterKey, "afterKey");
+    Names.require(source, "source");
+    Names.require(keyPrefix, "keyPrefix");
+    Names.require(afterKey, "afterKey");
     Objects.requireNonNull(consistency, "consistency");
-    Objects.requireNonNull(sourcePrefix, "sourcePrefix");
-    Objects.requireNonNull(afterSource, "afterSource");
+    Names.require(sourcePrefix, "sourcePrefix");
+    Names.require(afterSource, "afterSource");
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     if (asOf < 0) {
       throw new IllegalArgumentException("position must not be negative: " + asOf);

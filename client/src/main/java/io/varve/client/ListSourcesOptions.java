@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,8 +28,8 @@ public record ListSourcesOptions(
   public static final int MAX_PAGE_SIZE = 1_000;
 
   public ListSourcesOptions {
-    Objects.requireNonNull(prefix, "prefix");
-    Objects.requireNonNull(afterSource, "afterSource");
+    Names.require(prefix, "prefix");
+    Names.require(afterSource, "afterSource");
     Objects.requireNonNull(consistency, "consistency");
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     PageSizes.require(pageSize, MAX_PAGE_SIZE);

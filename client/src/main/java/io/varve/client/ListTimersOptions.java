@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -16,7 +17,7 @@ public record ListTimersOptions(String source, Instant afterDue, long afterPosit
   public static final int MAX_PAGE_SIZE = 1_000;
 
   public ListTimersOptions {
-    Objects.requireNonNull(source, "source");
+    Names.require(source, "source");
     Objects.requireNonNull(afterDue, "afterDue");
     PageSizes.require(pageSize, MAX_PAGE_SIZE);
   }

@@ -12,7 +12,8 @@ import java.util.Optional;
  * strings.
  *
  * <p>The server, not this class, enforces the limits: its {@link InvalidArgumentException} names
- * the field, the limit and the value.
+ * the field, the limit and the value. Only a name with an unpaired surrogate cannot be sent: an
+ * append then throws {@link IllegalArgumentException}.
  *
  * @param source the event source (stream, aggregate): what the event is about; 1 to 512 bytes of
  *     UTF-8

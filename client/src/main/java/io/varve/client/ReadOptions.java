@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public record ReadOptions(
     boolean tellErasures) {
 
   public ReadOptions {
-    Objects.requireNonNull(source, "source");
+    Objects.requireNonNull(source, "source").ifPresent(named -> Names.require(named, "source"));
     Objects.requireNonNull(filter, "filter");
     Objects.requireNonNull(fromPosition, "fromPosition");
     Objects.requireNonNull(fromVersion, "fromVersion");

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import java.util.Optional;
  */
 public record Rule(String prefix, Optional<Duration> maxAge, long maxCount, boolean newestPerKey) {
   public Rule {
-    Objects.requireNonNull(prefix, "prefix");
+    Names.require(prefix, "prefix");
     Objects.requireNonNull(maxAge, "maxAge");
     if (maxCount < 0) {
       throw new IllegalArgumentException("maxCount must not be negative: " + maxCount);

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.util.Objects;
 
 /**
@@ -18,7 +19,7 @@ import java.util.Objects;
 public record Share(Holder holder, String prefix, Access access) {
   public Share {
     Objects.requireNonNull(holder, "holder");
-    Objects.requireNonNull(prefix, "prefix");
+    Names.require(prefix, "prefix");
     Objects.requireNonNull(access, "access");
   }
 
@@ -61,7 +62,7 @@ public record Share(Holder holder, String prefix, Access access) {
   public record Holder(Kind kind, String id) {
     public Holder {
       Objects.requireNonNull(kind, "kind");
-      Objects.requireNonNull(id, "id");
+      Names.require(id, "id");
     }
 
     /** The kinds of holders. */

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ public record SubscribeOptions(
     String name) {
   public SubscribeOptions {
     Objects.requireNonNull(name, "name");
-    Objects.requireNonNull(source, "source");
+    Objects.requireNonNull(source, "source").ifPresent(named -> Names.require(named, "source"));
     Objects.requireNonNull(filter, "filter");
     Objects.requireNonNull(start, "start");
     if (source.isPresent() && filter.isPresent()) {

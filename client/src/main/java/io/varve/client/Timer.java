@@ -1,8 +1,8 @@
 package io.varve.client;
 
+import io.varve.client.text.Names;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -28,8 +28,8 @@ public record Timer(
     Optional<Object> event) {
 
   public Timer {
-    Objects.requireNonNull(source, "source");
-    Objects.requireNonNull(name, "name");
+    Names.require(source, "source");
+    Names.require(name, "name");
     if (at.stream().count() + delay.stream().count() != event.stream().count()) {
       throw new IllegalArgumentException(
           "a timer needs an event and either a time or a delay; a cancellation must have none of"

@@ -155,12 +155,10 @@ public final class VarveJournal extends AsyncWriteJournal {
   }
 
   private static void requireValid(String persistenceId) {
-    // A lone surrogate would be sent as '?', and so share another entity's source.
     if (persistenceId.startsWith(Deletions.PREFIX)
-        || !UTF_8.newEncoder().canEncode(persistenceId)
         || persistenceId.getBytes(UTF_8).length > MAX_ID_BYTES) {
       throw new IllegalArgumentException(
-          "a persistence id must be valid Unicode of at most %d bytes, and must not start with %s: %s"
+          "a persistence id must have at most %d bytes, and must not start with %s: %s"
               .formatted(MAX_ID_BYTES, Deletions.PREFIX, persistenceId));
     }
   }

@@ -181,10 +181,12 @@ class JournalTest extends OnOneNode {
   void badPersistenceIdsAreRefused() {
     ActorSystem system = start("");
 
-    for (String id : List.of("pekko-deleted/a", "a" + (char) 0xd800, "a".repeat(499))) {
+    for (String id : List.of("pekko-deleted/a", "a".repeat(499))) {
       assertThatThrownBy(new Entity(system, id)::state)
           .hasMessageContaining("a persistence id must");
     }
+    assertThatThrownBy(new Entity(system, "a" + (char) 0xd800)::state)
+        .hasMessageContaining("unpaired surrogate");
   }
 
   @ParameterizedTest

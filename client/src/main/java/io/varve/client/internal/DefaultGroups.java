@@ -14,6 +14,7 @@ import io.varve.client.internal.groups.ConsumeCall;
 import io.varve.client.internal.groups.GroupMessages;
 import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
+import io.varve.client.text.Names;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -189,7 +190,10 @@ final class DefaultGroups implements Groups {
 
   @Override
   public long resume(String name, String source) {
-    return resume(ResumeSourcesRequest.newBuilder().setGroup(named(name)).setSource(source));
+    return resume(
+        ResumeSourcesRequest.newBuilder()
+            .setGroup(named(name))
+            .setSource(Names.require(source, "source")));
   }
 
   @Override
@@ -213,7 +217,7 @@ final class DefaultGroups implements Groups {
             GroupServiceGrpc.getSkipEventsMethod(),
             SkipEventsRequest.newBuilder()
                 .setGroup(named(name))
-                .setSource(source)
+                .setSource(Names.require(source, "source"))
                 .setUpToVersion(upToVersion)
                 .build());
     return response.getSkipped()

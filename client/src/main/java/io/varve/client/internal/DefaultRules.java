@@ -3,6 +3,7 @@ package io.varve.client.internal;
 import io.varve.client.Rule;
 import io.varve.client.Rules;
 import io.varve.client.internal.transport.LogState;
+import io.varve.client.text.Names;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.ListRulesRequest;
 import io.varve.proto.v1.SetRuleRequest;
@@ -105,7 +106,7 @@ final class DefaultRules implements Rules {
         ClusterServiceGrpc.getTrimMethod(),
         TrimRequest.newBuilder()
             .setLog(log.name())
-            .setSource(source)
+            .setSource(Names.require(source, "source"))
             .setUpToVersion(upToVersion)
             .setDryRun(dryRun)
             .build());

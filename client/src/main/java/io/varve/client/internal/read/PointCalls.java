@@ -30,6 +30,7 @@ import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.ShareMessages;
 import io.varve.client.internal.transport.Unary;
 import io.varve.client.internal.transport.Uuids;
+import io.varve.client.text.Names;
 import io.varve.proto.v1.CheckRevocationResponse;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -138,7 +139,7 @@ public final class PointCalls {
 
   /** Reads a source's version and last position. */
   public CompletableFuture<SourceState> source(String source, ReadConsistency consistency) {
-    Objects.requireNonNull(source, "source");
+    Names.require(source, "source");
     Objects.requireNonNull(consistency, "consistency");
     Supplier<GetSourceRequest> request =
         () ->

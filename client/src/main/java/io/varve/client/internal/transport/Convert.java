@@ -22,6 +22,7 @@ import io.varve.client.Reaction;
 import io.varve.client.ReadConsistency;
 import io.varve.client.SchemaViolation;
 import io.varve.client.Timer;
+import io.varve.client.text.Names;
 import io.varve.proto.v1.Appended;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Conflict;
@@ -53,18 +54,18 @@ public final class Convert {
   public static io.varve.proto.v1.NewEvent event(NewEvent event) {
     io.varve.proto.v1.NewEvent.Builder to =
         io.varve.proto.v1.NewEvent.newBuilder()
-            .setSource(event.source())
-            .setType(event.type())
-            .setSourceType(event.sourceType())
-            .setStreamType(event.streamType())
-            .setStreamId(event.streamId())
-            .addAllTags(event.tags())
-            .setKey(event.key())
+            .setSource(Names.require(event.source(), "source"))
+            .setType(Names.require(event.type(), "type"))
+            .setSourceType(Names.require(event.sourceType(), "sourceType"))
+            .setStreamType(Names.require(event.streamType(), "streamType"))
+            .setStreamId(Names.require(event.streamId(), "streamId"))
+            .addAllTags(Names.requireAll(event.tags(), "tag"))
+            .setKey(Names.require(event.key(), "key"))
             .setTombstone(event.tombstone())
             .setData(bytes(event.data()))
-            .setContentType(event.contentType())
+            .setContentType(Names.require(event.contentType(), "contentType"))
             .setMetadata(bytes(event.metadata()))
-            .setId(event.id());
+            .setId(Names.require(event.id(), "id"));
     event.occurred().ifPresent(at -> to.setOccurred(timestamp(at)));
     return to.build();
   }

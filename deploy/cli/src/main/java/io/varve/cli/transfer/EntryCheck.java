@@ -4,7 +4,6 @@ import io.varve.cli.entries.Entry;
 import io.varve.cli.entries.EntryException;
 import io.varve.client.NewEvent;
 import io.varve.client.internal.transport.Convert;
-import io.varve.client.json.Json;
 import io.varve.proto.v1.Append;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
@@ -12,7 +11,6 @@ import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Validates entries, for both imports and dry runs. Not thread-safe. */
 final class EntryCheck {
@@ -117,11 +115,11 @@ final class EntryCheck {
       skipped.addSystemEvent(event.get().source(), event.get().type());
       return Checked.NOTHING;
     }
-    requireSendable(event.get(), entry.characters());
+    io.varve.proto.v1.NewEvent sent = encode(event.get());
     if (validator.isPresent()) {
       validator
           .get()
-          .check(Append.newBuilder().addEvents(Convert.event(event.get())).build())
+          .check(Append.newBuilder().addEvents(sent).build())
           .ifPresent(
               refused -> {
                 throw new EntryException(refused.message().replace("append.events[0].", ""));
@@ -134,19 +132,20 @@ final class EntryCheck {
     return new Checked(event, recorded);
   }
 
-  private static void requireSendable(NewEvent event, int characters) {
+  private static io.varve.proto.v1.NewEvent encode(NewEvent event) {
     if (event.data().size() > MAX_BYTES) {
       throw new EntryException(
           "its payload is larger than any log accepts (" + MAX_BYTES + " bytes)");
     }
-    if (characters > MAX_BYTES && Convert.event(event).getSerializedSize() > MAX_BYTES) {
+    io.varve.proto.v1.NewEvent encoded;
+    try {
+      encoded = Convert.event(event);
+    } catch (IllegalArgumentException invalidName) {
+      throw new EntryException("its " + invalidName.getMessage());
+    }
+    if (encoded.getSerializedSize() > MAX_BYTES) {
       throw new EntryException("it is larger than any log accepts (" + MAX_BYTES + " bytes)");
     }
-    if (Stream.concat(
-            Stream.of(event.source(), event.type(), event.key(), event.id(), event.contentType()),
-            event.tags().stream())
-        .anyMatch(name -> Json.halfSurrogate(name, 0) >= 0)) {
-      throw new EntryException("a name contains an unpaired surrogate, which is invalid Unicode");
-    }
+    return encoded;
   }
 }
