@@ -177,7 +177,7 @@ class NpmPackageTest {
 
     ProgramRun run = run(application, "node", "--test", "--test-reporter=tap", "react.mjs");
 
-    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 23\n");
+    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 25\n");
   }
 
   @Test
