@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.access.SecuredNodes;
+import io.varve.client.VarveClient;
 import io.varve.testing.Checkout;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
@@ -99,6 +100,31 @@ class ValidationTest {
 
   @Test
   @Tag("integration")
+  void logThatTwoClustersHaveIsRefused(@TempDir Path one, @TempDir Path other) {
+    try (TestCluster first = TestCluster.whole(one, 1).start().awaitReady();
+        TestCluster second = TestCluster.whole(other, 1).start().awaitReady()) {
+      Map<String, String> both =
+          RunningConnector.properties(
+              first.target(),
+              "varve.log=orders",
+              "varve.other.clusters=b",
+              "varve.cluster.b.targets=" + second.target());
+
+      createOrders(first);
+      assertThat(errors(both)).isEmpty();
+      createOrders(second);
+      assertThat(errors(both).get("varve.log")).contains("several configured clusters");
+    }
+  }
+
+  private static void createOrders(TestCluster cluster) {
+    try (VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
+      client.logs().create("orders");
+    }
+  }
+
+  @Test
+  @Tag("integration")
   void securedClusterNeedsTlsAndATokenThatReads(@TempDir Path directory) throws IOException {
     try (SecuredNodes secured = new SecuredNodes(directory)) {
       secured.cli().run("log", "create", "tenant-a");
@@ -129,6 +155,8 @@ class ValidationTest {
         assertThat(errors(valid, "varve.tls.key.file=" + files.resolve("ca.crt")))
             .containsOnlyKeys("varve.tls.key.file");
         assertThat(errors(valid, "varve.tls.key.file")).containsOnlyKeys("varve.tls.key.file");
+        assertThat(errors(valid, "varve.tls.certificate.file", "varve.tls.key.file"))
+            .containsOnlyKeys("varve.tls.certificate.file");
         assertThat(
                 errors(
                     valid, "varve.tls.ca.file", "varve.tls.certificate.file", "varve.tls.key.file"))

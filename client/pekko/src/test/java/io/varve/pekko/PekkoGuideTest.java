@@ -192,6 +192,17 @@ class PekkoGuideTest {
   }
 
   @Test
+  void trimRefusesAnAgeWithoutAUnit() throws Exception {
+    List<String> command = QuickJava.command(List.of());
+    command.addAll(List.of(TrimDeleted.class.getName(), "7"));
+
+    ProgramRun trim = ProgramRun.of(directory, Eventually.TIMEOUT, command.toArray(String[]::new));
+
+    assertThat(trim.exit()).isEqualTo(2);
+    assertThat(trim.output()).contains("such as 7d");
+  }
+
+  @Test
   void guideShowsThisCode() throws IOException {
     Path sources = Checkout.file("client/pekko/src/test/java/io/varve/pekko");
 
