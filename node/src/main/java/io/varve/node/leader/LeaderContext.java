@@ -83,6 +83,12 @@ public final class LeaderContext {
   public void requireLevel(Capability capability) {
     if (!capability.isIn(defaultLog.formatLevel())) {
       catchUp();
+      // A new cluster has a leader before it has a level.
+      if (defaultLog.logIdentity().isEmpty()) {
+        throw Status.UNAVAILABLE
+            .withDescription("the cluster is still bootstrapping")
+            .asRuntimeException();
+      }
     }
     if (!capability.isIn(defaultLog.formatLevel())) {
       throw new ErrorException(
