@@ -8,7 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Records Pekko's deletions in a second source per entity, whose newest event counts. The records
@@ -18,6 +18,7 @@ final class Deletions {
   static final String PREFIX = "pekko-deleted/";
 
   private static final String TYPE = "PekkoEventsDeleted";
+  private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   /**
    * An entity's deletions, as versions; 0 = none.
@@ -42,48 +43,68 @@ final class Deletions {
   }
 
   private final VarveClient log;
+  private final Snapshots snapshots;
 
-  Deletions(VarveClient log) {
+  Deletions(VarveClient log, Snapshots snapshots) {
     this.log = log;
+    this.snapshots = snapshots;
   }
 
-  CompletableFuture<Limits> limits(String persistenceId) {
+  static CompletableFuture<Limits> limits(VarveClient log, String persistenceId) {
     return Pages.newest(log, PREFIX + persistenceId)
         .thenApply(record -> record.map(Limits::of).orElse(Limits.NONE));
   }
 
   /** Deletes the existing events up to a version. */
-  CompletableFuture<Void> delete(String persistenceId, long toVersion, boolean hasSnapshot) {
-    return log.sourceAsync(persistenceId, ReadConsistency.linearizable())
-        .thenApply(entity -> Math.min(toVersion, entity.version()))
-        .thenCompose(
-            upTo ->
-                update(
-                    PREFIX + persistenceId,
-                    old ->
-                        new Limits(
-                            Math.max(old.deleted(), upTo),
-                            Math.max(old.discarded(), hasSnapshot ? 0 : upTo)),
-                    0));
+  CompletionStage<Void> delete(String persistenceId, long toVersion) {
+    return snapshots
+        .anyValid(persistenceId)
+        .thenCombine(
+            log.sourceAsync(persistenceId, ReadConsistency.linearizable()),
+            (hasSnapshot, entity) -> {
+              long upTo = Math.min(toVersion, entity.version());
+              return new Limits(upTo, hasSnapshot ? 0 : upTo);
+            })
+        .thenCompose(limits -> raise(PREFIX + persistenceId, limits, 0))
+        .thenCompose(done -> discardUnlessReplaced(persistenceId));
   }
 
-  /** Records that Pekko has deleted an entity's last snapshot. */
-  CompletableFuture<Void> discardDeleted(String persistenceId) {
-    return update(PREFIX + persistenceId, old -> new Limits(old.deleted(), old.deleted()), 0);
+  /**
+   * Discards the deleted events if the entity has no snapshot. Deletions of events and of snapshots
+   * may run at once. Each calls this after its write, so the later one sees both.
+   */
+  CompletionStage<Void> discardUnlessReplaced(String persistenceId) {
+    return limits(log, persistenceId)
+        .thenCompose(
+            seen ->
+                seen.discarded() == seen.deleted()
+                    ? DONE
+                    : snapshots
+                        .anyValid(persistenceId)
+                        .thenCompose(
+                            hasSnapshot ->
+                                hasSnapshot
+                                    ? DONE
+                                    : raise(
+                                        PREFIX + persistenceId,
+                                        new Limits(seen.deleted(), seen.deleted()),
+                                        0)));
   }
 
   /**
    * @param minVersion a version that the source is known to have, which a gap marker may not show
    */
-  private CompletableFuture<Void> update(
-      String source, UnaryOperator<Limits> change, long minVersion) {
+  private CompletableFuture<Void> raise(String source, Limits to, long minVersion) {
     return Pages.newest(log, source)
         .thenCompose(
             newest -> {
               Limits old = newest.map(Limits::of).orElse(Limits.NONE);
-              Limits limits = change.apply(old);
+              Limits limits =
+                  new Limits(
+                      Math.max(old.deleted(), to.deleted()),
+                      Math.max(old.discarded(), to.discarded()));
               if (limits.equals(old)) {
-                return CompletableFuture.completedFuture(null);
+                return DONE;
               }
               NewEvent record =
                   NewEvent.builder(source, TYPE)
@@ -100,8 +121,8 @@ final class Deletions {
                   .thenCompose(
                       result ->
                           result instanceof AppendResult.Conflict conflict
-                              ? update(source, change, conflict.failed().get(0).foundVersion())
-                              : CompletableFuture.completedFuture(null));
+                              ? raise(source, to, conflict.failed().get(0).foundVersion())
+                              : DONE);
             });
   }
 }

@@ -70,8 +70,9 @@ final class JournalEvents {
     return NewEvent.builder(rejected.persistenceId(), REJECTED).build();
   }
 
+  /** An application's class may have the same name, but its events have metadata. */
   static boolean isPlaceholder(Event event) {
-    return event.type().equals(REJECTED);
+    return event.type().equals(REJECTED) && event.metadata().isEmpty();
   }
 
   /** Selects the events of a range of slices, and those of other slices in the same streams. */

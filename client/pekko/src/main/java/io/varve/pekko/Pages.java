@@ -15,7 +15,13 @@ import org.apache.pekko.stream.javadsl.Source;
 /** Turns the client's paged reads into streams, which fetch a page when they need it. */
 final class Pages {
   /** Reads up to this size share a call, and do not count towards the client's open reads. */
-  private static final int EVENTS_PER_PAGE = 256;
+  private static final int MAX_EVENTS = 256;
+
+  /** The size of a page whose events are no larger than those of the page before. */
+  private static final int TARGET_BYTES = 8 << 20;
+
+  /** Nothing is known yet of the events' sizes. */
+  private static final int FIRST_EVENTS = 32;
 
   private Pages() {}
 
@@ -39,10 +45,30 @@ final class Pages {
   /** Reads events, with gap markers. */
   static Source<Event, NotUsed> events(VarveClient log, ReadOptions.Builder read) {
     return of(
-        read.tellMissing().limit(EVENTS_PER_PAGE).build(),
+        read.tellMissing().limit(FIRST_EVENTS).build(),
         log::readPageAsync,
         EventsPage::events,
-        EventsPage::next);
+        page -> page.next().map(next -> withLimit(next, limitAfter(page))));
+  }
+
+  private static int limitAfter(EventsPage page) {
+    int largest =
+        page.events().stream().mapToInt(e -> e.data().size() + e.metadata().size()).max().orElse(0);
+    return Math.min(MAX_EVENTS, 1 + TARGET_BYTES / (1 + largest));
+  }
+
+  private static ReadOptions withLimit(ReadOptions read, int limit) {
+    return new ReadOptions(
+        read.source(),
+        read.filter(),
+        read.fromPosition(),
+        read.fromVersion(),
+        read.backward(),
+        limit,
+        read.consistency(),
+        read.deadline(),
+        read.tellMissing(),
+        read.tellErasures());
   }
 
   /** Reads a source's events after a version, with gap markers. */

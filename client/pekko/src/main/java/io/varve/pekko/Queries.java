@@ -36,7 +36,6 @@ final class Queries {
   private final ActorSystem system;
   private final String pluginId;
   private final VarveClient log;
-  private final Deletions deletions;
   private final JournalEvents mapping;
   private final Envelopes envelopes;
   private final boolean skipsGaps;
@@ -50,7 +49,6 @@ final class Queries {
     // First, because it fails unless the actor system's configuration has the journal.
     envelopes = new Envelopes(system, config, pluginId, mapping);
     log = Clients.of(system, pluginId);
-    deletions = new Deletions(log);
     skipsGaps = config.getBoolean("skip-gaps");
   }
 
@@ -59,7 +57,7 @@ final class Queries {
         () ->
             head()
                 .thenCombine(
-                    deletions.limits(id).thenApply(Deletions.Limits::deleted),
+                    Deletions.limits(log, id).thenApply(Deletions.Limits::deleted),
                     (head, deleted) ->
                         ofEntity(mode, id, Math.max(Math.max(from, 1) - 1, deleted), to, head)));
   }

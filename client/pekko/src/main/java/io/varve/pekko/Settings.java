@@ -7,6 +7,7 @@ import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.client.VarveClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 final class Settings {
   static final String DEFAULT_PATH = "varve.pekko";
 
+  private static final String CALL_TIMEOUT = "circuit-breaker.call-timeout";
   private static final Config CLUSTER_DEFAULTS =
       ConfigFactory.parseString(
           """
@@ -53,6 +55,12 @@ final class Settings {
     }
   }
 
+  /** The snapshot store has only Pekko's own settings. */
+  static void checkSnapshotStore(Config root, String path, Config block) {
+    requireKnown(
+        block, path, root.getConfig("pekko.persistence.snapshot-store-plugin-fallback")::hasPath);
+  }
+
   private static String firstPart(String key) {
     return key.split("\\.", -1)[0];
   }
@@ -70,9 +78,14 @@ final class Settings {
     }
     Config pekkos = root.getConfig("pekko.persistence.journal-plugin-fallback");
     ClusterOptions first =
-        cluster(block, path, key -> JOURNAL_KEYS.contains(key) || pekkos.hasPath(key));
+        cluster(block, path, key -> JOURNAL_KEYS.contains(firstPart(key)) || pekkos.hasPath(key));
     if (block.getString("log").isEmpty()) {
       throw new ConfigException.BadValue(block.origin(), path + ".log", "must not be empty");
+    }
+    Duration timeout = block.getDuration(CALL_TIMEOUT);
+    if (timeout.toMillis() <= 0) {
+      throw new ConfigException.BadValue(
+          block.origin(), path + "." + CALL_TIMEOUT, "must be positive");
     }
     VarveClient.Builder builder =
         VarveClient.builder()
@@ -80,8 +93,7 @@ final class Settings {
             .log(block.getString("log"))
             .learnAddresses(block.getBoolean("learn-addresses"))
             // A write must have ended before Pekko gives up on it and restarts the entity.
-            .deadline(
-                block.getDuration("circuit-breaker.call-timeout").multipliedBy(4).dividedBy(5));
+            .deadline(timeout.multipliedBy(4).dividedBy(5));
     first.tls().ifPresent(builder::tls);
     first.token().ifPresent(builder::token);
     for (Config other : block.getConfigList("other-clusters")) {
@@ -91,8 +103,7 @@ final class Settings {
   }
 
   private static ClusterOptions cluster(Config given, String path, Predicate<String> isOtherKey) {
-    requireKnown(
-        given, path, key -> CLUSTER_DEFAULTS.hasPath(key) || isOtherKey.test(firstPart(key)));
+    requireKnown(given, path, key -> CLUSTER_DEFAULTS.hasPath(key) || isOtherKey.test(key));
     Config cluster = given.withFallback(CLUSTER_DEFAULTS);
     if (text(cluster, "target").isEmpty()) {
       throw new ConfigException.BadValue(

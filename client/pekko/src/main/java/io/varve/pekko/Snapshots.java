@@ -5,10 +5,13 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.FilterItem;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
@@ -38,6 +41,7 @@ final class Snapshots {
   private static final String SNAPSHOT = "Snapshot";
   private static final String CHUNK = "SnapshotChunk";
   private static final String DELETED = "SnapshotDeleted";
+  private static final String NOTICE = "_varve/ErasureNotice";
 
   private static final int KEY_DIGITS = 19;
   private static final int TOMBSTONES_PER_APPEND = 1_000;
@@ -148,8 +152,7 @@ final class Snapshots {
             found ->
                 found.isEmpty()
                     ? CompletableFuture.completedFuture(false)
-                    : removalAfter(found.get())
-                        .thenApply(removal -> removal.filter(Event::isErasureNotice).isEmpty()))
+                    : isErased(found.get()).thenApply(erased -> !erased))
         .exceptionallyCompose(
             failure ->
                 Futures.explain(failure) instanceof LogNotFoundException
@@ -157,12 +160,14 @@ final class Snapshots {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** Finds an erasure's notice among the entity's events after a snapshot, or else a gap marker. */
-  CompletionStage<Optional<Event>> removalAfter(Event snapshot) {
-    return Pages.after(journal, snapshot.source(), sequenceNr(snapshot))
-        .filter(event -> event.isErasureNotice() || event.isMissing())
-        .takeWhile(Event::isMissing, true)
-        .runWith(Sink.lastOption(), system);
+  /** Returns whether an erasure's notice follows a snapshot. It reads no other events. */
+  CompletionStage<Boolean> isErased(Event snapshot) {
+    Filter notices =
+        new Filter(List.of(FilterItem.builder().source(snapshot.source()).types(NOTICE).build()));
+    return Pages.events(journal, ReadOptions.builder().filter(notices).backward())
+        .filter(Event::isErasureNotice)
+        .runWith(Sink.headOption(), system)
+        .thenApply(newest -> newest.map(Event::version).orElse(0L) > sequenceNr(snapshot));
   }
 
   /** Lists the snapshots that match, with their chunks, newest first. */

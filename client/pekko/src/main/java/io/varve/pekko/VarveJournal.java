@@ -39,13 +39,11 @@ public final class VarveJournal extends AsyncWriteJournal {
   private final PendingWrites pending = new PendingWrites();
   private final VarveClient log;
   private final Deletions deletions;
-  private final Snapshots snapshots;
 
   /** Pekko passes the plugin's settings and their path. */
   public VarveJournal(Config config, String pluginId) {
     log = Clients.of(system, pluginId);
-    deletions = new Deletions(log);
-    snapshots = new Snapshots(log, system);
+    deletions = new Deletions(log, new Snapshots(log, system));
   }
 
   /** Pekko would reject the batch itself, and so leave its sequence numbers without versions. */
@@ -170,7 +168,7 @@ public final class VarveJournal extends AsyncWriteJournal {
     return Futures.toScala(
         (afterSnapshot
                 ? CompletableFuture.completedFuture(from - 1)
-                : deletions.limits(persistenceId).thenApply(Deletions.Limits::discarded))
+                : Deletions.limits(log, persistenceId).thenApply(Deletions.Limits::discarded))
             .thenCompose(
                 after -> {
                   if (after >= to || max == 0) {
@@ -188,10 +186,6 @@ public final class VarveJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return Futures.toScala(
-        snapshots
-            .anyValid(persistenceId)
-            .thenCompose(
-                hasSnapshot -> deletions.delete(persistenceId, toSequenceNr, hasSnapshot)));
+    return Futures.toScala(deletions.delete(persistenceId, toSequenceNr));
   }
 }

@@ -3,6 +3,7 @@ package io.varve.pekko;
 import com.typesafe.config.Config;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import java.util.List;
 import java.util.Optional;
@@ -19,14 +20,16 @@ import scala.concurrent.Future;
 public final class VarveSnapshotStore extends SnapshotStore {
   private final ActorSystem system = context().system();
   private final PendingWrites pending = new PendingWrites();
+  private final VarveClient journal;
   private final Deletions deletions;
   private final Snapshots snapshots;
 
   /** Pekko passes the plugin's settings and their path. */
   public VarveSnapshotStore(Config config, String pluginId) {
-    VarveClient journal = Clients.of(system, pluginId);
-    deletions = new Deletions(journal);
+    Settings.checkSnapshotStore(system.settings().config(), pluginId, config);
+    journal = Clients.of(system, pluginId);
     snapshots = new Snapshots(journal, system);
+    deletions = new Deletions(journal, snapshots);
   }
 
   @Override
@@ -43,23 +46,30 @@ public final class VarveSnapshotStore extends SnapshotStore {
   }
 
   private CompletionStage<Optional<SelectedSnapshot>> unlessErased(Event snapshot) {
-    long sequenceNr = Snapshots.sequenceNr(snapshot);
     return snapshots
-        .removalAfter(snapshot)
+        .isErased(snapshot)
         .thenCompose(
-            removal -> {
-              if (removal.isEmpty()) {
-                return snapshots.decode(snapshot).thenApply(Optional::of);
+            erased ->
+                erased
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : requireLaterEvents(snapshot)
+                        .thenCompose(done -> snapshots.decode(snapshot))
+                        .thenApply(Optional::of));
+  }
+
+  /** Even if Pekko has deleted the expired events, an erasure's notice may have been among them. */
+  private CompletionStage<Void> requireLaterEvents(Event snapshot) {
+    long sequenceNr = Snapshots.sequenceNr(snapshot);
+    return journal
+        .sourceAsync(snapshot.source(), ReadConsistency.linearizable())
+        .thenAccept(
+            entity -> {
+              if (entity.expiredUpToVersion() > sequenceNr) {
+                throw new IncompleteHistoryException(
+                    snapshot.source(),
+                    "events after its snapshot at sequence number %d have expired, up to %d"
+                        .formatted(sequenceNr, entity.expiredUpToVersion()));
               }
-              if (removal.get().isErasureNotice()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              // Even if Pekko has deleted those events, an erasure's notice may have been among
-              // them.
-              throw new IncompleteHistoryException(
-                  snapshot.source(),
-                  "events after its snapshot at sequence number %d have expired, %s"
-                      .formatted(sequenceNr, removal.get().data().toUtf8()));
             });
   }
 
@@ -85,11 +95,6 @@ public final class VarveSnapshotStore extends SnapshotStore {
             () ->
                 snapshots
                     .delete(persistenceId, criteria)
-                    .thenCompose(done -> snapshots.anyValid(persistenceId))
-                    .thenCompose(
-                        remains ->
-                            remains
-                                ? CompletableFuture.completedFuture(null)
-                                : deletions.discardDeleted(persistenceId))));
+                    .thenCompose(done -> deletions.discardUnlessReplaced(persistenceId))));
   }
 }

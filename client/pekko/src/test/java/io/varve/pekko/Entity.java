@@ -153,6 +153,18 @@ final class Entity {
         });
   }
 
+  /** Deletes all events and snapshots, without waiting between the two. */
+  void deleteAll() {
+    await(
+        call(
+            (self, done) -> {
+              self.waiting.add(() -> {});
+              self.waiting.add(done);
+              self.deleteMessages(self.lastSequenceNr());
+              self.deleteSnapshots(SnapshotSelectionCriteria.latest());
+            }));
+  }
+
   private CompletableFuture<String> call(BiConsumer<Actor, Runnable> work) {
     Call call = new Call(work, new CompletableFuture<>());
     actor.tell(call, ActorRef.noSender());

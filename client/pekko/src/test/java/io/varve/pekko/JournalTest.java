@@ -103,6 +103,17 @@ class JournalTest extends OnOneNode {
     assertThat(log.version("a")).isEqualTo(6);
   }
 
+  record PekkoEventRejected(int number) implements Account.Json {}
+
+  @Test
+  void eventWithThePlaceholdersNameIsRecovered() {
+    ActorSystem system = start("");
+
+    String state = new Entity(system, "a").persist(new PekkoEventRejected(7));
+
+    assertThat(new Entity(system, "a").state()).contains("7").isEqualTo(state);
+  }
+
   @Test
   void batchLargerThanAnAppendIsStoredInOrder() {
     ActorSystem system = start("");

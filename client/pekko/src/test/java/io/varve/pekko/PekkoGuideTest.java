@@ -63,7 +63,6 @@ class PekkoGuideTest {
                     "VARVE_TLS_CERTIFICATE_CHAIN", certificate.certificate().toString(),
                     "VARVE_TLS_PRIVATE_KEY", certificate.key().toString(),
                     "VARVE_TLS_TRUSTED_CERTIFICATES", certificate.certificate().toString(),
-                    "VARVE_TLS_CLIENT_CERTIFICATES", "optional",
                     "VARVE_SECURITY_ADMINISTRATOR_HASHES", HexFormat.of().formatHex(hash)));
   }
 
@@ -77,7 +76,9 @@ class PekkoGuideTest {
     Cli cli =
         node.cli()
             .with("VARVE_TOKEN", "administrator")
-            .with("VARVE_TLS_CA", certificate.certificate().toString());
+            .with("VARVE_TLS_CA", certificate.certificate().toString())
+            .with("VARVE_TLS_CERT", certificate.certificate().toString())
+            .with("VARVE_TLS_KEY", certificate.key().toString());
     String output = "";
     for (String line : snippet.lines().toList()) {
       Cli.Result result = cli.run(line.replaceAll("^varve |'", "").split(" ", -1));
@@ -93,6 +94,8 @@ class PekkoGuideTest {
             .replace("127.0.0.1:4700,127.0.0.1:4701,127.0.0.1:4702", node.addresses())
         + Manual.snippet("pekko-security")
             .replace("/etc/varve/ca.crt", certificate.certificate().toString())
+            .replace("/etc/varve/tls.crt", certificate.certificate().toString())
+            .replace("/etc/varve/tls.key", certificate.key().toString())
         + Manual.snippet("pekko-notices")
         + Session.CONFIG
         + "VARVE_TOKEN = \""

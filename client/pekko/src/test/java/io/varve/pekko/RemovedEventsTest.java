@@ -223,6 +223,22 @@ class RemovedEventsTest extends OnOneNode {
   }
 
   @Test
+  void eventsAndSnapshotsThatAreDeletedAtOnceStayDeleted() {
+    for (int i = 0; i < 20; i++) {
+      Entity wiped = new Entity(system, "wiped-" + i);
+      wiped.persist(1, 2);
+      wiped.snapshot();
+      wiped.persist(3);
+
+      wiped.deleteAll();
+
+      assertThat(new Entity(system, "wiped-" + i).state()).isEmpty();
+    }
+    assertThat(trimDeleted(Duration.ZERO)).isEqualTo(60);
+    assertThat(new Entity(system, "wiped-0").state()).isEmpty();
+  }
+
+  @Test
   void negativeAgeIsRefused() {
     assertThatThrownBy(() -> trimDeleted(Duration.ofDays(-7)))
         .hasMessageContaining("must not be negative");

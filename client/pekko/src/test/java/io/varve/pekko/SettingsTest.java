@@ -37,6 +37,8 @@ class SettingsTest {
           log = ""                           | varve.pekko.journal.log': must not be empty
           logs = other                       | varve.pekko.journal.logs': unknown setting
           tls.cafile = a                     | varve.pekko.journal.tls.cafile': unknown setting
+          circuit-breaker.call-timout = 1s   | varve.pekko.journal.circuit-breaker.call-timout': unknown setting
+          circuit-breaker.call-timeout = 0s  | varve.pekko.journal.circuit-breaker.call-timeout': must be positive
           other-clusters = [{ token = a }]   | varve.pekko.journal.other-clusters.target': set it
           other-clusters = [{ log = a }]     | varve.pekko.journal.other-clusters.log': unknown setting
           """)
@@ -46,6 +48,15 @@ class SettingsTest {
     assertThatThrownBy(() -> newClient(config, "varve.pekko.journal"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void snapshotStoreHasNoLogOfItsOwn() {
+    String path = "varve.pekko.snapshot";
+    Config config = config(path + " { snapshot-is-optional = on, log = other }");
+
+    assertThatThrownBy(() -> Settings.checkSnapshotStore(config, path, config.getConfig(path)))
+        .hasMessageContaining("varve.pekko.snapshot.log': unknown setting");
   }
 
   @Test
