@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.varve.client.text.Names;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -197,15 +198,7 @@ public final class Json {
 
   /** Returns the index of the next unpaired surrogate, or -1. */
   public static int halfSurrogate(String text, int from) {
-    for (int i = from; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))) {
-        if (Character.isBmpCodePoint(text.codePointAt(i))) {
-          return i;
-        }
-        i++;
-      }
-    }
-    return -1;
+    return Names.indexOfUnpairedSurrogate(text, from);
   }
 
   /** Whether valid JSON is nested deeper than {@code levels}. */

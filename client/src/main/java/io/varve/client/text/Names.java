@@ -1,7 +1,5 @@
 package io.varve.client.text;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.Objects;
 
@@ -20,15 +18,9 @@ public final class Names {
    */
   public static String require(String name, String field) {
     Objects.requireNonNull(name, field);
-    for (int i = 0; i < name.length(); i++) {
-      // Few names have any surrogate, so the others need no encoder.
-      if (Character.isSurrogate(name.charAt(i))) {
-        if (UTF_8.newEncoder().canEncode(name)) {
-          break;
-        }
-        throw new IllegalArgumentException(
-            field + " is not valid Unicode: it contains an unpaired surrogate");
-      }
+    if (indexOfUnpairedSurrogate(name, 0) >= 0) {
+      throw new IllegalArgumentException(
+          field + " is not valid Unicode: it contains an unpaired surrogate");
     }
     return name;
   }
@@ -38,5 +30,18 @@ public final class Names {
     List<String> copy = List.copyOf(names);
     copy.forEach(name -> require(name, field));
     return copy;
+  }
+
+  /** Returns the index of the first unpaired surrogate at or after {@code from}, or -1. */
+  public static int indexOfUnpairedSurrogate(String text, int from) {
+    for (int i = from; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        if (Character.isBmpCodePoint(text.codePointAt(i))) {
+          return i;
+        }
+        i++;
+      }
+    }
+    return -1;
   }
 }

@@ -1,4 +1,4 @@
-/** Warnings, and safe display of untrusted text. Internal: not part of the client's API. */
+/** Warnings, checks of names, and safe display of untrusted text. Not part of the client's API. */
 @NullMarked
 package io.varve.client.text;
 

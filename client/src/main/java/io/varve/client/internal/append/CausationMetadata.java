@@ -6,6 +6,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.Reaction;
+import io.varve.client.text.Names;
 import java.util.Optional;
 
 /**
@@ -28,7 +29,7 @@ public final class CausationMetadata {
             id ->
                 !id.isEmpty()
                     && id.indexOf(0) < 0
-                    && UTF_8.newEncoder().canEncode(id)
+                    && Names.indexOfUnpairedSurrogate(id, 0) < 0
                     && id.getBytes(UTF_8).length <= MAX_ID_BYTES);
   }
 
