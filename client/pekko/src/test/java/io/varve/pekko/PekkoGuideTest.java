@@ -1,27 +1,23 @@
 package io.varve.pekko;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.varve.cli.Cli;
-import io.varve.cli.CliNodes;
+import io.varve.cli.access.SecuredNodes;
 import io.varve.client.ErasureNotice;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Manual;
 import io.varve.testing.ProgramRun;
-import io.varve.testing.SelfSigned;
 import io.varve.testing.SnippetPage;
 import io.varve.testing.processes.QuickJava;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,50 +31,40 @@ import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs docs/pekko.md against a node with TLS and tokens. */
+/** Runs docs/pekko.md against a cluster with TLS and tokens. */
 @Tag("integration")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PekkoGuideTest {
   private static final String DATABASE = "guide";
 
   @RegisterExtension private final Systems systems = new Systems();
 
-  private final Path directory;
-  private final CliNodes node;
-  private final SelfSigned certificate;
+  private Path directory;
+  private SecuredNodes cluster;
 
-  PekkoGuideTest(@TempDir Path directory) throws Exception {
+  @BeforeAll
+  void startCluster(@TempDir Path directory) throws IOException {
     this.directory = directory;
-    certificate = SelfSigned.make(directory, "node", "IP:127.0.0.1,DNS:varve-node");
-    byte[] hash = MessageDigest.getInstance("SHA-256").digest("administrator".getBytes(UTF_8));
-    node =
-        new CliNodes(directory, List.of("n1"))
-            .with(
-                Map.of(
-                    "VARVE_TLS_CERTIFICATE_CHAIN", certificate.certificate().toString(),
-                    "VARVE_TLS_PRIVATE_KEY", certificate.key().toString(),
-                    "VARVE_TLS_TRUSTED_CERTIFICATES", certificate.certificate().toString(),
-                    "VARVE_SECURITY_ADMINISTRATOR_HASHES", HexFormat.of().formatHex(hash)));
+    cluster = new SecuredNodes(directory);
+    run(Manual.snippet("pekko-logs"));
   }
 
-  @AfterEach
-  void stop() {
-    node.close();
+  @AfterAll
+  void stopCluster() {
+    cluster.close();
   }
 
   /** Runs a block of the guide as the administrator, and returns the last command's output. */
-  private String run(String snippet) {
-    Cli cli =
-        node.cli()
-            .with("VARVE_TOKEN", "administrator")
-            .with("VARVE_TLS_CA", certificate.certificate().toString())
-            .with("VARVE_TLS_CERT", certificate.certificate().toString())
-            .with("VARVE_TLS_KEY", certificate.key().toString());
+  private String run(String snippet) throws IOException {
+    Cli cli = cluster.cli();
     String output = "";
     for (String line : snippet.lines().toList()) {
       Cli.Result result = cli.run(line.replaceAll("^varve |'", "").split(" ", -1));
@@ -91,11 +77,8 @@ class PekkoGuideTest {
   private String configuration(String token) {
     return Manual.snippet("pekko-config")
             .replace("com.example.Account", Account.class.getName())
-            .replace("127.0.0.1:4700,127.0.0.1:4701,127.0.0.1:4702", node.addresses())
-        + Manual.snippet("pekko-security")
-            .replace("/etc/varve/ca.crt", certificate.certificate().toString())
-            .replace("/etc/varve/tls.crt", certificate.certificate().toString())
-            .replace("/etc/varve/tls.key", certificate.key().toString())
+            .replace("127.0.0.1:4700,127.0.0.1:4701,127.0.0.1:4702", cluster.nodes.addresses())
+        + Manual.snippet("pekko-security").replace("/etc/varve", directory + "/secrets/client")
         + Manual.snippet("pekko-notices")
         + Session.CONFIG
         + "VARVE_TOKEN = \""
@@ -156,11 +139,9 @@ class PekkoGuideTest {
 
   @Test
   void accountIsPersistedProjectedAndErased() throws Exception {
-    node.startAll();
     try (Session session = new Session(DATABASE)) {
       session.update("CREATE TABLE deposits (account VARCHAR, amount BIGINT)");
     }
-    run(Manual.snippet("pekko-logs"));
     Config config = ConfigFactory.parseString(configuration(run(Manual.snippet("pekko-token"))));
 
     ActorSystem<Void> first = start(config);
@@ -174,21 +155,39 @@ class PekkoGuideTest {
     awaitProjectedTotal("12100");
 
     run(Manual.snippet("pekko-snapshot-rule"));
-    assertThat(trim()).contains("trimmed 0 events");
 
     run(Manual.snippet("pekko-erase"));
     assertThat(deposit(second, 1)).isEqualTo(100);
     awaitProjectedTotal("100");
+
+    Entity other = new Entity(Adapter.toClassic(second), "Other|1");
+    other.persist(1, 2, 3);
+    other.snapshot();
+    other.deleteEvents(3);
+    String trimToken =
+        run(Manual.snippet("pekko-trim").replaceAll("(?s).*\\$\\((varve [^)]*)\\).*", "$1"));
+    assertThat(trim(trimToken, "7d")).contains("trimmed 0 events");
+    assertThat(trim(trimToken, "0s")).contains("trimmed 3 events");
+    assertThat(new Entity(Adapter.toClassic(second), "Other|1").state()).isEqualTo("123");
   }
 
-  private String trim() throws IOException, InterruptedException {
-    List<String> lines = Manual.snippet("pekko-trim").lines().toList();
-    Path file =
-        Files.writeString(
-            directory.resolve("application.conf"),
-            configuration(run("varve " + lines.get(0).replaceAll(".*\\(varve |\\)$", ""))));
+  @Test
+  void tokenThatCannotReadDeletionsFailsTheRecovery() throws IOException {
+    String token =
+        run(
+            "access create carts --rights read,append --log bank --log bank-snapshots --prefix Cart|");
+    var system = systems.start(ConfigFactory.parseString(configuration(token)));
+    new Entity(system, "Cart|1").persist("1");
+
+    assertThatThrownBy(new Entity(system, "Cart|1")::state)
+        .hasMessageContaining("pekko-deleted/Cart|1");
+  }
+
+  private String trim(String token, String age) throws IOException, InterruptedException {
+    String line = Manual.snippet("pekko-trim").lines().toList().get(1).replace("7d", age);
+    Path file = Files.writeString(directory.resolve("application.conf"), configuration(token));
     List<String> command = QuickJava.command(List.of("-Dconfig.file=" + file));
-    command.addAll(List.of(lines.get(1).replace("java -cp service.jar ", "").split(" ", -1)));
+    command.addAll(List.of(line.replace("java -cp service.jar ", "").split(" ", -1)));
     ProgramRun trim = ProgramRun.of(directory, Eventually.TIMEOUT, command.toArray(String[]::new));
     assertThat(trim.exit()).as(trim.output()).isZero();
     return trim.output();
