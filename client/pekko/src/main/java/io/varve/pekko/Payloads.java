@@ -6,12 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Base64;
-import java.util.zip.GZIPInputStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -55,7 +51,7 @@ final class Payloads {
               .put("data", Base64.getEncoder().encodeToString(nested.data().toByteArray())));
     }
     boolean byJackson = serializer instanceof JacksonJsonSerializer;
-    byte[] stored = byJackson ? uncompressed(data) : data;
+    byte[] stored = byJackson ? uncompressed((JacksonJsonSerializer) serializer, data) : data;
     // Another serializer's number or text may only look like JSON.
     boolean mayBeJson = byJackson || (stored.length > 0 && (stored[0] == '{' || stored[0] == '['));
     return new Serialized(
@@ -100,16 +96,9 @@ final class Payloads {
   }
 
   /** Pekko compresses JSON above 32 KiB by default, and also reads it uncompressed. */
-  private static byte[] uncompressed(byte[] data) {
-    if (data.length < 2 || data[0] != (byte) 0x1f || data[1] != (byte) 0x8b) {
-      return data;
-    }
-    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(data))) {
-      byte[] plain = in.readNBytes(MAX_BYTES + 1);
-      return plain.length <= MAX_BYTES ? plain : data;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static byte[] uncompressed(JacksonJsonSerializer serializer, byte[] data) {
+    byte[] plain = serializer.decompress(data);
+    return plain.length <= MAX_BYTES ? plain : data;
   }
 
   private static boolean isJson(byte[] data) {

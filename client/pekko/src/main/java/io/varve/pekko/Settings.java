@@ -79,8 +79,13 @@ final class Settings {
     Config pekkos = root.getConfig("pekko.persistence.journal-plugin-fallback");
     ClusterOptions first =
         cluster(block, path, key -> JOURNAL_KEYS.contains(firstPart(key)) || pekkos.hasPath(key));
-    if (block.getString("log").isEmpty()) {
-      throw new ConfigException.BadValue(block.origin(), path + ".log", "must not be empty");
+    String log = block.getString("log");
+    // With "-snapshots", the name must fit the limit of 128 characters.
+    if (!log.matches("(?!_)[A-Za-z0-9._-]{1,118}")) {
+      throw new ConfigException.BadValue(
+          block.origin(),
+          path + ".log",
+          "must be 1 to 118 characters of A-Za-z0-9._-, not starting with _");
     }
     Duration timeout = block.getDuration(CALL_TIMEOUT);
     if (timeout.toMillis() <= 0) {
@@ -90,7 +95,7 @@ final class Settings {
     VarveClient.Builder builder =
         VarveClient.builder()
             .targets(first.targets())
-            .log(block.getString("log"))
+            .log(log)
             .learnAddresses(block.getBoolean("learn-addresses"))
             // A write must have ended before Pekko gives up on it and restarts the entity.
             .deadline(timeout.multipliedBy(4).dividedBy(5));

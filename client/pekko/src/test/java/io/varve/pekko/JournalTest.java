@@ -142,9 +142,11 @@ class JournalTest extends OnOneNode {
     assertThat(recovered.length()).isEqualTo(Entity.await(written).length());
   }
 
-  @Test
-  void jsonEventsAreReadableAndIndexable() {
-    ActorSystem system = start("");
+  @ParameterizedTest
+  @ValueSource(strings = {"gzip", "lz4"})
+  void jsonEventsAreReadableAndIndexable(String compression) {
+    ActorSystem system =
+        start("pekko.serialization.jackson.jackson-json.compression.algorithm = " + compression);
     String large = "x".repeat(100_000);
     String tooLargeUncompressed = "x".repeat(2_000_000);
 

@@ -34,7 +34,9 @@ class SettingsTest {
       textBlock =
           """
           target = ""                        | varve.pekko.journal.target': set it to the nodes
-          log = ""                           | varve.pekko.journal.log': must not be empty
+          log = ""                           | varve.pekko.journal.log': must be 1 to 118 characters
+          log = "my bank"                    | varve.pekko.journal.log': must be 1 to 118 characters
+          log = _groups                      | not starting with _
           logs = other                       | varve.pekko.journal.logs': unknown setting
           tls.cafile = a                     | varve.pekko.journal.tls.cafile': unknown setting
           circuit-breaker.call-timout = 1s   | varve.pekko.journal.circuit-breaker.call-timout': unknown setting
