@@ -44,6 +44,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A snapshot goes only to a follower that has replied recently. After an outage gRPC is still
  *       backing off, so the first attempt would fail, and Ratis would wait with a full window until
  *       the request times out. {@link PacedRequests} handles failures in mid-transfer.
+ *   <li>A failed transfer to a joining node is retried. Ratis would send it the whole log instead,
+ *       whose old configurations may name it as a voter.
  *   <li>A snapshot goes only to a follower with enough disk space for it, by its latest report.
  *   <li>A corrupt snapshot or log segment is neither sent nor retried. The follower gets heartbeats
  *       until this node is repaired.
@@ -233,6 +235,13 @@ final class TrackedAppender extends GrpcLogAppender {
   public @Nullable SnapshotInfo shouldInstallSnapshot() {
     SnapshotInfo snapshot = super.shouldInstallSnapshot();
     return snapshot != null && mayInstall(snapshot) ? snapshot : null;
+  }
+
+  @Override
+  public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+    FollowerInfo follower = getFollower();
+    return super.shouldInstallSnapshot(hasSnapshot)
+        || (getLeaderState().isFollowerBootstrapping(follower) && follower.getMatchIndex() < 0);
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import org.apache.ratis.server.impl.VarveDivision;
 import org.apache.ratis.thirdparty.io.grpc.HandlerRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
@@ -84,6 +85,26 @@ class TrackedAppenderTest extends WithOwnCluster {
           .anyMatch(line -> line.contains("n2, which has not reported its current disk space"));
     }
     assertThat(halts).isEmpty();
+  }
+
+  @Test
+  void failedTransferToAJoiningNodeIsRetriedInsteadOfSendingTheWholeLog() throws Exception {
+    var throttled = TestCluster.STEADY.toBuilder().refillBytesPerSecond(1 << 20).build();
+    cluster = TestCluster.raftOnly(directory, 1, throttled).start().awaitReady();
+    cluster.appendBytes(5 << 20, 4_096);
+    cluster.addJoining("n2", "n1");
+    ClusterNode n2 = cluster.start("n2");
+    Eventually.holds("n2's Raft server", () -> n2.raft().isPresent());
+    Object division = n2.raft().orElseThrow().division();
+    Field transfer = VarveDivision.class.getDeclaredField("latestTransfer");
+    transfer.setAccessible(true);
+    Eventually.holds("the first chunk", () -> !transfer.get(division).equals(""));
+
+    // The follower rejects the next chunk.
+    transfer.set(division, "another");
+
+    cluster.awaitReady();
+    assertThat(n2.snapshotStatus().installed()).isPositive();
   }
 
   @Test
