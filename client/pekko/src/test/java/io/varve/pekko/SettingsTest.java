@@ -53,6 +53,20 @@ class SettingsTest {
   }
 
   @Test
+  void logNameLeavesSpaceForTheSnapshotsSuffix() {
+    String longest = "a".repeat(128 - "-snapshots".length());
+    String setting = "varve.pekko.journal { target = \"a:1\", log = %s }";
+
+    try (VarveClient client =
+        newClient(config(setting.formatted(longest)), "varve.pekko.journal")) {
+      assertThat(client.logName()).isEqualTo(longest);
+    }
+    assertThatThrownBy(
+            () -> newClient(config(setting.formatted(longest + "a")), "varve.pekko.journal"))
+        .hasMessageContaining("1 to 118 characters");
+  }
+
+  @Test
   void snapshotStoreHasNoLogOfItsOwn() {
     String path = "varve.pekko.snapshot";
     Config config = config(path + " { snapshot-is-optional = on, log = other }");
