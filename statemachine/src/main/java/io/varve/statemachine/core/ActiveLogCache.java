@@ -36,8 +36,6 @@ final class ActiveLogCache {
   /** Compiled index definitions take many times their encoded size. */
   private static final int INDEX_BYTES_PER_WEIGHT = 32;
 
-  private static final int IDS_PER_WEIGHT = 4;
-
   private static final class ActiveLog {
     private final LogCore core;
     private int weight;
@@ -146,7 +144,6 @@ final class ActiveLogCache {
       weight -= log.weight;
       log.weight =
           BASE_WEIGHT
-              + log.core.idsInMemory() / IDS_PER_WEIGHT
               + log.core.staged().cachedOrigins()
               + log.core.staged().indexes().stored().getSerializedSize() / INDEX_BYTES_PER_WEIGHT;
       weight += log.weight;

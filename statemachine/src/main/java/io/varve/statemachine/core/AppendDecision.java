@@ -83,10 +83,8 @@ final class AppendDecision {
     if (settings.isEmpty()) {
       return NOT_FOUNDED;
     }
-    if (plain.read(bytes)
-        && !log.fields().mayRefuse(bytes.size())
-        && plainCommits(settings.get())) {
-      return commitPlain(recordedMicros);
+    if (plain.read(bytes) && !log.fields().mayRefuse(bytes.size()) && plain.holdsIn(log)) {
+      return decidePlain(recordedMicros, settings.get());
     }
     Append append = bytes.parse();
     if (!Capability.INDEXES.isIn(log.formatLevel()) && FieldFilters.hasFields(append)) {
@@ -99,18 +97,20 @@ final class AppendDecision {
     return decide(append, recordedMicros, settings.get());
   }
 
-  /**
-   * The fast path, which avoids parsing. It never refuses: an append that fails here is decided
-   * again on the general path.
-   */
-  private boolean plainCommits(LogSettings settings) {
-    return (!plain.hasId()
-            || memory.isNew(
-                plain.idHigh(), plain.idLow(), plain.knownPosition(), settings.dedupWindow()))
-        && plain.holdsIn(log);
-  }
-
-  private Appended commitPlain(long stampMicros) {
+  /** The fast path, which avoids parsing. The append's conditions hold. */
+  private AppendOutcome decidePlain(long stampMicros, LogSettings settings) {
+    if (plain.hasId()) {
+      Optional<AppendOutcome> recalled =
+          memory.recall(
+              plain.idHigh(),
+              plain.idLow(),
+              plain.knownPosition(),
+              encoded,
+              settings.dedupWindow());
+      if (recalled.isPresent()) {
+        return recalled.get();
+      }
+    }
     Appended appended =
         log.append(encoded, RecordedTime.now(stampMicros, log.recordedMicros()).micros());
     if (plain.hasId()) {

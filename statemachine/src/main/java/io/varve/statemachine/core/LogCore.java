@@ -53,10 +53,6 @@ final class LogCore {
     return decision.decide(append, recordedMicros);
   }
 
-  int idsInMemory() {
-    return ids.size();
-  }
-
   /** Called once the entry is written and visible to readers. */
   void published() {
     ids.published();

@@ -107,7 +107,11 @@ public final class StoreCore implements AutoCloseable {
     SuspendedSearches searches = new SuspendedSearches();
     this.reader =
         new CommittedLog(
-            store.defaultLog(), (high, low) -> ids.find(high, low, 0), this::readable, searches);
+            store.defaultLog(),
+            (high, low, after, head) ->
+                store.defaultLog().appendAbove(after, ids.firstPosition(high, low)),
+            this::readable,
+            searches);
     this.logs = new CoreLogs(store, this::readable, searches, reader);
     this.active = new ActiveLogCache(staged, log, logs, plain, options, this::isCauseErased);
   }

@@ -1,18 +1,13 @@
 package io.varve.statemachine.dedup;
 
 import io.varve.statemachine.store.column.AppendRow;
+import java.util.Optional;
 
-/** The writer's index from append id to first position. */
+/** The writer's index of appends by id. */
 public interface AppendIds {
 
-  /**
-   * The first position of an id's newest append. If that is not above {@code after}, the result may
-   * be 0 instead.
-   */
-  long find(long high, long low, long after);
-
-  /** The number of ids in memory. */
-  int size();
+  /** The newest append with an id that starts above {@code after}, which is within the window. */
+  Optional<AppendRow> find(long high, long low, long after);
 
   /** Adds an append that has committed and whose row is staged. */
   void add(AppendRow append);

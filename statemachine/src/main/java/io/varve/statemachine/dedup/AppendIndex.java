@@ -30,13 +30,6 @@ public final class AppendIndex {
   /** Ring slots, each plus one; {@link #EMPTY} otherwise. Twice as many as the ring has. */
   private int[] table = new int[2 * INITIAL_CAPACITY];
 
-  private final long seed;
-
-  /** Creates an empty index. With a secret seed, clients cannot choose ids that collide. */
-  public AppendIndex(long seed) {
-    this.seed = seed;
-  }
-
   /** The first position of an id's append; 0 if the id is not remembered. */
   public synchronized long find(long high, long low) {
     int at = locate(high, low);
@@ -71,7 +64,7 @@ public final class AppendIndex {
     }
   }
 
-  public synchronized int size() {
+  synchronized int size() {
     return (int) (added - forgotten);
   }
 
@@ -135,6 +128,6 @@ public final class AppendIndex {
   }
 
   private int home(long high, long low) {
-    return (int) Hashes.mix(Hashes.mix(seed ^ high) ^ low) & (table.length - 1);
+    return (int) Hashes.mix(Hashes.mix(high) ^ low) & (table.length - 1);
   }
 }

@@ -33,29 +33,22 @@ public final class AppendMemory {
    * @param window for how many positions an id is remembered
    */
   public Optional<AppendOutcome> recall(AppendId id, EncodedEvents events, long window) {
-    long first = firstPosition(high(id.getId()), low(id.getId()), id.getKnownPosition(), window);
-    if (first != 0) {
-      return Optional.of(answer(log.remembered(first).orElseThrow(), events));
-    }
-    return checkKnownPosition(id.getKnownPosition(), window);
+    return recall(high(id.getId()), low(id.getId()), id.getKnownPosition(), events, window);
   }
 
-  /** Whether {@link #recall} would return empty for this id. */
-  public boolean isNew(long idHigh, long idLow, long knownPosition, long window) {
-    return firstPosition(idHigh, idLow, knownPosition, window) == 0
-        && checkKnownPosition(knownPosition, window).isEmpty();
-  }
-
-  /** The first position of an id's append; 0 if it is not within the window. */
-  private long firstPosition(long idHigh, long idLow, long knownPosition, long window) {
+  /** Like {@link #recall(AppendId, EncodedEvents, long)}, given the two halves of the id. */
+  public Optional<AppendOutcome> recall(
+      long idHigh, long idLow, long knownPosition, EncodedEvents events, long window) {
     long after = Math.max(0, log.head() - window);
     // Such an id was made with its known position, so all of its attempts have come later.
     if (PositionIds.position(idHigh) == knownPosition
         && Capability.POSITION_IDS.isIn(log.formatLevel())) {
       after = Math.max(after, knownPosition);
     }
-    long first = index.find(idHigh, idLow, after);
-    return first > after ? first : 0;
+    Optional<AppendRow> earlier = index.find(idHigh, idLow, after);
+    return earlier.isPresent()
+        ? Optional.of(answer(earlier.get(), events))
+        : checkKnownPosition(knownPosition, window);
   }
 
   private Optional<AppendOutcome> checkKnownPosition(long known, long window) {

@@ -2,12 +2,13 @@ package io.varve.statemachine.dedup;
 
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.write.StagedLog;
+import java.util.Optional;
 
 /** The default log's append ids, all kept in memory for fast lookups. */
 public final class IdsInMemory implements AppendIds {
 
   private final StagedLog log;
-  private final AppendIndex index = new AppendIndex(0);
+  private final AppendIndex index = new AppendIndex();
   private long trimmedUpTo;
 
   /** Loads the ids within the deduplication window. */
@@ -20,15 +21,17 @@ public final class IdsInMemory implements AppendIds {
     }
   }
 
-  /** May be called from any thread. */
-  @Override
-  public long find(long high, long low, long after) {
+  /**
+   * The first position of an id's newest append; 0 if it has none. May be called from any thread.
+   */
+  public long firstPosition(long high, long low) {
     return index.find(high, low);
   }
 
   @Override
-  public int size() {
-    return index.size();
+  public Optional<AppendRow> find(long high, long low, long after) {
+    long first = index.find(high, low);
+    return first > after ? Optional.of(log.remembered(first).orElseThrow()) : Optional.empty();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.varve.statemachine.Lookup;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.column.AppendIdsColumn;
+import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.EventLocation;
@@ -94,6 +95,11 @@ public record LogColumns(
   public long idsForgottenUpTo(long head, long window) {
     long stretch = number == 0 ? 65_536 : AppendsColumn.STRETCH;
     return Math.max(0, head - window) / stretch * stretch;
+  }
+
+  /** The stored append that starts at {@code first}, if that is above {@code after}. */
+  public Optional<AppendRow> appendAbove(long after, long first) {
+    return first > after ? appends.find(first, store.listReads()) : Optional.empty();
   }
 
   /** Deletes all rows of the log. Its lists must have no tails. */

@@ -120,6 +120,7 @@ public final class LogStore implements AutoCloseable {
   private boolean compactionsPaused;
   private final RecentErasures recentErasures = new RecentErasures();
   private final RecentChanges recentChanges;
+  private final RecentIds recentIds;
   private final AtomicLong multiGets = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -139,6 +140,7 @@ public final class LogStore implements AutoCloseable {
     this.meter = meter;
     this.flushOnClose = options.flushOnClose();
     this.recentChanges = new RecentChanges(options);
+    this.recentIds = new RecentIds(options);
     this.handles = List.copyOf(columns.values());
     this.writeOptions = natives.keep(new WriteOptions()).setDisableWAL(true);
     this.flushOptions = natives.keep(new FlushOptions()).setWaitForFlush(true);
@@ -488,6 +490,10 @@ public final class LogStore implements AutoCloseable {
 
   public RecentErasures recentErasures() {
     return recentErasures;
+  }
+
+  public RecentIds recentIds() {
+    return recentIds;
   }
 
   public RecentChanges recentChanges() {

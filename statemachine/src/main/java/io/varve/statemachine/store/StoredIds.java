@@ -4,6 +4,7 @@ import io.varve.proto.features.Capability;
 import io.varve.proto.features.PositionIds;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.rocksdb.Batch;
+import java.util.Optional;
 
 /**
  * The stored index from a non-default log's append ids to their first positions. Not thread-safe.
@@ -17,41 +18,50 @@ public final class StoredIds {
   public static final int MAX_DISTANCE = 1_024;
 
   private static final long NEVER = Long.MAX_VALUE;
+  private static final long UNREAD = -1;
 
   private final LogColumns log;
-  private long omittedFrom;
+  private long omittedFrom = UNREAD;
 
   public StoredIds(LogColumns log) {
     this.log = log;
-    this.omittedFrom = log.meta().idRowsOmittedFrom().orElse(NEVER);
   }
 
-  /** The first position of an id's newest append; 0 if it has none. */
-  public static long find(LogColumns log, long high, long low) {
-    long[] first = {log.appendIds().find(high, low)};
-    long after = PositionIds.position(high);
-    if (after != PositionIds.NONE && first[0] < after + MAX_DISTANCE) {
-      log.appends()
-          .forEachBetween(
-              Math.max(after, first[0]),
-              after + MAX_DISTANCE,
-              log.store().listReads(),
-              append -> {
-                if (append.idHigh() == high && append.idLow() == low) {
-                  first[0] = append.firstPosition();
-                }
-              });
+  /**
+   * The newest append with an id that starts above {@code after}. One that starts above {@code
+   * upTo} may be missed.
+   *
+   * @param after at least the head minus the deduplication window. Above both that and its own
+   *     position, an id has at most one append, so the first match is the newest
+   */
+  public static Optional<AppendRow> find(
+      LogColumns log, long high, long low, long after, long upTo, int formatLevel) {
+    if (upTo <= after) {
+      return Optional.empty();
     }
-    return first[0];
+    long position = PositionIds.position(high);
+    if (position == PositionIds.NONE || !Capability.POSITION_IDS.isIn(formatLevel)) {
+      return log.appendAbove(after, log.appendIds().find(high, low));
+    }
+    long scanAfter = Math.max(after, position);
+    long scanUpTo = Math.min(upTo, position + MAX_DISTANCE);
+    long row = scanAfter == after && scanUpTo == upTo ? 0 : log.appendIds().find(high, low);
+    if (row > scanAfter || scanUpTo <= scanAfter) {
+      return log.appendAbove(after, row);
+    }
+    return log.appends()
+        .search(high, low, scanAfter, scanUpTo, log.store().listReads())
+        .or(() -> log.appendAbove(after, row));
   }
 
   /** Indexes an append. */
   public void put(Batch batch, AppendRow append, int formatLevel) {
-    if (omittedFrom == NEVER && Capability.POSITION_IDS.isIn(formatLevel) && isNear(append)) {
+    boolean mayOmit = Capability.POSITION_IDS.isIn(formatLevel) && isNear(append);
+    if (mayOmit && omittedFrom() == NEVER) {
       omittedFrom = append.firstPosition();
       log.meta().putIdRowsOmittedFrom(batch, omittedFrom);
     }
-    if (hasRow(append)) {
+    if (!mayOmit || hasRow(append)) {
       log.appendIds().put(batch, append);
     }
   }
@@ -64,7 +74,14 @@ public final class StoredIds {
   }
 
   public boolean hasRow(AppendRow append) {
-    return append.firstPosition() < omittedFrom || !isNear(append);
+    return !isNear(append) || append.firstPosition() < omittedFrom();
+  }
+
+  private long omittedFrom() {
+    if (omittedFrom == UNREAD) {
+      omittedFrom = log.meta().idRowsOmittedFrom().orElse(NEVER);
+    }
+    return omittedFrom;
   }
 
   private static boolean isNear(AppendRow append) {

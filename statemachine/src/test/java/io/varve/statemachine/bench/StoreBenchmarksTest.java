@@ -25,6 +25,11 @@ class StoreBenchmarksTest {
   }
 
   @Test
+  void appendIdBenchmarkRuns() throws IOException {
+    assertThat(AppendIdBenchmark.sample()).hasSize(10).allMatch(line -> line.contains(", ratio "));
+  }
+
+  @Test
   void scopeCostBenchmarkRuns() throws RunnerException {
     // The widest scope must reach the limit of 100,000 steps.
     assertThat(

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class AppendIndexTest {
 
-  private final AppendIndex index = new AppendIndex(1);
+  private final AppendIndex index = new AppendIndex();
 
   @Test
   void findsOnlyAddedIds() {

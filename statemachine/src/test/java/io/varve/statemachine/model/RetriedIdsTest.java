@@ -34,22 +34,37 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Retries ids of every kind in several logs, across an activation, evictions, kills, snapshots, a
- * restore and a move. The window is long enough for ids with and without a row.
+ * Retries and reads ids of every kind in many logs, at levels 8 and 9, across an activation,
+ * evictions, kills, snapshots, a restore and a move.
  */
 class RetriedIdsTest {
-  private static final List<String> LOGS = List.of("default", "log", "other");
-  private static final int WINDOW = 3 * StoredIds.MAX_DISTANCE;
+  /** The first three are busy enough to move their windows. */
+  private static final List<String> LOGS =
+      Stream.concat(
+              Stream.of("default", "log", "other"),
+              IntStream.range(0, 12).mapToObj(n -> "quiet-" + n))
+          .toList();
+
+  private static final int BUSY_LOGS = 3;
+
+  /** Long enough for ids with and without a row. */
+  private static final int LONG_WINDOW = 3 * StoredIds.MAX_DISTANCE;
+
+  /** Short enough for an id to be reused within the range that is scanned for it. */
+  private static final int SHORT_WINDOW = 200;
+
   private static final int ENTRIES = 40;
   private static final int APPEND_IDS_SECTION = 3;
   private static final int META_SECTION = 7;
-  private static final Seeds SEEDS = Seeds.random(8);
+  private static final Seeds SEEDS = Seeds.random(12);
 
   /** Says by an id's position and its append's first position whether a model has lost the id. */
   private interface Bug extends BiPredicate<Long, Long> {
@@ -100,15 +115,18 @@ class RetriedIdsTest {
 
   private static void play(long seed, Bug bug) {
     try (World world = new World(seed, bug)) {
-      int activation = world.random.nextInt(ENTRIES / 2);
+      // Every fourth history stays at level 8.
+      int activation = seed % 4 == 0 ? ENTRIES : world.random.nextInt(ENTRIES / 2);
       for (int entry = 0; entry < ENTRIES; entry++) {
         if (entry == activation) {
           world.activate();
         }
         world.appendAtRandom();
         world.disturb();
+        world.readAtRandom();
       }
-      assertThat(world.disturbed.state(true)).isEqualTo(world.stable.state(true));
+      assertThat(List.of(world.disturbed.state(true), world.cramped.state(true)))
+          .containsOnly(world.stable.state(true));
       world.checkAfterRestoreAndMove();
     }
   }
@@ -135,19 +153,27 @@ class RetriedIdsTest {
     }
   }
 
-  /** One replica keeps recent ids in memory. The other evicts each log after each entry. */
+  /**
+   * The stable replica's filters have all ids since its start, the cramped one's only those of a
+   * few entries and logs, and the disturbed one's two. The last two evict each log after each
+   * entry.
+   */
   private static final class World implements AutoCloseable {
     final Random random;
     final Scratch scratch = new Scratch();
     final CoreReplica stable = new CoreReplica(scratch, CoreReplica.SMALL);
     final CoreReplica disturbed =
         new CoreReplica(scratch, CoreReplica.SMALL.toBuilder().nameCacheBytes(1).build());
+    final CoreReplica cramped =
+        new CoreReplica(scratch, CoreReplica.SMALL.toBuilder().nameCacheBytes(4_096).build());
+    final int window;
     final List<ByteString> raftLog = new ArrayList<>();
     final Map<String, LogModel> models = new LinkedHashMap<>();
     final Map<String, List<Append>> sent = new LinkedHashMap<>();
 
     World(long seed, Bug bug) {
       random = Generator.random(seed);
+      window = seed % 3 == 0 ? SHORT_WINDOW : LONG_WINDOW;
       for (String log : LOGS) {
         models.put(log, new BuggyModel(bug));
         sent.put(log, new ArrayList<>());
@@ -156,7 +182,7 @@ class RetriedIdsTest {
           Founding.newBuilder()
               .setLogIdentity(Planner.id(1))
               .setLog("default")
-              .setDedupWindow(WINDOW)
+              .setDedupWindow(window)
               .setScopeStepLimit(1);
       applyToAll(
           Command.newBuilder()
@@ -185,19 +211,31 @@ class RetriedIdsTest {
       int index = raftLog.size() - 1;
       List<AppendOutcome> outcomes = stable.apply(1, index, raftLog.get(index));
       assertThat(disturbed.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
+      assertThat(cramped.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
       return outcomes;
     }
 
     void appendAtRandom() {
       AppendBatch.Builder batch = batch();
       List<AppendOutcome> expected = new ArrayList<>();
-      for (int count = random.nextInt(1, 24); count > 0; count--) {
-        String log = LOGS.get(random.nextInt(LOGS.size()));
+      for (int count = random.nextInt(1, 40); count > 0; count--) {
+        String log = randomLog();
         Append append = next(log);
         batch.addLogs(log).addAppends(append);
         expected.addAll(models.get(log).apply(Planner.command(batch().addAppends(append))));
       }
       assertSame(apply(command(batch)), expected);
+    }
+
+    private String randomLog() {
+      return LOGS.get(random.nextInt(random.nextBoolean() ? BUSY_LOGS : LOGS.size()));
+    }
+
+    void readAtRandom() {
+      String log = randomLog();
+      for (CoreReplica replica : List.of(stable, cramped, disturbed)) {
+        assertFindsIds(replica.logs().readable(log).orElseThrow(), log, 0);
+      }
     }
 
     void send(String log, Append append) {
@@ -228,7 +266,7 @@ class RetriedIdsTest {
         return retry.build();
       }
       int max = StoredIds.MAX_DISTANCE;
-      int[] lags = {-1, 0, 0, random.nextInt(max), max - 1, max, random.nextInt(WINDOW)};
+      int[] lags = {-1, 0, 0, 1, random.nextInt(max), max - 1, max, random.nextInt(window)};
       long position = Math.max(0, head - lags[random.nextInt(lags.length)]);
       ByteString id =
           random.nextInt(5) == 0
@@ -262,18 +300,18 @@ class RetriedIdsTest {
       RestoredStore.begin(copy, CoreReplica.SMALL, RestorePoint.recordedBy(until), Planner.id(4));
       try (StoreCore core = StoreCore.open(copy, CoreReplica.SMALL)) {
         TestMoves.copy(core);
-        assertFindsIds(core.logs().readable("other").orElseThrow(), "other");
-        assertFindsIds(core.logs().readable("copy").orElseThrow(), "log");
+        // The cut entry has pushed the oldest position out of the window.
+        assertFindsIds(core.logs().readable("other").orElseThrow(), "other", 1);
+        assertFindsIds(core.logs().readable("copy").orElseThrow(), "log", 1);
       }
       assertThat(StoreAudit.run(copy).problems()).isEmpty();
     }
 
-    private void assertFindsIds(LogReader reader, String log) {
+    private void assertFindsIds(LogReader reader, String log, int lostPositions) {
       for (Append append : sent.get(log)) {
         ByteString id = append.getAppendId().getId();
         ByteBuffer bytes = id.asReadOnlyByteBuffer();
-        // The cut entry has pushed the oldest position out of the window.
-        long oldest = reader.head() + 1 - WINDOW;
+        long oldest = reader.head() + lostPositions - window;
         assertSame(
             List.copyOf(
                 reader.append(new UUID(bytes.getLong(), bytes.getLong())).stream()
@@ -300,6 +338,7 @@ class RetriedIdsTest {
     public void close() {
       stable.close();
       disturbed.close();
+      cramped.close();
       scratch.close();
     }
   }

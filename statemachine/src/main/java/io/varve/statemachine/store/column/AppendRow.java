@@ -29,6 +29,10 @@ public record AppendRow(
     return firstPosition + count - 1;
   }
 
+  public boolean hasId(long high, long low) {
+    return idLow == low && idHigh == high;
+  }
+
   /** Whether the digest was cleared because one of the events was erased or has expired. */
   public boolean isUncompared() {
     return digestHigh == 0 && digestLow == 0;

@@ -129,6 +129,31 @@ public final class AppendsColumn extends Column {
     }
   }
 
+  /**
+   * The oldest append with an id that starts above {@code after}. Stops at the append that reaches
+   * {@code upTo}, since even one more row may cost a block read.
+   */
+  public Optional<AppendRow> search(
+      long idHigh, long idLow, long after, long upTo, ReadOptions options) {
+    try (RowIterator rows = rows(options)) {
+      rows.seekForPrev(Keys.of(after + 1));
+      if (!rows.isValid()) {
+        rows.seek(Keys.of(after + 1));
+      }
+      for (; rows.isValid(); rows.next()) {
+        for (AppendRow append : decode(rows.key(), rows.value())) {
+          if (append.hasId(idHigh, idLow) && append.firstPosition() > after) {
+            return Optional.of(append);
+          }
+          if (append.lastPosition() >= upTo) {
+            return Optional.empty();
+          }
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
   /** Visits every append that starts above {@code after} and up to {@code upTo}, in log order. */
   public void forEachBetween(
       long after, long upTo, ReadOptions options, Consumer<AppendRow> action) {

@@ -24,6 +24,7 @@ import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.StoredIds;
 import io.varve.statemachine.store.VersionReads;
+import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.LogSettings;
@@ -36,7 +37,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -44,25 +44,28 @@ import java.util.function.Supplier;
  * iterator, so that it sees all rows up to that head.
  */
 public final class CommittedLog implements LogReader {
+  /**
+   * Finds the newest append with an id that starts above {@code after}, at least up to the head.
+   */
+  public interface IdLookup {
+    Optional<AppendRow> find(long high, long low, long after, long head);
+  }
+
   private final LogColumns log;
-  private final LongBinaryOperator firstPositions;
+  private final IdLookup ids;
   private final PublishedLog published;
   private final SuspendedSearches searches;
 
   /**
    * Creates a reader.
    *
-   * @param firstPositions maps the two halves of an append id to its first position, or 0
    * @param searches shared by the readers of the store
    */
   public CommittedLog(
-      LogColumns log,
-      LongBinaryOperator firstPositions,
-      PublishedLog published,
-      SuspendedSearches searches) {
+      LogColumns log, IdLookup ids, PublishedLog published, SuspendedSearches searches) {
     this.searches = searches;
     this.log = log;
-    this.firstPositions = firstPositions;
+    this.ids = ids;
     this.published = published;
   }
 
@@ -72,7 +75,10 @@ public final class CommittedLog implements LogReader {
   public CommittedLog(LogColumns log, PublishedLog published, SuspendedSearches searches) {
     this(
         log,
-        (high, low) -> log.store().reading(() -> StoredIds.find(log, high, low)),
+        (high, low, after, head) -> {
+          long upTo = log.store().recentIds().upperBound(log.number(), high, low, head);
+          return StoredIds.find(log, high, low, after, upTo, published.get().formatLevel());
+        },
         published,
         searches);
   }
@@ -150,17 +156,13 @@ public final class CommittedLog implements LogReader {
 
   @Override
   public Optional<AppendOutcome.Appended> append(UUID id) {
-    long first =
-        firstPositions.applyAsLong(id.getMostSignificantBits(), id.getLeastSignificantBits());
-    // Read after the index, which may hold more than is published but never less.
     long head = head();
-    if (first == 0 || first > head || first <= head - dedupWindow()) {
-      return Optional.empty();
-    }
+    long after = Math.max(0, head - dedupWindow());
     return reading(
         () ->
-            log.appends()
-                .find(first, log.store().listReads())
+            ids.find(id.getMostSignificantBits(), id.getLeastSignificantBits(), after, head)
+                // The store may hold more than is published.
+                .filter(row -> row.firstPosition() <= head)
                 .map(row -> row.originalAnswer(log::location)));
   }
 

@@ -89,11 +89,6 @@ final class NameCache {
     }
   }
 
-  /** The secret of {@link #seedOnce}; 0 before that. */
-  long seed() {
-    return seed;
-  }
-
   /** Returns a name's entry, adding it if it is missing. */
   Entry find(int log, int kind, String name) {
     Entry entry = recent[kind];

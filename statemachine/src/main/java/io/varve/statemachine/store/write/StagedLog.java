@@ -1,5 +1,6 @@
 package io.varve.statemachine.store.write;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.varve.proto.features.Capability;
 import io.varve.proto.v1.NewEvent;
@@ -396,19 +397,27 @@ public final class StagedLog implements LogView {
     return log.idsForgottenUpTo(head, settings.orElseThrow().dedupWindow());
   }
 
-  /** Looks up an append id of a non-default log in the store; 0 if it is unknown. */
-  public long storedFirstPosition(long idHigh, long idLow) {
-    return StoredIds.find(log, idHigh, idLow);
+  /** Like {@link StoredIds#find} up to the head, but includes staged appends. */
+  public Optional<AppendRow> findAppend(long idHigh, long idLow, long after) {
+    long upTo = log.store().recentIds().upperBound(log.number(), idHigh, idLow, head);
+    if (upTo > writtenHead) {
+      for (AppendRow append : Lists.reverse(stagedAppends)) {
+        if (append.hasId(idHigh, idLow) && append.firstPosition() > after) {
+          return Optional.of(append);
+        }
+      }
+    }
+    return StoredIds.find(log, idHigh, idLow, after, Math.min(upTo, writtenHead), formatLevel());
+  }
+
+  /** Lets {@link #findAppend} and readers find the id of an append that has just committed. */
+  public void addRecentId(AppendRow row) {
+    log.store().recentIds().add(log.number(), row);
   }
 
   /** The head before the entry that is being applied. */
   long writtenHead() {
     return writtenHead;
-  }
-
-  /** A secret for hash tables in memory; 0 before the first entry with events. */
-  public long hashSeed() {
-    return staged.hashSeed();
   }
 
   public int cachedOrigins() {

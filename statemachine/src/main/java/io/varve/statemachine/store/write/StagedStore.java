@@ -182,10 +182,6 @@ public final class StagedStore implements AutoCloseable {
     labelBytes += bytes;
   }
 
-  long hashSeed() {
-    return nameCache.seed();
-  }
-
   ListTails tails() {
     return tails;
   }

@@ -62,16 +62,13 @@ class WholeSystemUnderFaultsTest {
   }
 
   @Test
-  void modelDetectsIdsLostInARestart() {
+  void modelDetectsLostIds() {
     Deployment nodes =
         new ProcessNodes(clusters, Options.plain().with(NodeBug.LOSES_IDS_WITHOUT_A_ROW));
     try (World world = new World(nodes, 1)) {
       WriteOperations writes = new WriteOperations(world);
       writes.createLog();
       ExpectedLog tenant = world.logs.get("tenant-1");
-      writes.retryAll(tenant);
-      nodes.stop();
-      nodes.start();
 
       assertThatThrownBy(() -> writes.retryAll(tenant))
           .hasMessageContaining("the retry is recognized");

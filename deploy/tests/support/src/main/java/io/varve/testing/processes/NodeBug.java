@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.asm.MemberSubstitution;
@@ -31,6 +32,7 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.dynamic.DynamicType;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.FixedValue;
+import net.bytebuddy.implementation.MethodCall;
 import net.bytebuddy.pool.TypePool;
 
 /**
@@ -115,16 +117,15 @@ public enum NodeBug {
     }
   },
 
-  /** An append id without a row is found only while it is in memory. */
+  /** An append id without a row is found only in its own Raft entry. */
   LOSES_IDS_WITHOUT_A_ROW {
     @Override
     void install() throws ReflectiveOperationException {
+      Method empty = Optional.class.getMethod("empty");
       alter(
-          "io.varve.statemachine.store.StoredIds",
-          "io.varve.statemachine.store.RecentErasures",
-          type ->
-              type.visit(
-                  MemberSubstitution.relaxed().method(named("forEachBetween")).stub().on(any())));
+          "io.varve.statemachine.store.column.AppendsColumn",
+          "io.varve.statemachine.store.column.AppendRow",
+          type -> type.method(named("search")).intercept(MethodCall.invoke(empty)));
     }
   },
 
