@@ -40,7 +40,10 @@ class Transfer(BaseModel):
     amount: PositiveInt
 
     def decide(self, decision: Decision) -> list[NewEvent]:
+        balance = decision.load(BALANCE, self.payer)
+        if self.amount > balance:
+            raise Rejection(f"{self.amount - balance} missing")
         return [
-            Withdraw(account=self.payer, amount=self.amount).decide(decision),
-            Deposit(account=self.payee, amount=self.amount).decide(decision),
+            NewEvent.of(self.payer, MoneyWithdrawn(account=self.payer, amount=self.amount)),
+            NewEvent.of(self.payee, MoneyDeposited(account=self.payee, amount=self.amount)),
         ]
