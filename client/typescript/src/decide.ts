@@ -15,7 +15,10 @@ import { checkShape, SHAPES } from './shapes.js';
 import type { Caller, ShareCheck } from './shares.js';
 import { Backoff, type Signals, sleep } from './waiting.js';
 
-/** Reads for one attempt of a decision. All that it reads becomes a condition of the append. */
+/**
+ * Reads for one attempt of a decision. All that it reads becomes a condition of the append.
+ * @sealed
+ */
 export interface Decision {
   /** Counts the attempts, from 1. */
   readonly attempt: number;

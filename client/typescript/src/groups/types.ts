@@ -115,6 +115,7 @@ export interface ReactionOptions {
 /**
  * What a handler can do about its event. A *reaction* lands once, however often the event is delivered; a repeated one
  * is answered with `doneBefore`. So an event has one reaction in each log, and a second throws `FAILED_PRECONDITION`.
+ * @sealed
  */
 export interface HandlerContext {
   /** The event's log. */
