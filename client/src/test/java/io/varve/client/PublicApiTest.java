@@ -2,6 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.api.JavaApi;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -12,33 +13,30 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the public API exposes only JDK types, its own public types, and the types that
- * configure JSON and metrics.
+ * configure JSON, metrics and tracing.
  */
 class PublicApiTest {
 
-  private static final List<String> PACKAGES =
-      List.of(
-          "io.varve.client",
-          "io.varve.client.aggregates",
-          "io.varve.client.commands",
-          "io.varve.client.json",
-          "io.varve.client.localfirst",
-          "io.varve.client.projections",
-          "io.varve.client.serialization");
+  private static List<Class<?>> publicTypes;
+
+  @BeforeAll
+  static void loadPublicTypes() throws IOException, ClassNotFoundException {
+    publicTypes = new ArrayList<>();
+    for (String name : JavaApi.ofThisModule().typeNames()) {
+      publicTypes.add(Class.forName(name));
+    }
+  }
 
   private static boolean allowed(Class<?> type) {
     return type.isPrimitive()
@@ -47,18 +45,16 @@ class PublicApiTest {
         || type.getName().equals("com.fasterxml.jackson.databind.ObjectMapper")
         || type.getName().equals("com.fasterxml.jackson.core.JsonGenerator")
         || type.getName().equals("com.codahale.metrics.MetricRegistry")
-        || PACKAGES.contains(type.getPackageName());
+        || type.getName().equals("io.opentelemetry.api.OpenTelemetry")
+        || type.getName().equals("com.fasterxml.jackson.core.JsonProcessingException")
+        || publicTypes.stream().anyMatch(own -> own.getPackageName().equals(type.getPackageName()));
   }
 
   @Test
-  void exposesNoGrpcProtobufOrInternalTypes() throws Exception {
+  void exposesNoGrpcProtobufOrInternalTypes() {
     Set<String> leaks = new TreeSet<>();
-    List<Class<?>> types = publicTypes();
-    assertThat(types)
-        .contains(VarveClient.class, Event.class, AppendResult.Appended.class)
-        .extracting(Class::getPackageName)
-        .containsAll(PACKAGES);
-    for (Class<?> type : types) {
+    assertThat(publicTypes).contains(VarveClient.class, Event.class, AppendResult.Appended.class);
+    for (Class<?> type : publicTypes) {
       for (Type named : signatureTypes(type)) {
         for (Class<?> raw : rawTypes(named)) {
           if (!allowed(raw)) {
@@ -86,7 +82,7 @@ class PublicApiTest {
   @Test
   void exceptionsAreFinalOrSealedAndCoverEveryErrorCode() throws Exception {
     Set<ErrorCode> codes = new TreeSet<>();
-    for (Class<?> type : publicTypes()) {
+    for (Class<?> type : publicTypes) {
       if (VarveException.class.isAssignableFrom(type) && type != VarveException.class) {
         assertThat(type.getSimpleName()).endsWith("Exception");
         // Applications cannot add subclasses.
@@ -127,32 +123,6 @@ class PublicApiTest {
                 })
             .toArray();
     return ((VarveException) constructor.newInstance(arguments)).code();
-  }
-
-  static List<Class<?>> publicTypes()
-      throws IOException, URISyntaxException, ClassNotFoundException {
-    Path classes =
-        Path.of(VarveClient.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    List<Class<?>> types = new ArrayList<>();
-    for (String of : PACKAGES) {
-      try (Stream<Path> files = Files.list(classes.resolve(of.replace('.', '/')))) {
-        for (Path file : files.sorted().toList()) {
-          String name = file.getFileName().toString();
-          if (name.endsWith(".class") && !name.equals("package-info.class")) {
-            Class<?> type = Class.forName(of + "." + name.substring(0, name.length() - 6));
-            if (isPublic(type)) {
-              types.add(type);
-            }
-          }
-        }
-      }
-    }
-    return types;
-  }
-
-  private static boolean isPublic(Class<?> type) {
-    return Modifier.isPublic(type.getModifiers())
-        && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
   }
 
   private static Set<Type> signatureTypes(Class<?> type) {

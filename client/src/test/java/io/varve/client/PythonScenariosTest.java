@@ -2,6 +2,7 @@ package io.varve.client;
 
 import io.varve.testing.Programs;
 import io.varve.testing.PythonPackage;
+import io.varve.testing.api.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

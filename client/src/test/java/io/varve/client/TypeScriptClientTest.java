@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
 import io.varve.testing.TypeScriptPackage;
+import io.varve.testing.api.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,16 +26,11 @@ class BomTest {
 
   @Test
   void listsEveryLibraryOfTheProject() throws IOException {
-    List<String> libraries = new ArrayList<>();
-    for (String module : Pom.in(ROOT).modules()) {
-      Pom pom = Pom.in(ROOT.resolve(module));
-      boolean published =
-          pom.below("properties", "maven.deploy.skip").stream()
-              .noneMatch(skip -> skip.getTextContent().equals("true"));
-      if (published && !NOT_LISTED.contains(pom.artifact())) {
-        libraries.add(pom.artifact());
-      }
-    }
+    List<String> libraries =
+        Pom.in(ROOT).publishedModules().stream()
+            .map(Pom::artifact)
+            .filter(artifact -> !NOT_LISTED.contains(artifact))
+            .toList();
 
     assertThat(
             managed().stream().map(dependency -> Pom.text(dependency, "artifactId").orElseThrow()))

@@ -45,6 +45,18 @@ record Pom(Path directory, Element root) {
     return below("modules", "module").stream().map(Element::getTextContent).toList();
   }
 
+  List<Pom> publishedModules() throws IOException {
+    List<Pom> published = new ArrayList<>();
+    for (String module : modules()) {
+      Pom pom = in(directory.resolve(module));
+      if (pom.below("properties", "maven.deploy.skip").stream()
+          .noneMatch(skip -> skip.getTextContent().equals("true"))) {
+        published.add(pom);
+      }
+    }
+    return published;
+  }
+
   /** Returns the artifact ids of its dependencies in a group, in any scope. */
   List<String> dependencies(String group) {
     return below("dependencies", "dependency").stream()

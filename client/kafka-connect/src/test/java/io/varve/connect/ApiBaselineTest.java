@@ -1,0 +1,5 @@
+package io.varve.connect;
+
+import io.varve.testing.api.JavaApiBaseline;
+
+class ApiBaselineTest extends JavaApiBaseline {}

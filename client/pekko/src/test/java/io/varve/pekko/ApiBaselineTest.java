@@ -1,0 +1,5 @@
+package io.varve.pekko;
+
+import io.varve.testing.api.JavaApiBaseline;
+
+class ApiBaselineTest extends JavaApiBaseline {}
