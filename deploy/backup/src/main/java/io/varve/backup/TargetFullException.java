@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
 public final class TargetFullException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** Java exposes no errno, and S3 has no standard error code for this. */
+  /**
+   * Java exposes no errno, and S3 has no standard error code for this. The launcher keeps the
+   * operating system's text in English.
+   */
   private static final Pattern WORDING =
       Pattern.compile(
           "(?i)no space left|not enough space|quota ?exceeded|cap exceeded|storage ?full|insufficient ?storage");

@@ -34,7 +34,10 @@ public final class StandardOutput extends PrintStream {
     return Optional.ofNullable(watched.failure).map(e -> String.valueOf(e.getMessage()));
   }
 
-  /** Whether the failure is a broken pipe, as when piping to {@code head}. */
+  /**
+   * Whether the failure is a broken pipe, as when piping to {@code head}. The launcher keeps the
+   * operating system's text in English.
+   */
   public boolean readerHasLeft() {
     return failure().filter(why -> why.contains("Broken pipe")).isPresent();
   }

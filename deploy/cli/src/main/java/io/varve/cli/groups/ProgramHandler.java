@@ -67,6 +67,7 @@ final class ProgramHandler implements ConsumerCommand.Handler {
     ProcessBuilder builder = new ProcessBuilder(command);
     Map<String, String> environment = builder.environment();
     environment.putAll(console.environment());
+    restoreLanguage(environment);
     environment.put("VARVE_GROUP", group);
     environment.put("VARVE_LOG", delivered.delivery().log());
     environment.put("VARVE_DELIVERY", Long.toString(delivered.delivery().number()));
@@ -140,5 +141,13 @@ final class ProgramHandler implements ConsumerCommand.Handler {
   public void close() {
     pipes.shutdownNow();
     running.forEach(ProcessTree::kill);
+  }
+
+  /** Undoes the launcher's change of LANGUAGE, which is meant for this process only. */
+  private static void restoreLanguage(Map<String, String> environment) {
+    String language = System.getProperty("varve.userLanguage");
+    if (language != null) {
+      environment.compute("LANGUAGE", (name, changed) -> language.isEmpty() ? null : language);
+    }
   }
 }
