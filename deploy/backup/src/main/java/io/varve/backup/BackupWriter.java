@@ -17,8 +17,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
@@ -28,6 +30,7 @@ public final class BackupWriter {
 
   private final BackupTarget target;
   private final String madeBy;
+  private final Set<String> uploads = ConcurrentHashMap.newKeySet();
 
   /**
    * @param madeBy the name and version of the backup program
@@ -60,7 +63,7 @@ public final class BackupWriter {
     Backup backup = describe(copy, sequence, taken);
     List<BackupFile> files = new ArrayList<>();
     try (TargetLease mark = TargetLease.writing(target);
-        ChunkWriter chunks = new ChunkWriter(target)) {
+        ChunkWriter chunks = new ChunkWriter(target, uploads::add)) {
       TargetEncryption.claim(target);
       // Written first, so that no backup is newer than the target's revocations and lineage.
       writeKeptBeside(store, backup);
@@ -82,6 +85,17 @@ public final class BackupWriter {
       target.write(Backups.manifest(backup.name()), new Manifest(backup, files).write());
       return new Written(backup, chunks.written());
     }
+  }
+
+  /**
+   * Deletes the chunks that this writer has uploaded and that no backup references.
+   *
+   * @return the result, or empty if they remain because a backup in progress may need them
+   */
+  public Optional<Deletion.Deleted> discardUploads() throws IOException {
+    return uploads.isEmpty()
+        ? Optional.of(new Deletion.Deleted(List.of(), 0))
+        : Deletion.ofUnused(target, uploads);
   }
 
   private void writeKeptBeside(CopiedStore store, Backup backup) throws IOException {

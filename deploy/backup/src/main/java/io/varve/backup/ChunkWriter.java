@@ -10,6 +10,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Uploads the chunks that a target lacks, several in parallel. For use by one thread. Closing waits
@@ -24,6 +25,7 @@ final class ChunkWriter implements AutoCloseable {
 
   private final BackupTarget target;
   private final HeldChunks held;
+  private final Consumer<String> onUpload;
   private final AtomicLong written = new AtomicLong();
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
@@ -39,7 +41,11 @@ final class ChunkWriter implements AutoCloseable {
           },
           new ThreadPoolExecutor.CallerRunsPolicy());
 
-  ChunkWriter(BackupTarget target) throws IOException {
+  /**
+   * @param onUpload called with a file's name before it is uploaded, on any thread
+   */
+  ChunkWriter(BackupTarget target, Consumer<String> onUpload) throws IOException {
+    this.onUpload = onUpload;
     this.target = target;
     this.held = new HeldChunks(target);
   }
@@ -64,7 +70,9 @@ final class ChunkWriter implements AutoCloseable {
         () -> {
           String sha256 = Chunks.sha256(chunk);
           if (held.add(sha256, chunk.length) || !isIntact(sha256)) {
-            target.write(Backups.CHUNKS + "/" + sha256, chunk);
+            String name = Backups.CHUNKS + "/" + sha256;
+            onUpload.accept(name);
+            target.write(name, chunk);
             written.addAndGet(chunk.length);
           }
           return sha256;

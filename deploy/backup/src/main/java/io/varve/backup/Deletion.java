@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Deletes backups and garbage-collects unreferenced chunks. */
 public final class Deletion {
@@ -47,12 +48,25 @@ public final class Deletion {
     }
   }
 
+  /**
+   * Deletes those of these files that no backup references.
+   *
+   * @return the result, or empty if nothing was deleted because a backup is in progress
+   */
+  static Optional<Deleted> ofUnused(BackupTarget target, Set<String> files) throws IOException {
+    try (DeletionGuard guard = new DeletionGuard(target, InstantSource.system())) {
+      return guard.acquire()
+          ? Optional.of(new Deleted(List.of(), deleteUnusedFiles(target, guard, files::contains)))
+          : Optional.empty();
+    }
+  }
+
   private static Deleted delete(BackupTarget target, Choice choice, DeletionGuard guard)
       throws IOException {
     List<String> chosen = choice.of(new Backups(target));
     target.delete(chosen.stream().map(Backups::manifest).toList());
     try {
-      return new Deleted(chosen, deleteUnusedFiles(target, guard));
+      return new Deleted(chosen, deleteUnusedFiles(target, guard, file -> true));
     } catch (IOException e) {
       if (chosen.isEmpty()) {
         throw e;
@@ -63,13 +77,14 @@ public final class Deletion {
   }
 
   /** Returns the bytes freed. */
-  private static long deleteUnusedFiles(BackupTarget target, DeletionGuard guard)
-      throws IOException {
+  private static long deleteUnusedFiles(
+      BackupTarget target, DeletionGuard guard, Predicate<String> selected) throws IOException {
     Set<String> used = usedChunks(new Backups(target));
     List<BackupTarget.Item> unused = new ArrayList<>(target.list(DirectoryTarget.PARTIAL));
     target.list(Backups.CHUNKS).stream()
         .filter(chunk -> !used.contains(chunk.name()))
         .forEach(unused::add);
+    unused.removeIf(file -> !selected.test(file.name()));
     requireGuarded(guard, "");
     for (BackupTarget.Item file : unused) {
       target.delete(List.of(file.name()));

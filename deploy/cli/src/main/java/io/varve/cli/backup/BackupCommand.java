@@ -78,6 +78,9 @@ import picocli.CommandLine.Option;
     })
 public final class BackupCommand extends ClientCommand {
 
+  private static final String ANOTHER_BACKUP =
+      "another backup is being written, or was interrupted in the last ten minutes";
+
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
 
   @Option(
@@ -186,12 +189,36 @@ public final class BackupCommand extends ClientCommand {
       return false;
     }
     Optional<Deletion.Deleted> freed = deleteOld(target, latest.get(), output);
-    freed.ifPresent(
-        some ->
-            output.remark(
-                "varve: deleted the older backups %s; %s freed"
-                    .formatted(some.backups(), Sizes.text(some.bytes()))));
+    freed.ifPresent(some -> output.remark("varve: " + describe(some)));
     return freed.filter(some -> some.bytes() > 0 || !some.backups().isEmpty()).isPresent();
+  }
+
+  private static String describe(Deletion.Deleted pruning) {
+    String freed = "; " + Sizes.text(pruning.bytes()) + " freed";
+    if (!pruning.backups().isEmpty()) {
+      return "deleted the older backups " + pruning.backups() + freed;
+    }
+    return pruning.bytes() > 0
+        ? "deleted files that no backup needs" + freed
+        : "pruning freed nothing, because --keep or --keep-days keeps every backup of this log";
+  }
+
+  /** Frees the space of a backup that does not fit. Failing to do so must not hide that cause. */
+  private static void discard(BackupWriter writer, Output output) {
+    String remain = "varve: the files that this backup has uploaded remain in the target: ";
+    try {
+      Optional<Deletion.Deleted> deleted = writer.discardUploads();
+      if (deleted.isEmpty()) {
+        output.remark(
+            remain + ANOTHER_BACKUP + ". 'varve backup delete' with --unused deletes them");
+      } else if (deleted.get().bytes() > 0) {
+        output.remark(
+            "varve: the backup does not fit, so the %s that it had uploaded were deleted"
+                .formatted(Sizes.text(deleted.get().bytes())));
+      }
+    } catch (IOException e) {
+      output.remark(remain + e.getMessage());
+    }
   }
 
   private ExitCode backUp(VarveClient client, BackupTarget target, Output output)
@@ -284,11 +311,14 @@ public final class BackupCommand extends ClientCommand {
     latest = whole ? before.latestOf(copy) : Optional.empty();
     long bytes = copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
     ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
+    BackupWriter writer = new BackupWriter(target, new Version().getVersion()[0]);
     BackupWriter.Written written;
     try {
-      written =
-          new BackupWriter(target, new Version().getVersion()[0])
-              .write(store, before, taken, progress.ofBytes(bytes));
+      written = writer.write(store, before, taken, progress.ofBytes(bytes));
+    } catch (TargetFullException full) {
+      progress.clear();
+      discard(writer, output);
+      throw full;
     } finally {
       progress.clear();
     }
@@ -371,8 +401,7 @@ public final class BackupCommand extends ClientCommand {
     Optional<Deletion.Deleted> deleted = retention.apply(target, backup);
     deleted.ifPresent(some -> pruned.addAll(some.backups()));
     if (deleted.isEmpty()) {
-      output.remark(
-          "varve: nothing was deleted, since another backup is being written, or was interrupted in the last ten minutes");
+      output.remark("varve: nothing was deleted, since " + ANOTHER_BACKUP);
     }
     return deleted;
   }

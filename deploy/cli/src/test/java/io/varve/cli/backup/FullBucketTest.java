@@ -3,18 +3,23 @@ package io.varve.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backup commands on a bucket that holds two backups, and is over its quota. */
 @ExtendWith(SharedCluster.class)
@@ -79,6 +84,55 @@ class FullBucketTest {
     assertThat(made.get("deleted")).map(JsonNode::asText).containsExactly(older, newer);
     assertThat(names()).containsExactly(made.get("backup").asText());
     cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--keep=2", "--json"})
+  void backupThatDoesNotFitIsUploadedOnceAndLeavesNoFiles(String option) {
+    aws.objects.remove(LEFTOVER);
+    Set<String> files = leaveSpaceForOneFile();
+
+    Cli.Result refused = cli.run("backup", TARGET, option);
+
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.err())
+        .containsOnlyOnce("that it had uploaded were deleted")
+        .contains("The target is full")
+        .doesNotContain("deleted the older backups");
+    assertThat(refused.err().contains("pruning freed nothing")).isEqualTo(option.contains("keep"));
+    assertThat(files()).isEqualTo(files);
+    cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @Test
+  void failedBackupDeletesOnlyItsOwnFiles() {
+    Set<String> files = leaveSpaceForOneFile();
+
+    assertThat(cli.run("backup", TARGET).err()).contains("that it had uploaded were deleted");
+
+    assertThat(files()).isEqualTo(files).contains(LEFTOVER);
+  }
+
+  @Test
+  void failedBackupLeavesItsFilesToAConcurrentOne() {
+    Set<String> files = leaveSpaceForOneFile();
+    aws.objects.put("varve/marks/writes-" + UUID.randomUUID(), new byte[0]);
+
+    Cli.Result refused = cli.run("backup", TARGET);
+
+    assertThat(refused.err()).contains("remain in the target: another backup", "target is full");
+    assertThat(files()).containsAll(files).hasSizeGreaterThan(files.size());
+  }
+
+  /** Returns the files so far. The bucket refuses writes only once it is over its quota. */
+  private Set<String> leaveSpaceForOneFile() {
+    cli.run("append", "--source", UUID.randomUUID().toString(), "--type", "T", "--json").done();
+    aws.quota = aws.used();
+    return files();
+  }
+
+  private Set<String> files() {
+    return Set.copyOf(Sets.filter(aws.objects.keySet(), name -> name.contains("/files/")));
   }
 
   @Test
