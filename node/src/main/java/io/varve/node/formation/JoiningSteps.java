@@ -1,11 +1,13 @@
 package io.varve.node.formation;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.membership.FormatLevels;
 import io.varve.node.membership.LocalRaftServer;
+import io.varve.node.membership.Membership;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.Peers.PeerException;
 import io.varve.node.membership.Waits;
@@ -75,7 +77,7 @@ public final class JoiningSteps {
     try {
       peers.join(leader.get(), request(clusterId, true), STEP_DEADLINE);
     } catch (PeerException e) {
-      progress.report(leader.get() + " cannot admit this node yet: " + e.getMessage());
+      report(leader.get() + " cannot admit this node yet", e);
       return false;
     }
     NodeIdentity before = progress.identity().orElse(null);
@@ -143,10 +145,18 @@ public final class JoiningSteps {
               .build(),
           STEP_DEADLINE);
     } catch (PeerException e) {
-      progress.report("catching up: " + e.getMessage());
+      report("catching up", e);
       return false;
     }
     return vote(now);
+  }
+
+  private void report(String step, PeerException failure) {
+    if (Membership.IN_PROGRESS.equals(Status.fromThrowable(failure).getDescription())) {
+      progress.report(Level.INFO, step + ": " + Membership.IN_PROGRESS);
+    } else {
+      progress.report(step + ": " + failure.getMessage());
+    }
   }
 
   private boolean vote(NodeIdentity now) {

@@ -42,6 +42,15 @@ public final class Membership implements MembershipChanges {
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final long POLL_MILLIS = 20;
 
+  /** Describes a step that has not failed, but waits for its own or an earlier change. */
+  public static final String IN_PROGRESS = "a membership change is still in progress";
+
+  private record Change(RaftMembership from, RaftMembership to, CompletableFuture<Void> done) {
+    boolean hasFailed(RaftMembership sameFrom, RaftMembership sameTo) {
+      return from.equals(sameFrom) && to.equals(sameTo) && done.isCompletedExceptionally();
+    }
+  }
+
   private final String nodeId;
   private final Members members;
   private final PeerCalls peers;
@@ -49,6 +58,9 @@ public final class Membership implements MembershipChanges {
   private final ReadIndexProvider reads;
   private final Time time;
   private final Waits waits;
+
+  /** The last change that has timed out, so that a retry learns if it has failed since. */
+  private @Nullable Change overdue;
 
   public Membership(
       String nodeId,
@@ -411,7 +423,25 @@ public final class Membership implements MembershipChanges {
 
   private void change(RaftMembership from, RaftMembership to) {
     raft.keepSending();
-    Void unused = await(raft.change(from, to, members), "change the configuration");
+    CompletableFuture<Void> done;
+    if (overdue != null && overdue.hasFailed(from, to)) {
+      done = overdue.done();
+      overdue = null;
+    } else if (raft.isReconfiguring()) {
+      throw unavailable(IN_PROGRESS, null);
+    } else {
+      done = raft.change(from, to, members);
+    }
+    try {
+      Void unused = await(done, "change the configuration");
+    } catch (StatusRuntimeException e) {
+      if (!(e.getCause() instanceof TimeoutException)) {
+        throw e;
+      }
+      // Adding a node takes as long as its snapshot transfer.
+      overdue = new Change(from, to, done);
+      throw unavailable(IN_PROGRESS, e);
+    }
   }
 
   private <T> T await(CompletableFuture<T> future, String what) {
