@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import java.util.List;
 import net.logstash.logback.encoder.LogstashEncoder;
 import net.logstash.logback.fieldnames.LogstashFieldNames;
 
@@ -31,6 +32,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   }
 
   static void configure(LoggerContext loggers, LogFormat format) {
+    loggers.addTurboFilter(new ConnectionFailures());
     RepeatedLines repeated = new RepeatedLines();
     repeated.setContext(loggers);
     repeated.start();
@@ -59,6 +61,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     String channels = "io.grpc.internal.ManagedChannelImpl";
     loggers.getLogger(channels).setLevel(Level.ERROR);
     loggers.getLogger("org.apache.ratis.thirdparty." + channels).setLevel(Level.ERROR);
+    // Netty warns if there is no network interface. It needs none for its channel ids, and a bind
+    // or connection that needs one reports its own failure.
+    for (String shading : List.of("", "io.grpc.netty.shaded.", "org.apache.ratis.thirdparty.")) {
+      for (String name : List.of("internal.MacAddressUtil", "NetUtilInitializations")) {
+        loggers.getLogger(shading + "io.netty.util." + name).setLevel(Level.ERROR);
+      }
+    }
   }
 
   /** The launcher sets the property by command; the environment overrides it. */
