@@ -295,18 +295,10 @@ public final class GatewayConfigFile {
         .maxStreamsPerClient(section.number("perClient", defaults.maxStreamsPerClient(), 1, 10_000))
         .bufferBytes(
             section.bytes(
-                "bufferBytes",
-                memory.ofHeap(8, MIB, defaults.bufferBytes()),
-                BY_MEMORY,
-                MIB,
-                16L << 30))
+                "bufferBytes", GatewayHeap.defaultBufferBytes(memory), BY_MEMORY, MIB, 16L << 30))
         .ringBytes(
             section.bytes(
-                "ringBytes",
-                memory.ofHeap(16, MIB, defaults.ringBytes()),
-                BY_MEMORY,
-                MIB,
-                16L << 30))
+                "ringBytes", GatewayHeap.defaultRingBytes(memory), BY_MEMORY, MIB, 16L << 30))
         .heartbeat(
             section.duration("heartbeat", defaults.heartbeat(), SECOND, Duration.ofMinutes(5)))
         .stallLimit(
@@ -322,14 +314,14 @@ public final class GatewayConfigFile {
         .heldBodyBytes(
             section.bytes(
                 "heldBodyBytes",
-                memory.ofHeap(8, defaults.bodyBytes(), defaults.heldBodyBytes()),
+                GatewayHeap.defaultHeldBodyBytes(memory),
                 BY_MEMORY,
                 defaults.bodyBytes(),
                 16L << 30))
         .heldPageBytes(
             section.bytes(
                 "heldPageBytes",
-                memory.ofHeap(8, 16 * MIB, defaults.heldPageBytes()),
+                GatewayHeap.defaultHeldPageBytes(memory),
                 BY_MEMORY,
                 16 * MIB,
                 16L << 30))

@@ -303,11 +303,7 @@ final class NodeConfigFile {
             overload.number("queuedAppends", defaults.maxQueuedAppends(), 1, 10_000_000))
         .maxQueuedBytes(
             overload.bytes(
-                "queuedBytes",
-                memory.ofHeap(16, MAX_APPEND_BYTES, defaults.maxQueuedBytes()),
-                BY_MEMORY,
-                1,
-                1L << 40))
+                "queuedBytes", NodeHeap.defaultQueuedBytes(memory), BY_MEMORY, 1, 1L << 40))
         .logQuota(
             new LogQuota(
                 overload.number("logAppendsPerSecond", 0, 0, QuotaOverride.MAX_APPENDS_PER_SECOND),
@@ -321,11 +317,7 @@ final class NodeConfigFile {
     return new RoutingOptions(
         overload.number("heldAppends", defaults.maxHeldAppends(), 1, 10_000_000),
         overload.bytes(
-            "heldBytes",
-            memory.ofHeap(4, MAX_APPEND_BYTES, defaults.maxHeldBytes()),
-            BY_MEMORY,
-            MAX_APPEND_BYTES,
-            1L << 40),
+            "heldBytes", NodeHeap.defaultHeldBytes(memory), BY_MEMORY, MAX_APPEND_BYTES, 1L << 40),
         defaults.tick());
   }
 
@@ -428,7 +420,7 @@ final class NodeConfigFile {
     long segment =
         tuning.bytes(
             "logSegmentBytes",
-            memory.ofHeap(16, defaults.entryBytes(), defaults.logSegmentBytes()),
+            NodeHeap.defaultSegmentBytes(memory),
             BY_MEMORY,
             MIB,
             Integer.MAX_VALUE);

@@ -16,6 +16,9 @@ public record MemoryBudget(
 
   private static final long MIB = 1L << 20;
 
+  /** The history cache of a node that has no heap to spare. */
+  public static final long MIN_HISTORY_CACHE = 8 * MIB;
+
   /** Classes, compiled code, threads, collector: 115 to 140 MiB were measured under load. */
   private static final long JVM = 144 * MIB;
 
@@ -123,7 +126,7 @@ public record MemoryBudget(
 
   /** The base heap has little space beside a node's other limits. */
   private long baseHistoryCache() {
-    return Math.max(8 * MIB, (heap - historyHeap - 256 * MIB) / 6);
+    return Math.max(MIN_HISTORY_CACHE, (heap - historyHeap - 256 * MIB) / 6);
   }
 
   /** The size of RocksDB's block cache; 0 without RocksDB. */

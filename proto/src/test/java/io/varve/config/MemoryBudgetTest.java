@@ -77,19 +77,6 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void askingForMoreHistoryCacheNeverGivesLess() {
-    for (long limit = 256 * MIB; limit <= 128 * GIB; limit += limit / 8) {
-      MemoryBudget usual = MemoryBudget.ofNode(limit);
-      long granted = usual.historyCache();
-      for (long asked = granted; asked <= 1_024 * GIB; asked += asked / 4) {
-        long more = Math.min(asked, node(limit, history(asked)).heap() / 3 * 2);
-        assertThat(more).as("%d of %d", asked, limit).isGreaterThanOrEqualTo(granted);
-        granted = more;
-      }
-    }
-  }
-
-  @Test
   void storeSizesThatFitLeaveHistoryCacheUnchanged() {
     MemoryBudget usual = MemoryBudget.ofNode(16 * GIB);
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,23 +47,8 @@ class NodeMemoryIT {
       boolean heapIsResident,
       @TempDir Path directory)
       throws Exception {
-    int port = Ports.reserveRange(2);
-    Files.writeString(
-        directory.resolve("node.yaml"),
-        Manual.snippet("development-node")
-                .replace(":4700\n", ":" + port + "\n")
-                .replace(":4703\n", ":" + (port + 1) + "\n")
-            + setting);
     Path output = directory.resolve("output");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                "bash", "-c", shellCommand + "\nexec \"$0\" node --config node.yaml", LAUNCHER)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder.environment().put("VARVE_MEMORY", "4GiB");
-
-    Process node = builder.start();
+    Process node = start(setting, shellCommand, output);
     try {
       Eventually.holds(() -> !node.isAlive() || Files.readString(output).contains("\nready"));
       assertThat(Files.readString(output))
@@ -75,6 +61,47 @@ class NodeMemoryIT {
     } finally {
       node.destroyForcibly().waitFor();
     }
+  }
+
+  @Test
+  void nodeReducesSizesThatDoNotFitAndNamesIgnoredOptions(@TempDir Path directory)
+      throws Exception {
+    Path output = directory.resolve("output");
+    Process node =
+        start(
+            "tuning: {historyCacheBytes: 256MiB, logSegmentBytes: 1GiB}",
+            "export VARVE_MEMORY=512MiB JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75",
+            output);
+    try {
+      Eventually.holds(() -> !node.isAlive() || Files.readString(output).contains("\nready"));
+      assertThat(Files.readString(output))
+          .contains(
+              "tuning.historyCacheBytes is reduced from 256 to 8 MiB",
+              "tuning.logSegmentBytes is reduced from 1024 to 11 MiB",
+              "-XX:MaxRAMPercentage=75 has no effect",
+              "\nready");
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  private static Process start(String setting, String shellCommand, Path output) throws Exception {
+    Path directory = output.getParent();
+    int port = Ports.reserveRange(2);
+    Files.writeString(
+        directory.resolve("node.yaml"),
+        Manual.snippet("development-node")
+                .replace(":4700\n", ":" + port + "\n")
+                .replace(":4703\n", ":" + (port + 1) + "\n")
+            + setting);
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                "bash", "-c", shellCommand + "\nexec \"$0\" node --config node.yaml", LAUNCHER)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    builder.environment().put("VARVE_MEMORY", "4GiB");
+    return builder.start();
   }
 
   /** In a container, commands inherit the node's environment. */

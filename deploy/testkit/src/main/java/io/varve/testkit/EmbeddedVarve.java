@@ -8,6 +8,7 @@ import io.varve.node.api.ApiOptions;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.monitoring.AdminOptions;
+import io.varve.node.read.ReadLimits;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -135,8 +136,12 @@ public final class EmbeddedVarve implements AutoCloseable {
   private static NodeConfig config(Path data) {
     String peers = LOOPBACK + ":" + FreePorts.next();
     String clients = LOOPBACK + ":" + FreePorts.next();
+    // The heap is the application's, and may be small.
+    long historyCache =
+        Math.min(ReadLimits.defaults().historyCacheBytes(), Runtime.getRuntime().maxMemory() / 8);
     return NodeConfig.of(NODE, data, List.of(new MemberConfig(NODE, peers, clients))).toBuilder()
         .raft(TUNING)
+        .reads(ReadLimits.builder().historyCacheBytes(historyCache).build())
         .api(ApiOptions.builder().drain(Duration.ofMillis(100)).build())
         .admin(AdminOptions.builder().listen(Optional.empty()).build())
         .build();

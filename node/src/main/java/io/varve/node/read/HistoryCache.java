@@ -13,8 +13,6 @@ import io.varve.statemachine.RemovalTotals;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Caches the {@link History histories} that are read most often, within a size limit. Thread-safe.
@@ -24,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * #isCurrent}.
  */
 final class HistoryCache {
-
-  private static final Logger LOG = LoggerFactory.getLogger(HistoryCache.class);
 
   /** A history may take this fraction of the cache, so that a long one cannot evict the others. */
   private static final int MAX_SHARE = 32;
@@ -64,21 +60,6 @@ final class HistoryCache {
             .maximumWeight(maxBytes)
             .weigher(HistoryCache::bytes)
             .build();
-  }
-
-  /** Limits a configured size to two thirds of the heap, which a larger cache would exhaust. */
-  static long fitToHeap(long configuredBytes, long heapBytes) {
-    long maxBytes = heapBytes / 3 * 2;
-    if (configuredBytes > maxBytes) {
-      LOG.warn(
-          "tuning.historyCacheBytes is {} MiB, but a heap of {} MiB fits only {} MiB, which the cache"
-              + " will use. Lower the setting, remove any -Xmx, or give the node more memory:"
-              + " docs/configuration.md#dividing-the-memory-yourself",
-          configuredBytes >> 20,
-          heapBytes >> 20,
-          maxBytes >> 20);
-    }
-    return Math.min(configuredBytes, maxBytes);
   }
 
   private static int bytes(Key key, History history) {

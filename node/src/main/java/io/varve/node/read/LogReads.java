@@ -117,9 +117,7 @@ public final class LogReads implements AutoCloseable {
     this.workers = newWorkers(options.workers());
     this.tail = new HeadNotifier(logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
-    long heap = Runtime.getRuntime().maxMemory();
-    this.histories =
-        new HistoryCache(HistoryCache.fitToHeap(options.historyCacheBytes(), heap), Time.SYSTEM);
+    this.histories = new HistoryCache(options.historyCacheBytes(), Time.SYSTEM);
     this.defaultLog = serve(LogNames.DEFAULT, 0, reader, logIdentity, window);
     this.served = new ServedLogs(logs, defaultLog, this::serve);
     this.selections = new Selections(validator);

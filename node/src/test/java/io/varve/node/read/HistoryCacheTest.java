@@ -199,12 +199,6 @@ class HistoryCacheTest {
   }
 
   @Test
-  void configuredSizeIsLimitedToTwoThirdsOfHeap() {
-    assertThat(HistoryCache.fitToHeap(2L << 30, 1_536L << 20)).isEqualTo(1L << 30);
-    assertThat(HistoryCache.fitToHeap(2L << 30, 4L << 30)).isEqualTo(2L << 30);
-  }
-
-  @Test
   void repeatedLoadReadsOnlyNewEventsFromTheStore() throws Exception {
     append("", "a", "t", 10);
     ReadRequest.Builder tagged = ReadRequest.newBuilder();

@@ -11,6 +11,7 @@ import io.varve.config.Overrides;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.GatewayConfigFile;
+import io.varve.gateway.GatewayHeap;
 import io.varve.node.memory.MemoryReport;
 import io.varve.node.memory.ProcessMemory;
 import java.nio.file.Path;
@@ -60,8 +61,9 @@ public final class GatewayCommand implements Callable<Integer> {
       Overrides overrides = GatewayConfigFile.overrides().environment(console.environment());
       settings.forEach(overrides::set);
       MemoryBudget memory = ProcessMemory.ofGateway(console.environment());
-      loaded = GatewayConfigFile.load(config, overrides, memory);
+      GatewayConfig configured = GatewayConfigFile.load(config, overrides, memory);
       MemoryReport.log(memory);
+      loaded = GatewayHeap.fit(configured, memory);
     } catch (ConfigException e) {
       throw CommandException.invalid(String.valueOf(e.getMessage()), "--config");
     }

@@ -8,6 +8,7 @@ import io.varve.config.CacheSizes;
 import io.varve.config.HostAndPort;
 import io.varve.config.MemoryBudget;
 import io.varve.node.NodeConfig;
+import io.varve.node.NodeHeap;
 import io.varve.node.VarveNode;
 import io.varve.node.memory.MemoryReport;
 import io.varve.node.memory.ProcessMemory;
@@ -46,7 +47,7 @@ public final class NodeCommand implements Callable<Integer> {
     StoreOptions store = loaded.raft().store();
     MemoryReport.log(
         memory.with(CacheSizes.ofStore(store.blockCacheBytes(), store.writeBufferBytes())));
-    try (VarveNode node = start(loaded)) {
+    try (VarveNode node = start(NodeHeap.fit(loaded, memory))) {
       Runnable close = node::close;
       AtomicBoolean stopped = new AtomicBoolean();
       console

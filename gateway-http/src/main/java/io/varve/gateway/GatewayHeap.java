@@ -1,0 +1,69 @@
+package io.varve.gateway;
+
+import io.varve.config.HeapClaims;
+import io.varve.config.MemoryBudget;
+import io.varve.gateway.http.Limits;
+import io.varve.gateway.sse.StreamOptions;
+
+/** Divides a gateway's heap among its settings. All sizes are in bytes. */
+public final class GatewayHeap {
+
+  private static final long MIB = 1L << 20;
+
+  /** For an idle gateway, and its caches of identities. */
+  private static final long FIXED = 48 * MIB;
+
+  private static final long BYTES_PER_STREAM = 20 << 10;
+
+  private GatewayHeap() {}
+
+  static long defaultBufferBytes(MemoryBudget memory) {
+    return memory.ofHeap(8, MIB, StreamOptions.defaults().bufferBytes());
+  }
+
+  static long defaultRingBytes(MemoryBudget memory) {
+    return memory.ofHeap(16, MIB, StreamOptions.defaults().ringBytes());
+  }
+
+  static long defaultHeldBodyBytes(MemoryBudget memory) {
+    return memory.ofHeap(8, Limits.defaults().bodyBytes(), Limits.defaults().heldBodyBytes());
+  }
+
+  static long defaultHeldPageBytes(MemoryBudget memory) {
+    return memory.ofHeap(8, 16 * MIB, Limits.defaults().heldPageBytes());
+  }
+
+  /** Returns the configuration with the sizes reduced that would exhaust the heap, and warns. */
+  public static GatewayConfig fit(GatewayConfig config, MemoryBudget memory) {
+    StreamOptions.Builder streams = config.streams().toBuilder();
+    Limits.Builder limits = config.limits().toBuilder();
+    long shares = memory.heap() / 8;
+    new HeapClaims(memory.heap(), FIXED + shares + config.streams().maxStreams() * BYTES_PER_STREAM)
+        .claim(
+            "limits.heldBodyBytes",
+            config.limits().heldBodyBytes(),
+            defaultHeldBodyBytes(memory),
+            1,
+            limits::heldBodyBytes)
+        .claim(
+            "limits.heldPageBytes",
+            config.limits().heldPageBytes(),
+            defaultHeldPageBytes(memory),
+            1,
+            limits::heldPageBytes)
+        .claim(
+            "streams.bufferBytes",
+            config.streams().bufferBytes(),
+            defaultBufferBytes(memory),
+            1,
+            streams::bufferBytes)
+        .claim(
+            "streams.ringBytes",
+            config.streams().ringBytes(),
+            defaultRingBytes(memory),
+            1,
+            streams::ringBytes)
+        .fit("docs/gateway-reference.md#memory");
+    return config.toBuilder().streams(streams.build()).limits(limits.build()).build();
+  }
+}

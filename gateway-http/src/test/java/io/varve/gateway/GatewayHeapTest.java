@@ -1,0 +1,52 @@
+package io.varve.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.config.MemoryBudget;
+import io.varve.testing.logging.LogCapture;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GatewayHeapTest {
+  private static final long MIB = 1L << 20;
+  private static final long GIB = 1L << 30;
+  private static final String LARGE =
+      "streams: {ringBytes: 1GiB, bufferBytes: 1GiB}\n"
+          + "limits: {heldBodyBytes: 1GiB, heldPageBytes: 1GiB}";
+
+  @TempDir Path directory;
+
+  /** Returns the sum of the byte limits in effect. */
+  private long fittedBytes(long heap, String settings) throws IOException {
+    Path file = directory.resolve("gateway.yaml");
+    Files.writeString(file, "targets: 'h:1'\nidentity: {mode: open}\n" + settings);
+    MemoryBudget memory = MemoryBudget.ofGateway(64 * GIB, heap, GIB);
+    GatewayConfig fitted =
+        GatewayHeap.fit(
+            GatewayConfigFile.load(file, GatewayConfigFile.overrides(), memory), memory);
+    return fitted.streams().ringBytes()
+        + fitted.streams().bufferBytes()
+        + fitted.limits().heldBodyBytes()
+        + fitted.limits().heldPageBytes();
+  }
+
+  @Test
+  void defaultsAndSizesThatFitAreUnchanged() throws IOException {
+    try (LogCapture log = LogCapture.ofCurrentThread()) {
+      assertThat(fittedBytes(256 * MIB, "")).isEqualTo(112 * MIB);
+      assertThat(fittedBytes(8 * GIB, LARGE)).isEqualTo(4 * GIB);
+      assertThat(log.lines()).isEmpty();
+    }
+  }
+
+  @Test
+  void sizesBeyondTheHeapAreReducedWithAWarningEach() throws IOException {
+    try (LogCapture log = LogCapture.ofCurrentThread()) {
+      assertThat(fittedBytes(GIB, LARGE)).isBetween(500 * MIB, 520 * MIB);
+      assertThat(log.lines()).hasSize(4).allMatch(line -> line.contains("reduced from 1024 to"));
+    }
+  }
+}
