@@ -38,7 +38,7 @@ class GermanLocaleIT {
   }
 
   @Test
-  void commandsRecogniseSystemErrors() {
+  void commandsRecognizeSystemErrors() {
     assertThat(run("\"$0\" --help >/dev/full || true")).contains("No space left on device");
     assertThat(run("exec 3> >(true); wait $!; \"$0\" --help >&3; echo exit $?"))
         .as("a broken pipe is no failure")
