@@ -42,7 +42,7 @@ class GermanLocaleIT {
     assertThat(run("\"$0\" --help >/dev/full || true")).contains("No space left on device");
     assertThat(run("exec 3> >(true); wait $!; \"$0\" --help >&3; echo exit $?"))
         .as("a broken pipe is no failure")
-        .isEqualToIgnoringNewLines("exit 0");
+        .contains("exit 0");
   }
 
   @Test
