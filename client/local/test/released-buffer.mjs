@@ -1,6 +1,7 @@
 // Writes a buffer with a released library, and resumes it with the current one. Runs in Node.js and in browsers.
 // The exported functions take { openVarve, store, url, decide }: `decide` has the gateway at `url` decide all intents.
 import { connect, until } from './released-client.mjs';
+import { resumeHistory, writeHistory } from './released-history.mjs';
 import { resumeReducers, writeReducers } from './released-reducers.mjs';
 import { resumeReplica, writeReplica } from './released-replica.mjs';
 
@@ -134,4 +135,5 @@ export const SAMPLES = {
   'lists-': { write: writeLists, resume: resumeLists },
   'replica-': { write: writeReplica, resume: resumeReplica },
   'reducers-': { write: writeReducers, resume: resumeReducers },
+  'history-': { write: writeHistory, resume: resumeHistory },
 };

@@ -1,6 +1,7 @@
 // Shared by store-released.mjs and the tests of the buffers that it has stored in released/COMMIT.
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
+import { assertHistoryResumed, changeHistory } from './released-history-fixtures.mjs';
 import { assertReducersResumed, changeReducers } from './released-reducers-fixtures.mjs';
 import { assertReplicaResumed, changeReplica } from './released-replica-fixtures.mjs';
 import { decideAll, file, html } from './run-page.mjs';
@@ -26,6 +27,7 @@ export function pageFiles(library, prefix, database) {
     '/sample.json': () => JSON.stringify({ prefix, database }),
     '/released-buffer.mjs': () => file('released-buffer.mjs'),
     '/released-client.mjs': () => file('released-client.mjs'),
+    '/released-history.mjs': () => file('released-history.mjs'),
     '/released-reducers.mjs': () => file('released-reducers.mjs'),
     '/released-replica.mjs': () => file('released-replica.mjs'),
     '/released.mjs': () => file('browser/released.mjs'),
@@ -86,4 +88,5 @@ export const STORED = RELEASES.flatMap((commit) => [
   { commit, prefix: 'lists-', outcome: 'keeps its lists and its rejected event', prepare: changeLists, check: assertListsResumed },
   { commit, prefix: 'replica-', outcome: 'keeps its replica and commits or rejects each unit whole', prepare: changeReplica, check: assertReplicaResumed },
   { commit, prefix: 'reducers-', outcome: 'keeps the states of its kept reducers', prepare: changeReducers, check: assertReducersResumed },
+  { commit, prefix: 'history-', outcome: 'keeps its history and the states cached over it', prepare: changeHistory, check: assertHistoryResumed },
 ]).filter(({ commit, prefix }) => prefix === '' || existsSync(new URL(`released/${commit}/${prefix}file-store`, import.meta.url)));

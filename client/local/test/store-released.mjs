@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { FakeGateway } from './fake-gateway.mjs';
 import { SAMPLES } from './released-buffer.mjs';
 import { fileEnvironment, pageFiles, seedLists, sqliteEnvironment } from './released-fixtures.mjs';
+import { seedHistory } from './released-history-fixtures.mjs';
 import { seedReducers } from './released-reducers-fixtures.mjs';
 import { seedReplica } from './released-replica-fixtures.mjs';
 import { runPage } from './run-page.mjs';
@@ -36,7 +37,10 @@ const save = (name, value) => writeFileSync(join(directory, name), `${JSON.strin
 mkdirSync(directory);
 
 const library = await import(`data:text/javascript;base64,${source.toString('base64')}`);
-for (const [prefix, prepare] of [[''], ['lists-', seedLists], ['replica-', seedReplica], ['reducers-', seedReducers]]) {
+const samples = [[''], ['lists-', seedLists], ['replica-', seedReplica], ['reducers-', seedReducers]];
+// Histories were released together with eventList.
+if ('eventList' in library) samples.push(['history-', seedHistory]);
+for (const [prefix, prepare] of samples) {
   const write = async (name, environmentOf) => {
     const gateway = await new FakeGateway().start();
     prepare?.(gateway);
