@@ -1,4 +1,4 @@
-# Shared by store and store-single-node, which set $here and $release, and run in a temporary directory.
+# Shared by the store scripts, which set $here, $release and $base, and run in the temporary directory $work.
 
 varve() { "$release/varve" "$@"; }
 
@@ -34,4 +34,45 @@ stop() {
   [ ${#nodes[@]} = 0 ] || kill "${nodes[@]}" 2>/dev/null || true
   wait || true
   nodes=()
+}
+
+# The distribution has neither the Python nor the TypeScript client.
+build_clients() {
+  mkdir clients
+  git -C "$here/../../.." archive "$(basename "$release")" client/python client/typescript proto | tar -x -C clients
+  npm --prefix clients/client/typescript ci --silent --prefer-offline --ignore-scripts --no-audit --no-fund
+  npm --prefix clients/client/typescript run --silent build
+}
+
+# Debian keeps the server's programs off the PATH, and they refuse to run as root.
+postgres() (
+  PATH=$PATH$(printf ':%s' /usr/lib/postgresql/*/bin)
+  cd "$work/postgres"
+  [ "$EUID" != 0 ] || set -- setpriv --reuid=postgres --clear-groups -- "$@"
+  "$@"
+)
+
+# Sets $database to its URL.
+start_postgres() {
+  mkdir postgres
+  [ "$EUID" != 0 ] || { chmod go+x .; chown postgres postgres; }
+  database=postgresql://varve@127.0.0.1:$((base + 6))/postgres
+  postgres initdb -D data -U varve -A trust -E UTF8 --no-sync >/dev/null
+  postgres pg_ctl -s -D data -l log -o "-p $((base + 6)) -c listen_addresses=127.0.0.1 -k $work/postgres" -w start
+}
+
+# Only the statements: psql's meta-commands and the settings depend on PostgreSQL's version.
+dump_postgres() { postgres pg_dump --inserts --no-owner "$database" | grep -Ev '^(--|\\|SET |SELECT |$)'; }
+
+stop_postgres() { [ ! -e "$work/postgres/data/postmaster.pid" ] || postgres pg_ctl -s -D data stop; }
+
+# Starts a cluster of one node, whose data is in the directory $1.
+start_single_node() {
+  export VARVE_TARGET=127.0.0.1:$((base + 1))
+  cat >node-1.yaml <<EOT
+{nodeId: node-1, dataDirectory: $1, adminListen: none, tuning: {logSegmentBytes: 1MiB},
+  members: [{id: node-1, clientAddress: "$VARVE_TARGET", peerAddress: "127.0.0.1:$((base + 11))"}]}
+EOT
+  start 1
+  ready 1
 }

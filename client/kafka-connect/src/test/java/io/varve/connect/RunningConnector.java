@@ -25,7 +25,7 @@ final class RunningConnector implements AutoCloseable {
   final Map<String, String> properties;
   final List<SourceRecord> records = new ArrayList<>();
   final List<SourceRecord> heartbeats = new ArrayList<>();
-  private final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
+  final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
   private final List<VarveSourceTask> tasks = new ArrayList<>();
   private long pausedNanos;
 

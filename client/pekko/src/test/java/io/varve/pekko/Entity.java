@@ -82,6 +82,17 @@ final class Entity {
     return await(call((self, done) -> done.run()));
   }
 
+  long lastSequenceNr() {
+    AtomicLong sequenceNr = new AtomicLong();
+    await(
+        call(
+            (self, done) -> {
+              sequenceNr.set(self.lastSequenceNr());
+              done.run();
+            }));
+    return sequenceNr.get();
+  }
+
   /** Persists the events atomically, and returns the state. */
   String persist(Object... events) {
     return await(persistAsync(events));

@@ -172,9 +172,7 @@ class ReleasedDataTest {
     @MethodSource(SETS)
     void typeScriptResumesAtItsCheckpoints(Path set, @TempDir Path clone) throws Exception {
       String client = TypeScriptPackage.build(clone).toString();
-      String database = POSTGRES.createDatabase("release_" + set.getFileName());
-      String dump = set.resolve("typescript.sql").toString();
-      Programs.run(List.of("psql", "--set=ON_ERROR_STOP=1", "--file=" + dump, database));
+      String database = ReleasedFiles.restore(set.resolve("typescript.sql"), POSTGRES);
       open(set);
 
       String program = PROGRAMS.resolve("projection.mjs").toString();

@@ -2,6 +2,8 @@ package io.varve.cli.servers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
+import io.varve.testing.Programs;
+import io.varve.testing.databases.PostgresServer;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.tukaani.xz.XZInputStream;
@@ -43,6 +47,14 @@ final class ReleasedFiles {
         }
       }
     }
+  }
+
+  /** Loads a dump into a new database, and returns its URL. */
+  static String restore(Path dump, PostgresServer server) {
+    String database =
+        server.createDatabase("release_" + UUID.randomUUID().toString().replace("-", ""));
+    Programs.run(List.of("psql", "--set=ON_ERROR_STOP=1", "--file=" + dump, database));
+    return database;
   }
 
   static String unpacked(Path packed) throws IOException {

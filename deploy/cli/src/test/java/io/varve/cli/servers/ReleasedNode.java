@@ -1,8 +1,10 @@
 package io.varve.cli.servers;
 
+import com.google.common.collect.Iterables;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.client.Share;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +71,11 @@ final class ReleasedNode implements AutoCloseable {
     return directory.resolve(name);
   }
 
+  /** Returns the directory of the node's RocksDB database. */
+  Path store() {
+    return Iterables.getOnlyElement(FileTrees.children(nodes.data(0).resolve("store")));
+  }
+
   /** Runs a command on the encrypted backup target. */
   Cli.Result onBackups(String key, String... command) {
     List<String> arguments = new ArrayList<>(List.of(command));
@@ -97,6 +104,10 @@ final class ReleasedNode implements AutoCloseable {
   void startWithIndexJobPaused() throws IOException {
     nodes.pauseIndexJob();
     start();
+  }
+
+  void stop() {
+    nodes.stop();
   }
 
   String address() {

@@ -9,6 +9,7 @@ import io.varve.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,10 @@ class ReleasedNodeTest {
             .as("the store ends before the withdrawals, so the rest is replayed")
             .isEqualTo(4);
       }
+      if (form == Form.STOPPED && ReleasedAppendIds.areIn(node)) {
+        // The store is still as the release has left it.
+        ReleasedAppendIds.assertRowsAreOmitted(node);
+      }
       if (form == Form.BACKUP) {
         // A restore appends to each log, so only its report has the hashes of the saved heads.
         Map<String, JsonNode> restored = new HashMap<>();
@@ -80,12 +85,21 @@ class ReleasedNodeTest {
       assertThat(indexes.json())
           .map(index -> index.get("state").asText())
           .containsExactly("ready", "dropping", "building");
+      if (ReleasedAppendIds.areIn(node)) {
+        ReleasedAppendIds.assertRetriesAreRecognised(node);
+        node.stop();
+        ReleasedAppendIds.assertRowsAreOmitted(node);
+      }
     }
   }
 
   private static void assertSameChains(ReleasedNode node, Function<String, JsonNode> reportOfLog)
       throws IOException {
-    for (String log : LOGS) {
+    List<String> logs = new ArrayList<>(LOGS);
+    if (ReleasedAppendIds.areIn(node)) {
+      logs.add(AppendIdFixture.LOG);
+    }
+    for (String log : logs) {
       JsonNode released = ReleasedFiles.read(node.saved("verify-" + log + ".json"));
       assertThat(reportOfLog.apply(log).get("chainHash"))
           .as(log)

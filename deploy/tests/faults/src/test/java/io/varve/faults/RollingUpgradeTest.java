@@ -71,7 +71,7 @@ class RollingUpgradeTest {
   private static final Map<String, Integer> LEVELS =
       Map.of(
           "", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5, "836df55", 6, "38875f8", 7,
-          "1f4b67e", 8);
+          "1f4b67e", 8, "34a0aa8", 9);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
