@@ -30,6 +30,7 @@
     <module>client/kafka-connect</module>
     <module>client/pekko</module>
     <module>deploy/tests/faults</module>
+    <module>deploy/tests/read-models</module>
     <module>deploy/netty</module>
     <module>deploy/distribution</module>
     <module>deploy</module>

@@ -1,0 +1,86 @@
+package io.varve.readmodels;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Throwables;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventTypes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.util.stream.Collectors;
+
+/** What the two Java services share: the events, and the protocol of {@link Instance}. */
+interface Service extends AutoCloseable {
+  @EventType("Priced")
+  record Priced(String product, long amount) {}
+
+  @EventType("Ordered")
+  record Ordered(String product, long amount) {}
+
+  @EventType("Refunded")
+  record Refunded(String product, long amount) {}
+
+  /** Throws unless the read model reaches the position within a second. */
+  void await(long position);
+
+  long lag();
+
+  String failure();
+
+  @Override
+  void close();
+
+  interface Startup {
+    Service start(Release release) throws Exception;
+  }
+
+  static EventTypes types(Release release) {
+    return release.refunds() == Release.Refunds.UNKNOWN
+        ? EventTypes.of(Priced.class, Ordered.class)
+        : EventTypes.of(Priced.class, Ordered.class, Refunded.class);
+  }
+
+  static String jdbcUrl() {
+    return "jdbc:" + System.getenv("DATABASE_URL");
+  }
+
+  static String describe(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .map(Throwable::toString)
+        .collect(Collectors.joining(" < "));
+  }
+
+  static void serve(Startup startup) throws IOException {
+    PrintStream replies = System.out;
+    System.setOut(System.err);
+    Release release = new JsonMapper().readValue(System.getenv("RELEASE"), Release.class);
+    BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    try (Service service = startup.start(release)) {
+      replies.println("> started");
+      requests
+          .lines()
+          .forEach(request -> replies.println("> " + answer(service, request).replace('\n', ' ')));
+    } catch (Exception refused) {
+      replies.println("> started");
+      String error = describe(refused).replace('\n', ' ');
+      requests
+          .lines()
+          .forEach(request -> replies.println("> " + (request.equals("lag") ? "-1" : error)));
+    }
+  }
+
+  private static String answer(Service service, String request) {
+    try {
+      if (request.startsWith("await ")) {
+        service.await(Long.parseLong(request.substring("await ".length())));
+        return "current";
+      }
+      return request.equals("lag") ? Long.toString(service.lag()) : service.failure();
+    } catch (RuntimeException e) {
+      return describe(e);
+    }
+  }
+}
