@@ -115,13 +115,19 @@ final class BatchApplier<T> {
         end++;
       }
       if (end > from || stop.isRequested()) {
-        partition.blocked(false);
         return end;
       }
-      partition.blocked(true);
+      partition.blockAt(events.get(from), tooManyParked(events.get(from).source()));
       stop.pause(PartitionFeed.POLL);
       parkedActions.performWhileBlocked();
     }
+  }
+
+  private ProjectionException tooManyParked(String name) {
+    ParkedSource source = partition.parked(name).orElseThrow();
+    return new ProjectionException(
+        "source '%s' has %d parked events (maxParkedEvents): resume or skip it. It was parked for %s"
+            .formatted(Printable.line(name), source.events(), Printable.line(source.error())));
   }
 
   /**
@@ -186,28 +192,28 @@ final class BatchApplier<T> {
           projection.blocksAtParkingLimit() ? partition.parkedSources() : partition.failedSources();
       boolean capacity =
           counted < projection.maxParkedSources() || partition.parked(event.source()).isPresent();
-      switch (attempts.after(failure, capacity)) {
-        case STOP ->
-            throw failure.newerEvent().isPresent()
-                ? failure.newerEvent().get()
-                : full(event, failure);
-        case PARK -> {
-          partition.blocked(false);
-          park(event, failure.getCause());
-          return true;
-        }
-        case WAIT -> {
-          partition.blocked(true);
-          parkedActions.performWhileBlocked();
-        }
-        case RETRY ->
-            LOG.info(
-                "{} could not apply position {} of '{}', attempt {}: {}",
-                partition,
-                event.position(),
-                Printable.line(event.source()),
-                tries,
-                Printable.line(String.valueOf(failure.getCause())));
+      FailureAction action = attempts.after(failure, capacity);
+      if (action == FailureAction.STOP) {
+        throw failure.newerEvent().isPresent() ? failure.newerEvent().get() : full(event, failure);
+      }
+      if (action == FailureAction.PARK) {
+        park(event, failure.reason());
+        return true;
+      }
+      // A policy can allow minutes of retries, but a single failure is not worth an alert.
+      if (action == FailureAction.WAIT
+          || (tries > 1 && !capacity && projection.blocksAtParkingLimit())) {
+        partition.blockAt(event, failure.reason());
+        parkedActions.performWhileBlocked();
+      } else {
+        partition.unblock();
+        LOG.info(
+            "{} could not apply position {} of '{}', attempt {}: {}",
+            partition,
+            event.position(),
+            Printable.line(event.source()),
+            tries,
+            Printable.line(failure.reason().toString()));
       }
       stop.pause(backoff.nextSpaced());
       if (stop.isRequested()) {
@@ -216,7 +222,6 @@ final class BatchApplier<T> {
       counters.retried.increment();
       HandlerFailure next = tryCommit(events, index, index + 1, event.position(), true);
       if (next == null) {
-        partition.blocked(false);
         return true;
       }
       failure = next;
@@ -231,7 +236,7 @@ final class BatchApplier<T> {
         failure.getCause());
   }
 
-  private void park(Event event, @Nullable Throwable cause) throws Exception {
+  private void park(Event event, Throwable cause) throws Exception {
     String error = String.valueOf(cause);
     ParkedSource source =
         partition

@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.serialization.NewerEventException;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A handler could not apply an event, or the database refused to commit what it had done. */
@@ -15,6 +16,11 @@ final class HandlerFailure extends Exception {
   HandlerFailure(int index, Throwable cause) {
     super(null, cause);
     this.index = index;
+  }
+
+  /** What the handler or the database threw. */
+  Throwable reason() {
+    return Objects.requireNonNull(getCause());
   }
 
   /** The failed event's index in the batch, or {@link #ANY_EVENT}. */

@@ -1,8 +1,10 @@
 package io.varve.client.projections;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The positions of this runner's partitions, and the highest awaited position. Thread-safe. */
@@ -13,13 +15,18 @@ final class LocalProgress {
    *
    * @param position all events up to this position are applied or parked
    * @param parked the parked sources
-   * @param blocked whether a parking limit blocks the partition
+   * @param blockage the event that holds up the partition
    * @param verifiedNanos when the store last confirmed this state
    */
-  record Local(long position, List<ParkedSource> parked, boolean blocked, long verifiedNanos) {
+  record Local(
+      long position, List<ParkedSource> parked, Optional<Blockage> blockage, long verifiedNanos) {
     /** Whether {@code await} may rely on this state; the database can lose transactions. */
     boolean isFresh(Clock clock) {
       return clock.nanoTime() - verifiedNanos < 2 * OwnedPartition.VERIFY_INTERVAL.toNanos();
+    }
+
+    boolean blocked() {
+      return blockage.isPresent();
     }
 
     boolean hasRequests() {
@@ -68,6 +75,14 @@ final class LocalProgress {
 
   synchronized Map<Integer, Local> locals() {
     return new HashMap<>(locals);
+  }
+
+  /** The cause of the blockage at the lowest position. */
+  synchronized Optional<Throwable> blockedBy() {
+    return locals.values().stream()
+        .flatMap(local -> local.blockage().stream())
+        .min(Comparator.comparingLong(Blockage::position))
+        .map(Blockage::cause);
   }
 
   synchronized ProjectionMetrics metrics(Counters counters) {

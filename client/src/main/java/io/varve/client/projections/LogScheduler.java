@@ -37,6 +37,9 @@ final class LogScheduler {
   /** The logs that another runner seems to be processing. Only a poll queues them again. */
   private final Set<String> deferred = new HashSet<>();
 
+  /** The blocked logs that have given up their turns. */
+  private final Set<String> backingOff = new HashSet<>();
+
   private final Map<String, Waiters> waiters = new HashMap<>();
   private int idleWorkers;
   private @Nullable RuntimeException ended;
@@ -63,7 +66,12 @@ final class LogScheduler {
 
   /** Stops scheduling a log. */
   void failed(String name, RuntimeException why) {
-    change(name, log -> log.failure = why);
+    change(
+        name,
+        log -> {
+          log.failure = why;
+          log.blockage = Optional.empty();
+        });
   }
 
   /** Schedules a log even though its head has not moved. */
@@ -85,7 +93,7 @@ final class LogScheduler {
     change(
         name,
         log -> {
-          log.state = state;
+          log.update(state);
           log.claimed = true;
         });
   }
@@ -167,7 +175,20 @@ final class LogScheduler {
   }
 
   void endTurn(String name) {
-    change(name, log -> log.inTurn = false);
+    change(
+        name,
+        log -> {
+          log.endTurn();
+          if (log.blockage.isPresent()) {
+            backingOff.add(name);
+          }
+        });
+  }
+
+  /** Queues the blocked logs whose backoff has ended. */
+  synchronized void retryBlocked() {
+    backingOff.forEach(this::schedule);
+    backingOff.removeIf(name -> blockage(name).isEmpty());
   }
 
   synchronized boolean othersWait() {
@@ -239,13 +260,23 @@ final class LogScheduler {
     return parked;
   }
 
+  synchronized Optional<Blockage> blockage(String name) {
+    return find(name).filter(log -> ended == null).flatMap(log -> log.blockage);
+  }
+
+  synchronized Map<String, Throwable> blockedBy() {
+    Map<String, Throwable> causes = new TreeMap<>();
+    logs.keySet().forEach(name -> blockage(name).ifPresent(at -> causes.put(name, at.cause())));
+    return causes;
+  }
+
   synchronized ProjectionMetrics metrics(Counters counters) {
     List<TrackedLog> here = logs.values().stream().filter(log -> !log.inOtherCluster).toList();
     long position = here.stream().mapToLong(log -> log.state.position()).sum();
     long head = here.stream().mapToLong(log -> Math.max(log.head, log.state.position())).sum();
     return counters.with(
         here.stream().mapToInt(log -> log.state.parked().size()).sum(),
-        (int) here.stream().filter(log -> log.state.blocked()).count(),
+        (int) here.stream().filter(log -> log.blockage.isPresent()).count(),
         (int) here.stream().filter(log -> log.inTurn).count(),
         position,
         head,

@@ -53,6 +53,7 @@ final class LogTurn<T> {
                 client, supervisor, opened.projection(), progress, counters, reopen),
             0,
             0);
+    scheduler.blockage(log).ifPresent(worker::inherit);
   }
 
   /** Runs the turn on this thread, and returns the worker's failure, if any. */
@@ -77,7 +78,17 @@ final class LogTurn<T> {
     }
   }
 
-  /** Never called between the retries of an event, whose count a new turn would reset. */
+  /** Frees the thread of a blocked log for the logs that wait. Callable from any thread. */
+  void yieldIfBlocked() {
+    if (progress.blockedBy().isPresent() && scheduler.othersWait()) {
+      worker.stop();
+    }
+  }
+
+  /**
+   * Does not end a turn between the retries that lead to parking: a new turn would reset their
+   * count.
+   */
   private void progressed() {
     Local state = progress.locals().get(0);
     scheduler.progressed(log, state);
@@ -93,9 +104,10 @@ final class LogTurn<T> {
       workedNanos = now;
     }
     boolean idle = state.position() >= head && !state.hasRequests();
-    boolean usedUp = (worked || state.blocked()) && now - beganNanos > SLICE.toNanos();
+    boolean usedUp = worked && now - beganNanos > SLICE.toNanos();
     if (scheduler.othersWait() ? idle || usedUp : idle && now - workedNanos > SLICE.toNanos()) {
       worker.stop();
     }
+    yieldIfBlocked();
   }
 }

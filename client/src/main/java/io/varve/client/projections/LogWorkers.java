@@ -125,6 +125,7 @@ final class LogWorkers<T> {
     LogPoller poller = new LogPoller(scheduler, supervisor.clock);
     while (supervisor.pause(poller.interval())) {
       turns.values().forEach(this::supervise);
+      scheduler.retryBlocked();
       poller.poll();
     }
   }
@@ -132,6 +133,7 @@ final class LogWorkers<T> {
   private void supervise(LogTurn<T> turn) {
     try {
       turn.worker.watch();
+      turn.yieldIfBlocked();
       turn.renewIfDue(id);
     } catch (CheckpointStoreException e) {
       LOG.warn("cannot renew the lease of log {}: {}", turn.log, e.getMessage());

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -123,6 +124,7 @@ public final class LogsRunner<T> implements AutoCloseable {
             await(log, position),
             "the projection of the log " + log,
             () -> projections.apply(log).store(),
+            () -> blockedBy(log),
             position,
             deadline);
   }
@@ -139,9 +141,14 @@ public final class LogsRunner<T> implements AutoCloseable {
     for (LogDescription log : logs()) {
       while (!isSettled(log, Math.min(end - clock.nanoTime(), TimeUnit.SECONDS.toNanos(1)))) {
         if (clock.nanoTime() - end >= 0) {
+          Optional<Throwable> blocked = blockedBy(log.name());
           throw new DeadlineExceededException(
-              "the projection of the log " + log.name() + " has not caught up in " + deadline,
-              null);
+              "the projection of the log "
+                  + log.name()
+                  + " has not caught up in "
+                  + deadline
+                  + Waiters.blockage(blocked),
+              blocked.orElse(null));
         }
       }
     }
@@ -164,6 +171,19 @@ public final class LogsRunner<T> implements AutoCloseable {
 
   private List<LogDescription> logs() {
     return client.logs().list(prefix).stream().filter(log -> log.movedTo().isEmpty()).toList();
+  }
+
+  /**
+   * Returns by log why this runner is held up at an event, as {@link ProjectionRunner#blockedBy}
+   * does. A log stays listed between its turns, until any runner has passed the event. The timeouts
+   * of {@code await} and {@code awaitAll} have that reason as their cause.
+   */
+  public Map<String, Throwable> blockedBy() {
+    return workers.scheduler.blockedBy();
+  }
+
+  private Optional<Throwable> blockedBy(String log) {
+    return workers.scheduler.blockage(log).map(Blockage::cause);
   }
 
   /** Returns the parked sources of a log. */

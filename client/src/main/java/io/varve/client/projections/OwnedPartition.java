@@ -1,6 +1,8 @@
 package io.varve.client.projections;
 
+import io.varve.client.Event;
 import io.varve.client.projections.CheckpointCommit.Change;
+import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;
 import java.time.Duration;
 import java.util.Collection;
@@ -46,7 +48,10 @@ final class OwnedPartition<T> {
   private boolean unverifiable;
 
   private long commits;
-  private boolean blocked;
+  private Optional<Blockage> blockage = Optional.empty();
+
+  /** The latest blockage that was logged, also by an earlier worker. */
+  private Optional<Blockage> logged = Optional.empty();
 
   /**
    * Creates an unclaimed partition.
@@ -95,7 +100,7 @@ final class OwnedPartition<T> {
     storedNanos = clock.nanoTime();
     verifiedNanos = storedNanos;
     unverifiable = false;
-    blocked = false;
+    blockage = blockage.filter(at -> at.isAfter(position));
     parked.clear();
     checkpoint.parked().forEach(this::park);
     progress.begin(number(), this);
@@ -174,6 +179,7 @@ final class OwnedPartition<T> {
   /** Advances and reports the position, and stores it periodically. */
   void reached(long to) {
     position = to;
+    blockage = blockage.filter(at -> at.isAfter(to));
     report();
     if (position - stored >= IDLE_CHECKPOINT_POSITIONS || isCheckpointDue()) {
       storePosition();
@@ -232,19 +238,36 @@ final class OwnedPartition<T> {
 
   // ---- reporting ----
 
-  /** Records whether the partition is blocked by a parking limit. */
-  void blocked(boolean now) {
-    if (blocked != now) {
-      blocked = now;
-      if (now) {
-        Warnings.error(
-            LOG,
-            "{} is blocked by a parking limit: {} sources are parked; resume or skip some",
-            partition,
-            parked.size());
-      }
+  /** Reports an event that can be neither applied nor parked, and warns once per event. */
+  void blockAt(Event event, Throwable cause) {
+    Optional<Blockage> known = logged.filter(at -> at.position() == event.position());
+    if (known.isEmpty()) {
+      Warnings.warn(
+          LOG,
+          "{} is blocked at position {} of '{}', which it keeps retrying and may not park ({} sources are parked): fix the cause",
+          partition,
+          event.position(),
+          Printable.line(event.source()),
+          parked.size(),
+          cause);
+    }
+    long since = known.map(Blockage::sinceNanos).orElseGet(clock::nanoTime);
+    blockage = Optional.of(new Blockage(event.position(), cause, since));
+    logged = blockage;
+    report();
+  }
+
+  /** Ends a blockage before its event has passed, because the event may be parked now. */
+  void unblock() {
+    if (blockage.isPresent()) {
+      blockage = Optional.empty();
       report();
     }
+  }
+
+  /** Takes over an earlier worker's blockage, so that it is not logged again. */
+  void inherit(Blockage earlier) {
+    logged = Optional.of(earlier);
   }
 
   /** Publishes the partition's state to waiters and metrics. */
@@ -253,7 +276,7 @@ final class OwnedPartition<T> {
   }
 
   private LocalProgress.Local local() {
-    return new LocalProgress.Local(position, allParked(), blocked, verifiedNanos);
+    return new LocalProgress.Local(position, allParked(), blockage, verifiedNanos);
   }
 
   @Override

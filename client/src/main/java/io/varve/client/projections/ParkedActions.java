@@ -311,8 +311,7 @@ final class ParkedActions<T> {
       } catch (HandlerFailure failure) {
         // The source is already parked, so the limit does not apply; it stays parked on failure.
         if (once || attempts.after(failure, true) != FailureAction.RETRY) {
-          Throwable cause = failure.getCause();
-          return Optional.of(cause == null ? failure : cause);
+          return Optional.of(failure.reason());
         }
         stop.pause(backoff.nextSpaced());
         if (stop.isRequested()) {

@@ -80,6 +80,11 @@ final class PartitionWorker<T> {
     parkedActions.wake();
   }
 
+  /** See {@link OwnedPartition#inherit}. Call it before {@link #run()}. */
+  void inherit(Blockage earlier) {
+    partition.inherit(earlier);
+  }
+
   /** Like {@link #run()}, from a checkpoint that the caller has just claimed. */
   Optional<Throwable> run(Checkpoint checkpoint) {
     alreadyClaimed = Optional.of(checkpoint);

@@ -455,6 +455,9 @@ public final class Projection<T> {
      * keeps retrying the failing event, with up to the maximum backoff, until it succeeds or a
      * source is unparked. Default: the runner fails if a partition would exceed 1,000, not counting
      * sources parked for an unknown type or generation.
+     *
+     * <p>With 0, nothing is parked, so a partition's events are always applied in log order. {@link
+     * ProjectionRunner#blockedBy} reports the failure.
      */
     public Builder<T> maxParkedSources(int maxParkedSources) {
       if (maxParkedSources < 0 || maxParkedSources > 100_000) {

@@ -243,18 +243,36 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   /**
    * Blocks until {@link #await(long)} completes.
    *
-   * @throws DeadlineExceededException if the deadline expires; its message says so if the runner
-   *     lacked a database connection
+   * @throws DeadlineExceededException if the deadline expires. If the runner is {@linkplain
+   *     #blockedBy blocked}, the reason is in its message and is its cause. Its message also says
+   *     if the runner lacked a database connection
    * @throws ProjectionException if the runner ends first, or the thread is interrupted
    */
   public Applied await(long position, Duration deadline) {
     try {
       return Waiters.get(
-          clock, await(position), "projection " + projection, () -> store, position, deadline);
+          clock,
+          await(position),
+          "projection " + projection,
+          () -> store,
+          this::blockedBy,
+          position,
+          deadline);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProjectionException("interrupted while waiting for position " + position, e);
     }
+  }
+
+  /**
+   * Returns why a partition of this runner is held up at an event that it may not {@linkplain
+   * Projection.Builder#maxParkedSources park}: the handler's latest failure, once a retry has
+   * failed too, or a {@link ProjectionException} for {@link Projection.Builder#maxParkedEvents}. It
+   * is empty again when the event has passed, the partition has moved to another runner, or this
+   * runner has ended.
+   */
+  public Optional<Throwable> blockedBy() {
+    return progress.blockedBy();
   }
 
   // ---- parked sources ----

@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.LogDescription;
+import io.varve.client.RetryPolicy;
 import io.varve.client.projections.LocalProgress.Local;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,9 @@ final class TrackedLog {
 
   Local state;
 
+  /** Unlike that of {@link #state}, it outlasts a turn. */
+  Optional<Blockage> blockage = Optional.empty();
+
   /** Whether its state is in a database, also while it is not opened. */
   boolean shared;
 
@@ -32,10 +36,11 @@ final class TrackedLog {
   private @Nullable UUID identity;
   private JdbcLogs.Lease lease = new JdbcLogs.Lease("", -1);
   private long leaseSeenNanos;
+  private long retryNanos;
 
   TrackedLog(Clock clock) {
     this.clock = clock;
-    this.state = new Local(0, List.of(), false, clock.nanoTime());
+    this.state = new Local(0, List.of(), Optional.empty(), clock.nanoTime());
   }
 
   void watched(LogDescription log) {
@@ -45,7 +50,30 @@ final class TrackedLog {
       inOtherCluster = log.movedTo().isPresent();
       fenced = false;
       opened = Optional.empty();
+      blockage = Optional.empty();
     }
+  }
+
+  void update(Local now) {
+    state = now;
+    blockage = now.blockage().or(() -> blockage).filter(at -> at.isAfter(now.position()));
+  }
+
+  /** A blocked log waits as long as it has been blocked, within the bounds of its retry policy. */
+  void endTurn() {
+    inTurn = false;
+    retryNanos = clock.nanoTime();
+    if (blockage.isPresent() && opened.isPresent()) {
+      RetryPolicy retry = opened.get().projection().retry();
+      long blocked = retryNanos - blockage.get().sinceNanos();
+      retryNanos +=
+          Math.min(
+              Math.max(blocked, retry.initialBackoff().toNanos()), retry.maxBackoff().toNanos());
+    }
+  }
+
+  private boolean isBackingOff() {
+    return blockage.isPresent() && clock.nanoTime() - retryNanos < 0;
   }
 
   /** Takes over what the database had at {@code readNanos}. */
@@ -55,12 +83,12 @@ final class TrackedLog {
     boolean recovered =
         failure != null && checkpoint.filter(at -> at.position() > state.position()).isPresent();
     failure = recovered ? null : failure;
-    state =
+    update(
         new Local(
             checkpoint.map(Checkpoint::position).orElse(0L),
             checkpoint.map(Checkpoint::parked).orElse(List.of()),
-            false,
-            readNanos);
+            Optional.empty(),
+            readNanos));
     if (recovered
         || checkpoint.filter(stored -> stored.token() != LocalProjection.RETIRED).isEmpty()) {
       opened = Optional.empty();
@@ -74,7 +102,7 @@ final class TrackedLog {
     return failure == null
         && !inOtherCluster
         && !inTurn
-        && (opened.isEmpty() || head > state.position() || hasParkedWork());
+        && (opened.isEmpty() || (head > state.position() && !isBackingOff()) || hasParkedWork());
   }
 
   boolean hasParkedWork() {

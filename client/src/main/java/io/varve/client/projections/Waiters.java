@@ -2,11 +2,13 @@ package io.varve.client.projections;
 
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.OverloadedException;
+import io.varve.client.text.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,20 +86,23 @@ final class Waiters {
       CompletableFuture<Applied> future,
       String what,
       Supplier<CheckpointStore<?>> store,
+      Supplier<Optional<Throwable>> blockedBy,
       long position,
       Duration deadline)
       throws InterruptedException {
     try {
       return clock.get(future, deadline.toNanos());
     } catch (TimeoutException e) {
+      Optional<Throwable> blocked = blockedBy.get();
       throw new DeadlineExceededException(
           what
               + " did not reach position "
               + position
               + " within "
               + deadline
+              + blockage(blocked)
               + lackOfConnection(store.get(), deadline),
-          e);
+          blocked.orElse(e));
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         cause.addSuppressed(e);
@@ -107,6 +112,11 @@ final class Waiters {
     } finally {
       future.cancel(false);
     }
+  }
+
+  /** The part of a timeout's message that names why the projection is blocked, if it is. */
+  static String blockage(Optional<Throwable> cause) {
+    return cause.map(why -> ". It is blocked by " + Printable.line(why.toString())).orElse("");
   }
 
   private static String lackOfConnection(CheckpointStore<?> store, Duration deadline) {

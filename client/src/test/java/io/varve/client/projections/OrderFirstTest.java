@@ -1,0 +1,126 @@
+package io.varve.client.projections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.DeadlineExceededException;
+import io.varve.client.RetryPolicy;
+import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A projection that may not park stops at a failing event, and says why. */
+@Tag("integration")
+class OrderFirstTest extends ProjectionTestBase {
+  private static final Duration BRIEFLY = Duration.ofMillis(50);
+
+  private final RuntimeException bug = new IllegalStateException("the column is too short");
+  private final AtomicBoolean broken = new AtomicBoolean(true);
+  private final AtomicInteger failures = new AtomicInteger();
+  private final List<Long> applied = new CopyOnWriteArrayList<>();
+
+  private void failIfBroken() {
+    if (broken.get()) {
+      failures.incrementAndGet();
+      throw bug;
+    }
+  }
+
+  private Projection.Builder<NoTransaction> projection() {
+    return Projection.builder(name, new MemoryCheckpointStore())
+        .filter(filter())
+        .retry(QUICK)
+        .handler(
+            event -> {
+              if (event.source().endsWith("/bad")) {
+                failIfBroken();
+              }
+              applied.add(event.position());
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1_000})
+  void failureIsReportedUntilItsEventPasses(int attempts) {
+    long last = append("a", "bad", "b");
+    try (LogCapture log = LogCapture.containing(name + "/1/0 is blocked")) {
+      RetryPolicy retry = QUICK.withMaxAttempts(attempts);
+      var runner = start(projection().retry(retry).maxParkedSources(0).build());
+      Eventually.holds(() -> failures.get() > 5);
+
+      assertThat(runner.blockedBy()).containsSame(bug);
+      assertThatThrownBy(() -> runner.await(last, BRIEFLY))
+          .isInstanceOf(DeadlineExceededException.class)
+          .hasMessageContaining("the column is too short")
+          .hasCause(bug);
+      assertThat(applied).containsExactly(last - 2);
+
+      broken.set(false);
+      assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
+      assertThat(runner.blockedBy()).isEmpty();
+      assertThat(applied).isEqualTo(logPositions());
+      assertThat(log.lines(OwnedPartition.class)).hasSize(1);
+    }
+  }
+
+  @Test
+  void limitOnParkedEventsNamesTheSourceAndItsError() {
+    long last = append("bad", "bad");
+    var runner = start(projection().maxParkedEvents(1).build());
+    Eventually.holds(() -> runner.blockedBy().isPresent());
+
+    assertThat(runner.blockedBy().orElseThrow())
+        .hasMessageContainingAll(name + "/bad", "maxParkedEvents", "the column is too short");
+
+    broken.set(false);
+    runner.resume(name + "/bad");
+    runner.await(last, TIMEOUT);
+    assertThat(runner.blockedBy()).isEmpty();
+  }
+
+  @Test
+  void blockedLogsShareOneThreadWithAHealthyLog() throws Exception {
+    Database database = closeLater(Database.h2());
+    Tenants tenants = new Tenants(client, database);
+    JdbcCheckpointStore store = database.store();
+    List.of("bad-1", "bad-2").forEach(tenants::append);
+    String bad = tenants.prefix + "bad-1";
+    try (LogCapture lines = LogCapture.containing(bad + "/1/0 is blocked");
+        var runner =
+            LogsRunner.start(
+                client,
+                tenants.prefix,
+                log -> {
+                  var projection = tenants.projection(log, 1, store).maxParkedSources(0);
+                  return log.contains("bad-")
+                      ? projection.handler(event -> failIfBroken()).build()
+                      : projection.build();
+                },
+                1)) {
+      Eventually.holds(() -> runner.blockedBy().size() == 2);
+
+      for (int i = 0; i < 2; i++) {
+        runner.await(tenants.prefix + "healthy", tenants.append("healthy"), TIMEOUT);
+        assertThat(runner.blockedBy()).hasSize(2).containsEntry(bad, bug);
+      }
+      assertThat(runner.metrics().blocked()).isEqualTo(2);
+      assertThatThrownBy(() -> runner.await(bad, 1, BRIEFLY)).hasCause(bug);
+      assertThatThrownBy(() -> runner.awaitAll(BRIEFLY))
+          .hasMessageContaining("the column is too short")
+          .hasCause(bug);
+
+      broken.set(false);
+      runner.awaitAll(TIMEOUT);
+      assertThat(runner.blockedBy()).isEmpty();
+      assertThat(lines.lines(OwnedPartition.class)).hasSize(1);
+    }
+  }
+}
