@@ -35,8 +35,7 @@ final class Counters {
     };
   }
 
-  ProjectionMetrics with(
-      int parkedSources, int blocked, int partitions, long position, long head, long lag) {
+  ProjectionMetrics with(int parkedSources, int blocked, int partitions, long position, long head) {
     return new ProjectionMetrics(
         applied.sum(),
         retried.sum(),
@@ -49,6 +48,6 @@ final class Counters {
         partitions,
         position,
         head,
-        lag);
+        head - position);
   }
 }

@@ -2,12 +2,15 @@ package io.varve.client.projections;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** A runner's metrics as gauges in the registry that its projection names, if any. */
-record Gauges(Projection<?> projection, String name) {
+/**
+ * A runner's metrics as gauges in the registry that its projection names, if any. Not thread-safe.
+ */
+final class Gauges {
   private static final Map<String, ToLongFunction<ProjectionMetrics>> ALL =
       Map.ofEntries(
           Map.entry("applied", ProjectionMetrics::applied),
@@ -23,8 +26,17 @@ record Gauges(Projection<?> projection, String name) {
           Map.entry("head", ProjectionMetrics::head),
           Map.entry("lag", ProjectionMetrics::lag));
 
+  private final Projection<?> projection;
+  private final String name;
+  private final Map<String, Gauge<Long>> registered = new HashMap<>();
+
+  Gauges(Projection<?> projection, String name) {
+    this.projection = projection;
+    this.name = name;
+  }
+
+  /** Replaces the gauges of an earlier runner. */
   void register(Supplier<ProjectionMetrics> now) {
-    unregister();
     projection
         .metrics()
         .ifPresent(
@@ -32,14 +44,24 @@ record Gauges(Projection<?> projection, String name) {
                 ALL.forEach(
                     (metric, value) -> {
                       Gauge<Long> gauge = () -> value.applyAsLong(now.get());
+                      registry.remove(fullName(metric));
                       registry.gauge(fullName(metric), () -> gauge);
+                      registered.put(fullName(metric), gauge);
                     }));
   }
 
+  /** Keeps the gauges that a later runner has registered under the same names. */
   void unregister() {
     projection
         .metrics()
-        .ifPresent(registry -> ALL.keySet().forEach(metric -> registry.remove(fullName(metric))));
+        .ifPresent(
+            registry ->
+                registered.forEach(
+                    (metric, gauge) -> {
+                      if (gauge.equals(registry.getMetrics().get(metric))) {
+                        registry.remove(metric);
+                      }
+                    }));
   }
 
   private String fullName(String metric) {

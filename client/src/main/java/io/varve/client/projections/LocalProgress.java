@@ -25,10 +25,6 @@ final class LocalProgress {
       return clock.nanoTime() - verifiedNanos < 2 * OwnedPartition.VERIFY_INTERVAL.toNanos();
     }
 
-    boolean blocked() {
-      return blockage.isPresent();
-    }
-
     boolean hasRequests() {
       return parked.stream().anyMatch(source -> source.action() != ParkedAction.NONE);
     }
@@ -83,18 +79,6 @@ final class LocalProgress {
         .flatMap(local -> local.blockage().stream())
         .min(Comparator.comparingLong(Blockage::position))
         .map(Blockage::cause);
-  }
-
-  synchronized ProjectionMetrics metrics(Counters counters) {
-    long position = locals.values().stream().mapToLong(Local::position).min().orElse(0);
-    long known = Math.max(head(), position);
-    return counters.with(
-        locals.values().stream().mapToInt(local -> local.parked().size()).sum(),
-        (int) locals.values().stream().filter(Local::blocked).count(),
-        locals.size(),
-        position,
-        known,
-        locals.isEmpty() ? 0 : known - position);
   }
 
   /** The highest awaited position, or 0 if there is none. */

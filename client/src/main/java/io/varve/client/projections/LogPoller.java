@@ -34,6 +34,11 @@ final class LogPoller {
     if (sweep) {
       sweptNanos = clock.nanoTime();
     }
+    poll(sweep);
+  }
+
+  /** Reads the checkpoints of all logs, or of those that are deferred or awaited. */
+  void poll(boolean sweep) {
     scheduler.toPoll(sweep).entrySet().stream()
         .collect(
             Collectors.groupingBy(log -> LogProjection.Location.of(log.getValue().projection())))

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,12 @@ final class LogScheduler {
   synchronized void watched(LogDescription log) {
     logs.computeIfAbsent(log.name(), any -> new TrackedLog(clock)).watched(log);
     schedule(log.name());
+  }
+
+  /** Replaces the logs and their heads, once there is no watch. */
+  synchronized void listed(List<LogDescription> all) {
+    logs.keySet().retainAll(all.stream().map(LogDescription::name).collect(Collectors.toSet()));
+    all.forEach(this::watched);
   }
 
   void dropped(String name) {
@@ -271,7 +278,15 @@ final class LogScheduler {
   }
 
   synchronized ProjectionMetrics metrics(Counters counters) {
-    List<TrackedLog> here = logs.values().stream().filter(log -> !log.inOtherCluster).toList();
+    return sum(logs.values().stream(), counters);
+  }
+
+  synchronized ProjectionMetrics metrics(String name, Counters counters) {
+    return sum(find(name).stream(), counters);
+  }
+
+  private static ProjectionMetrics sum(Stream<TrackedLog> all, Counters counters) {
+    List<TrackedLog> here = all.filter(log -> !log.inOtherCluster).toList();
     long position = here.stream().mapToLong(log -> log.state.position()).sum();
     long head = here.stream().mapToLong(log -> Math.max(log.head, log.state.position())).sum();
     return counters.with(
@@ -279,8 +294,7 @@ final class LogScheduler {
         (int) here.stream().filter(log -> log.blockage.isPresent()).count(),
         (int) here.stream().filter(log -> log.inTurn).count(),
         position,
-        head,
-        head - position);
+        head);
   }
 
   /** Hands out no more turns, and fails the waiters. */

@@ -59,7 +59,7 @@ final class LogTurn<T> {
   /** Runs the turn on this thread, and returns the worker's failure, if any. */
   Optional<Throwable> run(Optional<Checkpoint> claimed) {
     Gauges gauges = new Gauges(opened.projection(), opened.projection().name());
-    gauges.register(() -> progress.metrics(counters));
+    gauges.register(() -> scheduler.metrics(log, counters));
     try {
       return claimed.isPresent() ? worker.run(claimed.get()) : worker.run();
     } finally {

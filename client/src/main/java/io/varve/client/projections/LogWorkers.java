@@ -37,6 +37,8 @@ final class LogWorkers<T> {
   private final Function<String, Projection<T>> projections;
   private final LogWatch watch;
   private final Map<String, LogTurn<T>> turns = new ConcurrentHashMap<>();
+  private final OnDemandRead headsRead;
+  private final OnDemandRead checkpointsRead;
 
   LogWorkers(
       VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
@@ -47,6 +49,9 @@ final class LogWorkers<T> {
     this.name = "varve-logs-" + prefix;
     this.projections = projections;
     this.watch = client.logs().watch(prefix);
+    this.headsRead = new OnDemandRead(clock, () -> scheduler.listed(client.logs().list(prefix)));
+    this.checkpointsRead =
+        new OnDemandRead(clock, () -> new LogPoller(scheduler, clock).poll(true));
   }
 
   void start(int atATime) {
@@ -79,6 +84,9 @@ final class LogWorkers<T> {
   }
 
   ProjectionMetrics metrics() {
+    if (supervisor.isStopping()) {
+      OnDemandRead.refresh(headsRead, checkpointsRead);
+    }
     return scheduler.metrics(supervisor.counters);
   }
 
@@ -89,6 +97,7 @@ final class LogWorkers<T> {
 
   void close() {
     boolean first = end(new ProjectionException("the runner was closed"));
+    supervisor.unregisterGauges();
     if (!supervisor.isWorkerThread()) {
       supervisor.join();
     }
@@ -104,7 +113,6 @@ final class LogWorkers<T> {
     }
     watch.close();
     turns.values().forEach(turn -> turn.worker.stop());
-    supervisor.unregisterGauges();
     return first;
   }
 
@@ -248,6 +256,7 @@ final class LogWorkers<T> {
     FencedException retired = StoreChecks.retired(pattern, generation);
     if (opened.database().get().switchedTo(pattern) > generation && end(retired)) {
       LOG.info("{}", retired.getMessage());
+      supervisor.unregisterGauges();
       FailedProjections.replaced(client, opened.projection().store(), pattern, generation);
       supervisor.done.completeExceptionally(retired);
     }

@@ -211,10 +211,16 @@ public final class LogsRunner<T> implements AutoCloseable {
 
   /**
    * Returns a snapshot of the metrics. The counters are this runner's, and {@code partitions} is
-   * the number of logs that it is processing. The other values are sums over all logs.
+   * the number of logs that it is processing. The other values are sums over all logs. They stay
+   * current after the runner has ended, as those of {@link ProjectionRunner#metrics} do.
    */
   public ProjectionMetrics metrics() {
     return workers.metrics();
+  }
+
+  /** Like {@link #metrics}, without reading anything. */
+  ProjectionMetrics knownMetrics() {
+    return workers.scheduler.metrics(workers.supervisor.counters);
   }
 
   /**

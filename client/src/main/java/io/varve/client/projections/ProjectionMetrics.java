@@ -3,7 +3,7 @@ package io.varve.client.projections;
 /**
  * A runner's current state and its counters since it started. With {@link
  * Projection.Builder#metrics}, each component is a gauge named {@code
- * varve.projection.NAME.GENERATION.COMPONENT} for the runner's lifetime.
+ * varve.projection.NAME.GENERATION.COMPONENT} until the runner is closed or replaced.
  *
  * @param applied events applied and committed
  * @param retried retries of failed events
@@ -14,10 +14,10 @@ package io.varve.client.projections;
  * @param parkedSources sources currently parked in this runner's partitions
  * @param blocked this runner's partitions that are blocked by a parking limit
  * @param partitions partitions that this runner owns
- * @param position the position up to which all of this runner's partitions have applied or parked
- *     their events; 0 if it has none
+ * @param position the position up to which all partitions, on any runner, have applied or parked
+ *     their events
  * @param head the highest log head that this runner has seen
- * @param lag {@code head - position}, regardless of the filter; 0 if this runner has no partition
+ * @param lag {@code head - position}, regardless of the filter
  */
 public record ProjectionMetrics(
     long applied,

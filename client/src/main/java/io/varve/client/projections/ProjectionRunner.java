@@ -63,6 +63,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final Thread thread;
   private final PartitionWorkers<T> workers;
   private final OverallProgress overall;
+  private final RunnerMetrics metrics;
   private final Head startHead;
   private volatile String storeIdentity = "";
 
@@ -82,11 +83,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     this.projection = projection;
     this.store = projection.store();
     this.supervisor = new Supervisor(clock);
-    this.workers =
-        new PartitionWorkers<>(
-            new WorkerContext<>(
-                client, supervisor, projection, progress, supervisor.counters, this::reopen),
-            this::ended);
+    WorkerContext<T> context =
+        new WorkerContext<>(
+            client, supervisor, projection, progress, supervisor.counters, this::reopen);
+    this.workers = new PartitionWorkers<>(context, this::ended);
+    this.metrics = new RunnerMetrics(context, startHead.logIdentity());
     this.overall = new OverallProgress(projection, progress, AWAIT_INTERVAL, clock);
     this.leases = projection.shared() ? Optional.of(newLeases()) : Optional.empty();
     this.thread = clock.newThread("varve-projection-" + projection, this::run);
@@ -379,9 +380,19 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     }
   }
 
-  /** Returns a snapshot of this runner's metrics. */
+  /**
+   * Returns a snapshot of this runner's metrics. The position and lag cover all partitions, and
+   * stay current after the runner has ended. So unless all partitions run here, this reads the head
+   * and the checkpoints, at most once a second. If that fails or takes over 250 ms, it uses the
+   * previous values.
+   */
   public ProjectionMetrics metrics() {
-    return progress.metrics(supervisor.counters);
+    return metrics.current();
+  }
+
+  /** Like {@link #metrics}, without reading anything. */
+  ProjectionMetrics knownMetrics() {
+    return metrics.known();
   }
 
   /**
@@ -392,6 +403,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   @Override
   public void close() {
     supervisor.stop();
+    supervisor.unregisterGauges();
     if (Thread.currentThread() == thread || supervisor.isWorkerThread()) {
       return;
     }
@@ -509,7 +521,6 @@ public final class ProjectionRunner<T> implements AutoCloseable {
           return;
         }
       }
-      refreshHead();
       complete();
       sleep();
     }
@@ -572,8 +583,11 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     } catch (InterruptedException | RuntimeException e) {
       LOG.debug("could not release the leases; they will expire", e);
     }
-    supervisor.unregisterGauges();
     Optional<RuntimeException> why = Optional.ofNullable(failure.get());
+    // After any other failure, an alert needs the lag.
+    if (failure.get() instanceof FencedException) {
+      supervisor.unregisterGauges();
+    }
     waiters.fail(
         why.orElseGet(
             () ->

@@ -45,6 +45,10 @@ final class TrackedLog {
 
   void watched(LogDescription log) {
     head = log.head();
+    if (!log.identity().equals(identity)) {
+      // A position in the log that this one replaces would hide the lag.
+      state = new Local(0, List.of(), Optional.empty(), clock.nanoTime());
+    }
     if (!log.identity().equals(identity) || inOtherCluster != log.movedTo().isPresent()) {
       identity = log.identity();
       inOtherCluster = log.movedTo().isPresent();

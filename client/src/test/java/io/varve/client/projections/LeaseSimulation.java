@@ -246,7 +246,7 @@ final class LeaseSimulation {
               registry,
               runner.done(),
               log -> runner.await(log.position()),
-              runner::metrics,
+              runner::knownMetrics,
               runner::close));
     } else {
       int threads = 1 + random.nextInt(2);
@@ -257,7 +257,7 @@ final class LeaseSimulation {
               registry,
               runner.done(),
               log -> runner.await(log.name, log.position()),
-              runner::metrics,
+              runner::knownMetrics,
               runner::close));
     }
     live.add(started.get(number));
