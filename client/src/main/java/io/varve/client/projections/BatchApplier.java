@@ -33,6 +33,7 @@ final class BatchApplier<T> {
   private final OwnedPartition<T> partition;
   private final ParkedActions<T> parkedActions;
   private final HandlerCalls<T> handler;
+  private final SkippedTypes skippedTypes;
   private final Counters counters;
   private final StopSignal stop;
   private final Clock clock;
@@ -42,12 +43,14 @@ final class BatchApplier<T> {
       OwnedPartition<T> partition,
       ParkedActions<T> parkedActions,
       HandlerCalls<T> handler,
+      SkippedTypes skippedTypes,
       StopSignal stop) {
     this.clock = context.clock();
     this.projection = context.projection();
     this.partition = partition;
     this.parkedActions = parkedActions;
     this.handler = handler;
+    this.skippedTypes = skippedTypes;
     this.counters = context.counters();
     this.stop = stop;
   }
@@ -98,7 +101,11 @@ final class BatchApplier<T> {
     partition.reached(Math.max(partition.position(), batch.upTo()));
   }
 
-  /** Returns the end of the longest run within {@code maxParkedEvents}; waits while it is empty. */
+  /**
+   * Returns the end of the longest run within {@code maxParkedEvents}; waits while it is empty. The
+   * first skipped event of a type starts a run, so that the type is recorded only once it is
+   * reached.
+   */
   private int fitting(List<Event> events, int from) throws Exception {
     while (true) {
       Map<String, Long> counts = new HashMap<>();
@@ -106,6 +113,9 @@ final class BatchApplier<T> {
       while (end < events.size()) {
         String source = events.get(end).source();
         Optional<ParkedSource> at = partition.parked(source);
+        if (at.isEmpty() && end > from && skippedTypes.needsRecord(events.get(end))) {
+          break;
+        }
         if (at.isPresent()
             && !events.get(end).isErasureNotice()
             && counts.merge(source, 1L, Long::sum) + at.get().events()

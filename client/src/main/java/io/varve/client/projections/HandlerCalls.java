@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import io.varve.client.Event;
 import io.varve.client.Tracing;
 import io.varve.client.projections.CheckpointCommit.Change;
+import io.varve.client.serialization.NewerEventException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class HandlerCalls<T> {
   private final Clock clock;
   private final Tracing tracing;
   private final UnusedConnection unusedConnection;
+  private final SkippedTypes skippedTypes;
 
   /** Whether the handler has returned for every event of the current commit. */
   private boolean handled;
@@ -34,7 +36,12 @@ final class HandlerCalls<T> {
   private long sinceNanos;
   private boolean overdue;
 
-  HandlerCalls(WorkerContext<T> context, OwnedPartition<T> partition, StopSignal stop) {
+  HandlerCalls(
+      WorkerContext<T> context,
+      OwnedPartition<T> partition,
+      SkippedTypes skippedTypes,
+      StopSignal stop) {
+    this.skippedTypes = skippedTypes;
     this.clock = context.clock();
     this.projection = context.projection();
     this.partition = partition;
@@ -46,12 +53,20 @@ final class HandlerCalls<T> {
   /**
    * Applies events and stores the position and parked-source changes in one transaction.
    *
-   * @param indexes the indexes of the events to apply
+   * @param indexes the indexes of the events to apply; only the first may {@linkplain
+   *     SkippedTypes#needsRecord need a record}
    * @throws HandlerFailure if the events caused the commit to fail
    */
   void commit(long to, List<Change> changes, List<Event> events, List<Integer> indexes)
       throws Exception {
     handled = false;
+    if (!indexes.isEmpty()) {
+      try {
+        skippedTypes.record(events.get(indexes.get(0)));
+      } catch (NewerEventException e) {
+        throw new HandlerFailure(indexes.get(0), e);
+      }
+    }
     try {
       partition.commit(
           to,

@@ -33,6 +33,7 @@ final class PartitionWorker<T> {
   private final StopSignal stop;
   private final OwnedPartition<T> partition;
   private final ParkedActions<T> parkedActions;
+  private final SkippedTypes skippedTypes;
   private final HandlerCalls<T> handler;
   private final BatchApplier<T> applier;
 
@@ -60,9 +61,11 @@ final class PartitionWorker<T> {
     this.stop = new StopSignal(context.clock());
     this.restarts = new Backoff(RESTARTS, context.clock()::random);
     this.partition = new OwnedPartition<>(context, number, token);
-    this.handler = new HandlerCalls<>(context, partition, stop);
+    this.skippedTypes = new SkippedTypes(projection);
+    this.handler = new HandlerCalls<>(context, partition, skippedTypes, stop);
     this.parkedActions = new ParkedActions<>(context, partition, handler, stop);
-    this.applier = new BatchApplier<>(context, partition, parkedActions, handler, stop);
+    this.applier =
+        new BatchApplier<>(context, partition, parkedActions, handler, skippedTypes, stop);
   }
 
   /** Asks the worker to stop after the current commit. Does not block. */
@@ -155,6 +158,7 @@ final class PartitionWorker<T> {
     claimed = false;
     claim();
     claimed = true;
+    skippedTypes.reset();
     parkedActions.retryAtStart();
     if (stop.isRequested()) {
       return;

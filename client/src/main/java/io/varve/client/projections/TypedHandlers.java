@@ -299,8 +299,9 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
      * System events and {@linkplain io.varve.client.serialization.EventTypes#ignoring ignored
      * types} are skipped.
      *
-     * <p>A projection with this handler cannot change its filter within a generation, nor whether a
-     * known type has a handler: its runner would refuse to start.
+     * <p>A projection with this handler cannot change its filter within a generation, nor get a
+     * handler for a type whose events it has skipped, nor lose a handler: its runner would refuse
+     * to start.
      */
     public Builder<T> deferUnknownTypes() {
       this.defers = true;

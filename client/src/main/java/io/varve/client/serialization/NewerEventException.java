@@ -31,6 +31,20 @@ public final class NewerEventException extends EventSerializationException {
         0);
   }
 
+  /**
+   * Creates the exception for an event whose type has no handler in this program, but has one in
+   * another release that shares its checkpoint. {@link #newestKnown()} is 0, as for an unknown
+   * type.
+   */
+  public static NewerEventException ofUnhandledType(Event event) {
+    return new NewerEventException(
+        "event type '%s' %s has no handler in this program, but another release has one: deploy that release, or add a handler, which may be empty"
+            .formatted(event.type(), location(event)),
+        event,
+        1,
+        0);
+  }
+
   static NewerEventException ofGeneration(Event event, int generation, int newestKnown) {
     return new NewerEventException(
         "event type '"

@@ -3,9 +3,13 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.NewerEventException;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EventSelectionTest {
@@ -24,14 +28,49 @@ class EventSelectionTest {
 
   private CheckpointStore<NoTransaction> store = new MemoryCheckpointStore();
 
-  private void deploy(Filter filter, EventTypes types, Class<?>... handled) {
+  private Projection<NoTransaction> deploy(Filter filter, EventTypes types, Class<?>... handled) {
     var handlers = TypedHandlers.builder(EventCodec.json(types)).deferUnknownTypes();
     for (Class<?> type : handled) {
       handlers.on(type, (value, event) -> {});
     }
     store.open("p", 1, 1, true, CheckpointStoreContract.LOG);
-    EventSelection.register(
-        Projection.builder("p", store).filter(filter).handler(handlers.build()).build());
+    var projection =
+        Projection.builder("p", store).filter(filter).handler(handlers.build()).build();
+    EventSelection.register(projection);
+    return projection;
+  }
+
+  private static void skip(Projection<?> projection, String type) {
+    SkippedTypes skipped = new SkippedTypes(projection);
+    skipped.reset();
+    skipped.record(NewEvent.builder("a/1", type).build().recordedAt(1, 1, Instant.EPOCH));
+  }
+
+  @Test
+  void releaseWithoutALaterHandlerDefersItsEventsUnderEveryName() {
+    EventTypes renamed = EventTypes.of(Due.class, Settled.class);
+    var running = deploy(FILTER, renamed);
+    skip(running, "Due");
+
+    deploy(FILTER, renamed, Settled.class);
+    var rolledBack = deploy(FILTER, renamed);
+
+    for (String type : List.of("Paid", "Settled")) {
+      assertThatThrownBy(() -> skip(running, type)).isInstanceOf(NewerEventException.class);
+      assertThatThrownBy(() -> skip(rolledBack, type)).hasMessageContaining("another release");
+    }
+    deploy(FILTER, renamed, Settled.class);
+  }
+
+  @Test
+  void firstRecordAssumesThatAnAdvancedCheckpointHasSkippedEvents() throws Exception {
+    store.open("p", 1, 1, true, CheckpointStoreContract.LOG);
+    ProjectionPartition partition = new ProjectionPartition("p", 1, 0);
+    long token = store.claimNext(partition).token();
+    store.commit(new CheckpointCommit(partition, token, 0, 5, List.of()), none -> {});
+    deploy(FILTER, DUE);
+
+    assertThatThrownBy(() -> deploy(FILTER, DUE, Due.class)).hasMessageContaining("'Due'");
   }
 
   @Test
@@ -49,7 +88,7 @@ class EventSelectionTest {
 
   @Test
   void handlerForSkippedTypeIsRejectedEvenAfterRename() {
-    deploy(FILTER, BOTH, Due.class);
+    skip(deploy(FILTER, BOTH, Due.class), "Paid");
 
     assertThatThrownBy(() -> deploy(FILTER, EventTypes.of(Settled.class), Settled.class))
         .hasMessageContaining("without a handler for 'Paid'");
@@ -76,7 +115,7 @@ class EventSelectionTest {
   @Test
   void storeWithoutSelectionsStillWorks() {
     store = new ForwardingStore<>(store) {};
-    deploy(FILTER, DUE);
+    skip(deploy(FILTER, DUE), "Due");
     deploy(FILTER, DUE, Due.class);
   }
 }

@@ -102,6 +102,50 @@ class RollingDeploymentTest extends ProjectionTestBase {
     assertThat(applied).containsExactly(first, unknown, next, afterRollback);
   }
 
+  /** Handles {@code Renewed}, and registers {@code Retried} without a handler. */
+  private TypedHandlers.Builder<Object> withUnusedClass() {
+    return TypedHandlers.builder(EventCodec.json(EventTypes.of(Renewed.class, Retried.class)))
+        .on(Renewed.class, (value, event) -> applied.add(event.position()))
+        .deferUnknownTypes();
+  }
+
+  @Test
+  void handlerForAnUnusedTypeNeedsNoRebuildAndTheOldRunnerLeavesItsEvents() {
+    var older = start(projection(withUnusedClass()).partitions(1).build());
+    long first = write("a", "Renewed");
+    older.await(first, TIMEOUT);
+    var newer =
+        projection(handling(Renewed.class, Retried.class).deferUnknownTypes())
+            .partitions(1)
+            .build();
+    start(newer).close();
+
+    var batch = AppendRequest.builder();
+    List.of("Renewed", "Retried", "Renewed").forEach(type -> batch.event(typed("a", type).build()));
+    long last = client.append(batch.build()).orThrow().lastPosition();
+    Eventually.holds(() -> ProjectionRunner.deferrals(client).containsKey(name));
+    assertThat(applied).containsExactly(first, last - 2);
+
+    start(newer).await(last, TIMEOUT);
+    assertThat(applied).containsExactly(first, last - 2, last - 1, last);
+  }
+
+  @Test
+  void onlyAnEventBelowTheCheckpointRulesOutItsHandler() {
+    long broken = client.append(typed("a", "Renewed").data("{").build()).orThrow().lastPosition();
+    write("b", "Retried");
+    try (var blocked = start(projection(withUnusedClass()).maxParkedSources(0).build())) {
+      Eventually.holds(() -> blocked.blockedBy().isPresent());
+    }
+    var newer = projection(handling(Renewed.class, Retried.class).deferUnknownTypes());
+    start(newer.build()).await(broken + 1, TIMEOUT);
+    assertThat(applied).containsExactly(broken + 1);
+
+    start(projection(withUnusedClass()).generation(2).build()).await(broken + 1, TIMEOUT);
+    assertThatThrownBy(() -> start(newer.generation(2).build()))
+        .hasMessageContaining("without a handler for 'Retried'");
+  }
+
   @Test
   void runnerOnStandbyEndsWithItsGeneration() throws Exception {
     write("a", "Retried");
@@ -137,9 +181,10 @@ class RollingDeploymentTest extends ProjectionTestBase {
     client.logs().create(log);
     client.log(log).append(typed("a", "Renewed").build()).orThrow();
     var skipping = TypedHandlers.builder(codec).deferUnknownTypes().build();
-    ProjectionRunner.start(
-            client.log(log), Projection.builder(log, database.store()).handler(skipping).build())
-        .close();
+    var projection = Projection.builder(log, database.store()).handler(skipping).build();
+    try (var older = ProjectionRunner.start(client.log(log), projection)) {
+      older.await(1, TIMEOUT);
+    }
 
     assertThatThrownBy(() -> startLogs(database, Renewed.class).await(log, 1, TIMEOUT))
         .hasStackTraceContaining("without a handler for 'Renewed'");
