@@ -4,41 +4,31 @@ import bank.AccountEvent.MoneyDeposited;
 import bank.AccountEvent.MoneyWithdrawn;
 import bank.AccountEvent.VoucherRedeemed;
 import io.varve.client.VarveClient;
-import io.varve.client.projections.JdbcCheckpointStore;
-import io.varve.client.projections.Projection;
-import io.varve.client.projections.ProjectionRunner;
-import io.varve.client.projections.TypedHandlers;
-import io.varve.client.serialization.EventCodec;
-import io.varve.client.serialization.EventTypes;
+import io.varve.client.readmodels.ReadModel;
+import io.varve.client.readmodels.ReadModelRunner;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import javax.sql.DataSource;
 
 final class Step4 {
   static void run(VarveClient varve, DataSource database) throws SQLException {
-    TypedHandlers<Connection> handlers =
-        TypedHandlers.<Connection>builder(EventCodec.json(EventTypes.of(AccountEvent.class)))
-            .deferUnknownTypes()
+    ReadModel bookings =
+        ReadModel.builder("bookings", database)
+            .sources(AccountId.PREFIX)
+            .park(false)
             .on(MoneyDeposited.class, (e, recorded, sql) -> book(sql, e.account(), e.amount()))
             .on(MoneyWithdrawn.class, (e, recorded, sql) -> book(sql, e.account(), -e.amount()))
             .on(VoucherRedeemed.class, (e, recorded, sql) -> book(sql, e.account(), e.amount()))
-            .build();
-    Projection<Connection> bookings =
-        Projection.builder("bookings", JdbcCheckpointStore.of(database).createTables())
-            .filter(handlers.filter().under(AccountId.PREFIX))
-            .handler(handlers)
+            .onReset(sql -> sql.createStatement().execute("DELETE FROM booking"))
             .build();
 
     try (Connection connection = database.getConnection();
         Statement sql = connection.createStatement()) {
       sql.execute("CREATE TABLE IF NOT EXISTS booking (account VARCHAR(100), amount BIGINT)");
-      try (var runner = ProjectionRunner.start(varve, bookings)) {
-        runner.await(varve.head().position(), Duration.ofMinutes(1));
-      }
+      ReadModelRunner.start(varve, bookings).close();
       ResultSet rows =
           sql.executeQuery("SELECT account, SUM(amount) FROM booking GROUP BY account ORDER BY 1");
       while (rows.next()) {

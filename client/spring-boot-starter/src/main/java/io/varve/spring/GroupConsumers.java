@@ -7,6 +7,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.projections.TypedHandlers;
+import io.varve.client.retry.BackgroundRunner;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.util.List;

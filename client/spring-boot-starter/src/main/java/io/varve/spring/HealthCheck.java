@@ -4,14 +4,18 @@ import io.varve.client.Head;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
+import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.readmodels.ReadModelRunner;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
@@ -51,13 +55,17 @@ final class HealthCheck {
       var unused = await(client.logs().describeAsync(client.logName()));
     }
     Map<String, Throwable> ended = new TreeMap<>(ProjectionRunner.failures(client));
-    readModels.forEach(all -> ended.putAll(all.failures()));
+    ended.putAll(ofReadModels(ReadModelRunner::failure));
     report(details, "endedProjections", ended);
+    Map<String, Throwable> blocked = ofReadModels(ReadModelRunner::blockedBy);
+    report(details, "blockedReadModels", blocked);
     report(details, "failedRebuilds", ProjectionRunner.failedRebuilds(client));
-    readModels.stream()
-        .map(RunningReadModels::parkedSources)
-        .filter(parked -> !parked.isEmpty())
-        .forEach(parked -> details.put("parkedSources", parked));
+    Map<String, Integer> parked =
+        ofReadModels(
+            one -> one.metrics().map(ProjectionMetrics::parkedSources).filter(count -> count > 0));
+    if (!parked.isEmpty()) {
+      details.put("parkedSources", parked);
+    }
     Map<String, String> endedConsumers =
         consumers.stream().findFirst().map(GroupConsumers::ended).orElse(Map.of());
     if (!endedConsumers.isEmpty()) {
@@ -70,8 +78,13 @@ final class HealthCheck {
         .map(GroupConsumers::deferredTypes)
         .filter(types -> !types.isEmpty())
         .ifPresent(types -> details.put("deferredTypes", types));
+    boolean projectionsRun = ended.isEmpty() && blocked.isEmpty();
     return new Result(
-        endedConsumers.isEmpty() && (ended.isEmpty() || !options.projections()), details);
+        endedConsumers.isEmpty() && (projectionsRun || !options.projections()), details);
+  }
+
+  private <T> Map<String, T> ofReadModels(Function<ReadModelRunner, Optional<T>> value) {
+    return readModels.stream().findFirst().map(all -> all.each(value)).orElse(Map.of());
   }
 
   private static void report(

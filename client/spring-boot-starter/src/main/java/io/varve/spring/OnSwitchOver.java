@@ -21,4 +21,10 @@ import java.lang.annotation.Target;
 public @interface OnSwitchOver {
   /** The generation that introduced the tables. A later one rebuilds them in place. */
   int generation();
+
+  /**
+   * Whether the {@link OnReset} method runs before that generation is built, because a rollback or
+   * an aborted rebuild may have left its tables filled. That method must then empty only them.
+   */
+  boolean reset() default false;
 }

@@ -42,6 +42,13 @@ public @interface ReadModel {
    */
   int partitions() default 1;
 
+  /**
+   * Whether the source of an event that keeps failing is parked, while others continue. Its events
+   * are then applied after later ones, so park only if no method uses another source's rows. With
+   * false, the read model stops at the event, retries it, and reports it in the health check.
+   */
+  boolean park() default true;
+
   /** Unregistered event types that are skipped, instead of being left to a newer instance. */
   String[] ignoredTypes() default {};
 

@@ -2,16 +2,12 @@ package io.varve.spring;
 
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
-import io.varve.client.Filter;
-import io.varve.client.projections.JdbcCheckpointStore;
-import io.varve.client.projections.Projection;
-import io.varve.client.projections.TypedHandlers;
+import io.varve.client.VarveClient;
+import io.varve.client.readmodels.ReadModelRunner;
 import io.varve.client.serialization.EventCodec;
-import io.varve.client.serialization.EventTypes;
 import io.varve.client.text.Warnings;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +23,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 
-/** A bean with {@link ReadModel}: its checked methods, and the projection that they define. */
+/** A bean with {@link ReadModel}: its checked methods, and the read model that they define. */
 final class ReadModelBean {
   private static final Logger LOG = LoggerFactory.getLogger(ReadModel.class);
 
@@ -60,8 +56,11 @@ final class ReadModelBean {
     this.onErased = sole(ofErasures, "@On methods for ErasureNotice");
     this.onReset = sole(methods(OnReset.class), "@OnReset methods");
     this.onSwitchOver = sole(methods(OnSwitchOver.class), "@OnSwitchOver methods");
-    if (ownTablesSince() > declared.generation()) {
+    if (switchOver().filter(own -> own.generation() > declared.generation()).isPresent()) {
       throw refused("has an @OnSwitchOver for a later generation than its own: raise that too");
+    }
+    if (switchOver().filter(OnSwitchOver::reset).isPresent() && onReset.isEmpty()) {
+      throw refused("has @OnSwitchOver(reset = true), but no @OnReset method");
     }
   }
 
@@ -145,70 +144,60 @@ final class ReadModelBean {
         "the read model '" + declared.name() + "' (" + type.getName() + ") " + why);
   }
 
-  /** The generation of the {@link OnSwitchOver} method; 0 if there is none. */
-  int ownTablesSince() {
+  private Optional<OnSwitchOver> switchOver() {
     return BeanMethod.annotated(type, OnSwitchOver.class).stream()
         .map(method -> AnnotatedElementUtils.findMergedAnnotation(method, OnSwitchOver.class))
-        .mapToInt(OnSwitchOver::generation)
-        .max()
-        .orElse(0);
+        .findFirst();
   }
 
-  boolean canReset() {
-    return onReset.isPresent();
-  }
-
-  /** Empties the tables, as far as the bean can, and points readers to them. */
-  void reset() throws Exception {
-    if (onReset.isPresent()) {
-      onReset.get().call();
-    }
-    switchOver();
-  }
-
-  void switchOver() throws Exception {
-    if (onSwitchOver.isPresent()) {
-      onSwitchOver.get().call();
-    }
-  }
-
-  Projection<Connection> projection(JdbcCheckpointStore store, ReadModelProperties options) {
+  /** Creates a runner, whose handlers run in Spring's transactions. */
+  ReadModelRunner runner(
+      VarveClient client, SpringTransactions transactions, ReadModelProperties options) {
     try {
-      Projection.Builder<Connection> builder =
-          Projection.builder(declared.name(), store)
+      var builder =
+          io.varve.client.readmodels.ReadModel.builder(declared.name(), transactions.store())
+              .sources(declared.sources())
               .generation(declared.generation())
               .partitions(declared.partitions())
-              .filter(new Filter(List.of(), Optional.of(List.of()), List.of(declared.sources())))
-              .handler(typedHandlers())
+              .park(declared.park())
+              .skipExpired(declared.skipExpired())
+              .codec(beans.getBean(EventCodec.class))
+              .ignoring(declared.ignoredTypes())
               .onErased((notice, unused) -> erase(notice))
+              .resetAtStartup(startsOver(transactions) || options.resetAtStartup())
+              .waitAtStartup(options.waitAtStartup())
+              .awaitTimeout(options.awaitTimeout())
               .lease(options.lease())
               .batchEvents(options.batchEvents())
               .handlerTimeout(options.handlerTimeout());
-      if (declared.skipExpired()) {
-        builder.onMissing(
-            gap ->
-                LOG.info(
-                    "Read model {} skips expired events up to position {}",
-                    declared.name(),
-                    gap.position()));
+      for (BeanMethod handler : handlers) {
+        builder.on(
+            handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
       }
-      return builder.build();
+      onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
+      switchOver()
+          .ifPresent(
+              own ->
+                  builder
+                      .onSwitchOver(own.generation(), unused -> onSwitchOver.orElseThrow().call())
+                      .resetBeforeSwitchOver(own.reset()));
+      Optional.ofNullable(options.rebuildForLog()).ifPresent(builder::rebuildForLog);
+      return new ReadModelRunner(
+          options.log() == null ? client : client.log(options.log()), builder.build());
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(refused("is invalid: " + e.getMessage()).getMessage(), e);
     }
   }
 
-  private TypedHandlers<Connection> typedHandlers() {
-    EventCodec codec = beans.getBean(EventCodec.class);
-    EventTypes types = codec.types().ignoring(declared.ignoredTypes());
-    for (BeanMethod handler : handlers) {
-      types = types.with(handler.firstParameter());
+  /** Whether Hibernate has recreated the tables, and they can be filled again. */
+  private boolean startsOver(SpringTransactions transactions) {
+    if (transactions.hasRecreatedSchema() && onReset.isEmpty()) {
+      Warnings.warn(
+          LOG,
+          "Hibernate has recreated its tables (ddl-auto), but the read model {} continues from its checkpoint, so its entities lack the earlier events: add an @OnReset method, which makes it start over",
+          declared.name());
     }
-    var typed = TypedHandlers.<Connection>builder(codec.withTypes(types)).deferUnknownTypes();
-    for (BeanMethod handler : handlers) {
-      typed.on(handler.firstParameter(), (event, recorded) -> handler.call(event, recorded));
-    }
-    return typed.build();
+    return transactions.hasRecreatedSchema() && onReset.isPresent();
   }
 
   private void erase(ErasureNotice notice) throws Exception {

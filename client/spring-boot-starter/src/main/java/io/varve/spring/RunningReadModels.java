@@ -3,15 +3,16 @@ package io.varve.spring;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.projections.Applied;
-import io.varve.client.projections.ProjectionException;
-import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.readmodels.ReadModelRunner;
 import io.varve.client.text.WarningPerClass;
+import io.varve.client.text.Warnings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,8 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
   /** Starts before the web server accepts requests, and stops after it has finished them. */
   private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 4_096;
 
+  private record Running(ReadModelRunner runner, SpringTransactions transactions) {}
+
   private final WarningPerClass holding =
       new WarningPerClass(
           LoggerFactory.getLogger(ReadModels.class), "{} waits for a read model {}");
@@ -36,7 +39,7 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
   private final Environment environment;
 
   /** Empty for a read model that is disabled. Null until the first start. */
-  private volatile @Nullable Map<Class<?>, Optional<ReadModelRunner>> runners;
+  private volatile @Nullable Map<Class<?>, Optional<Running>> runners;
 
   private volatile boolean running;
 
@@ -55,30 +58,18 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     if (runners == null) {
       runners = create();
     }
-    try {
-      // A release that the starter refuses must not have replaced an older generation.
-      all().forEach(ReadModelRunner::prepare);
-      if (all().stream().anyMatch(ReadModelRunner::replacesTables)) {
-        // Not injected: Spring would start a dependency first, whatever its phase.
-        beans.getBean(GroupConsumers.class).check();
-      }
-      all().forEach(ReadModelRunner::awaitStartup);
-      all().forEach(ReadModelRunner::goLive);
-      all().forEach(ReadModelRunner::awaitStartup);
-      running = true;
-    } catch (RuntimeException e) {
-      stop();
-      throw e;
-    }
+    // Not injected: Spring would start a dependency first, whatever its phase.
+    ReadModelRunner.startTogether(all(), () -> beans.getBean(GroupConsumers.class).check());
+    running = true;
   }
 
   private record Declaration(String bean, Class<?> type, ReadModel annotation) {}
 
-  private Map<Class<?>, Optional<ReadModelRunner>> create() {
+  private Map<Class<?>, Optional<Running>> create() {
     Map<String, Declaration> declared = declarations();
     Map<String, ReadModelProperties> given =
         NamedProperties.READ_MODELS.bind(environment, declared.keySet());
-    Map<Class<?>, Optional<ReadModelRunner>> created = new LinkedHashMap<>();
+    Map<Class<?>, Optional<Running>> created = new LinkedHashMap<>();
     declared.forEach(
         (name, one) ->
             created.put(
@@ -89,7 +80,7 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     return created;
   }
 
-  private ReadModelRunner create(Declaration declared, ReadModelProperties options) {
+  private Running create(Declaration declared, ReadModelProperties options) {
     if (!ClassUtils.isPresent(
         "org.springframework.jdbc.datasource.DataSourceUtils", getClass().getClassLoader())) {
       throw new IllegalStateException(
@@ -101,7 +92,19 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     if (client == null) {
       throw bean.refused("has several VarveClient beans to choose from: make one @Primary");
     }
-    return new ReadModelRunner(bean, client, options);
+    long seconds = Math.min(options.handlerTimeout().toSeconds() + 1, Integer.MAX_VALUE / 1_000);
+    SpringTransactions transactions =
+        new SpringTransactions(bean.transactionManager, (int) seconds);
+    transactions
+        .schemaWithoutCheckpoints()
+        .ifPresent(
+            schema ->
+                Warnings.warn(
+                    LoggerFactory.getLogger(ReadModel.class),
+                    "The checkpoint of the read model {} is outside Hibernate's default schema '{}'. A read model of that name in another schema would share it, and each would get only some events: give the connections that schema, as with spring.datasource.hikari.schema",
+                    declared.annotation.name(),
+                    schema));
+    return new Running(bean.runner(client, transactions, options), transactions);
   }
 
   /** Returns the read models by name. */
@@ -136,37 +139,23 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     return Stream.ofNullable(runners)
         .flatMap(all -> all.values().stream())
         .flatMap(Optional::stream)
+        .map(Running::runner)
         .toList();
   }
 
-  /** The errors of the read models that have failed, by name. */
-  Map<String, Throwable> failures() {
-    Map<String, Throwable> failures = new TreeMap<>();
+  /** Returns a value of each read model that has it, by name. */
+  <T> Map<String, T> each(Function<ReadModelRunner, Optional<T>> value) {
+    Map<String, T> values = new TreeMap<>();
     all()
         .forEach(
-            one ->
-                one.current()
-                    .flatMap(ReadModelRun::failure)
-                    .ifPresent(why -> failures.put(one.projection.name(), why)));
-    return failures;
-  }
-
-  /** The number of parked sources in this instance's partitions, by read model; never 0. */
-  Map<String, Integer> parkedSources() {
-    Map<String, Integer> parked = new TreeMap<>();
-    for (ReadModelRunner one : all()) {
-      one.metrics()
-          .map(ProjectionMetrics::parkedSources)
-          .filter(count -> count > 0)
-          .ifPresent(count -> parked.put(one.projection.name(), count));
-    }
-    return parked;
+            one -> value.apply(one).ifPresent(found -> values.put(one.readModel().name(), found)));
+    return values;
   }
 
   @Override
   public void stop() {
     running = false;
-    all().forEach(ReadModelRunner::stop);
+    all().forEach(ReadModelRunner::close);
   }
 
   @Override
@@ -174,8 +163,8 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     return running;
   }
 
-  private ReadModelRunner find(Class<?> type) {
-    Map<Class<?>, Optional<ReadModelRunner>> known = runners;
+  private Running find(Class<?> type) {
+    Map<Class<?>, Optional<Running>> known = runners;
     if (known == null) {
       throw new IllegalStateException("the read models start after all beans have been created");
     }
@@ -195,31 +184,18 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
 
   @Override
   public void await(Class<?> readModel, CommandResult result) {
-    ReadModelRunner runner = find(readModel);
-    long position = result.position();
-    Applied applied = await(runner, position > 0 ? position : runner.client.head().position());
-    if (result instanceof CommandResult.Appended appended) {
-      for (String source : appended.versions().keySet()) {
-        if (applied.parked().contains(source)) {
-          throw new ProjectionException(
-              "the command has committed, but the read model %s does not show it, because it has parked the source '%s': see its log, or parked()"
-                  .formatted(runner.projection, source));
-        }
-      }
-    }
+    beforeWaiting(readModel).await(result);
   }
 
   @Override
   public Applied await(Class<?> readModel, long position) {
-    return await(find(readModel), position);
+    return beforeWaiting(readModel).await(position);
   }
 
-  private Applied await(ReadModelRunner runner, long position) {
-    runner
-        .transactions
-        .releaseBeforeWaiting()
-        .ifPresent(problem -> holding.warn(caller(), problem));
-    return runner.running().await(position, runner.options.awaitTimeout());
+  private ReadModelRunner beforeWaiting(Class<?> readModel) {
+    Running found = find(readModel);
+    found.transactions.releaseBeforeWaiting().ifPresent(problem -> holding.warn(caller(), problem));
+    return found.runner;
   }
 
   private static Class<?> caller() {
@@ -235,12 +211,11 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
 
   @Override
   public ProjectionRunner<?> runner(Class<?> readModel) {
-    ReadModelRunner runner = find(readModel);
-    return runner.running().runner(runner.options.awaitTimeout());
+    return find(readModel).runner.projectionRunner();
   }
 
   @Override
   public void reset(Class<?> readModel) {
-    find(readModel).reset();
+    find(readModel).runner.reset();
   }
 }

@@ -6,6 +6,7 @@ import io.varve.client.groups.GroupConsumer;
 import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.readmodels.ReadModelRunner;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +58,7 @@ final class VarveMeters implements ApplicationListener<ContextRefreshedEvent> {
         models
             .all()
             .forEach(
-                one -> register(registry, one.projection.name(), one, ReadModelRunner::metrics));
+                one -> register(registry, one.readModel().name(), one, ReadModelRunner::metrics));
       } else if (bean instanceof ProjectionRunner<?> runner) {
         register(registry, runner.projection().name(), runner, one -> Optional.of(one.metrics()));
       } else if (bean instanceof LogsRunner<?> runner) {

@@ -68,6 +68,10 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     return this;
   }
 
+  JdbcTransactions transactions() {
+    return transactions;
+  }
+
   DataSource dataSource() {
     return transactions.dataSource();
   }

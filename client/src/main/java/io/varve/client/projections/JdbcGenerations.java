@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import static io.varve.client.internal.JdbcStatements.query;
 import static io.varve.client.internal.JdbcStatements.update;
 import static io.varve.client.projections.JdbcTables.OF_GENERATION;
+import static io.varve.client.projections.JdbcTables.OF_GENERATIONS;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -123,8 +124,17 @@ final class JdbcGenerations {
     if (hasLeases) {
       update(connection, "DELETE FROM varve_lease" + OF_GENERATION, projection, generation);
     }
-    for (String table : List.of("varve_parked", "varve_checkpoint", "varve_generation")) {
-      update(connection, "DELETE FROM " + table + OF_GENERATION, projection, generation);
+    delete(connection, projection, generation, generation);
+  }
+
+  /** Deletes a range of generations, both inclusive, with their checkpoints; returns how many. */
+  static int delete(Connection connection, String projection, int from, int to)
+      throws SQLException {
+    // The checkpoints go first, because their locks wait for the handlers that are running.
+    for (String table : List.of("varve_checkpoint", "varve_parked")) {
+      update(connection, "DELETE FROM " + table + OF_GENERATIONS, projection, from, to);
     }
+    return update(
+        connection, "DELETE FROM varve_generation" + OF_GENERATIONS, projection, from, to);
   }
 }

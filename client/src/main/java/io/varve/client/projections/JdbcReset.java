@@ -3,7 +3,6 @@ package io.varve.client.projections;
 import static io.varve.client.internal.JdbcStatements.update;
 
 import java.sql.Connection;
-import java.util.List;
 import java.util.OptionalInt;
 
 /** Makes a generation live without checkpoints, in one transaction with emptying its tables. */
@@ -35,7 +34,7 @@ record JdbcReset(
     transactions.runWithWork(connection -> reset(connection, true));
   }
 
-  private boolean reset(Connection connection, boolean evenIfLive) throws Exception {
+  boolean reset(Connection connection, boolean evenIfLive) throws Exception {
     OptionalInt live = JdbcGenerations.lockLive(connection, projection);
     StoreChecks.notRetired(projection, generation, live.orElse(0));
     if (live.isEmpty()) {
@@ -49,15 +48,8 @@ record JdbcReset(
     } else {
       return false;
     }
-    // The checkpoints go first, because their locks wait for the handlers that are running. A later
-    // generation keeps its own, since its tables are not emptied.
-    for (String table : List.of("varve_checkpoint", "varve_parked", "varve_generation")) {
-      update(
-          connection,
-          "DELETE FROM " + table + " WHERE projection = ? AND generation BETWEEN 1 AND ?",
-          projection,
-          generation);
-    }
+    // A later generation keeps its checkpoints, since its tables are not emptied.
+    JdbcGenerations.delete(connection, projection, 1, generation);
     if (transactions.lendForDdl(connection, empty)) {
       JdbcTransactions.requireNotRolledBack(
           JdbcGenerations.live(connection, projection).orElse(0) == generation

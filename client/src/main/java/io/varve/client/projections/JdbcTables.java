@@ -68,6 +68,7 @@ final class JdbcTables {
           )""");
 
   static final String OF_GENERATION = " WHERE projection = ? AND generation = ?";
+  static final String OF_GENERATIONS = " WHERE projection = ? AND generation BETWEEN ? AND ?";
 
   /** Parameters: projection, generation, partition number. */
   static final String OF_PARTITION = OF_GENERATION + " AND partition_number = ?";

@@ -11,6 +11,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.spring.GroupHandler;
 import io.varve.spring.On;
+import io.varve.spring.OnReset;
 import io.varve.spring.OnSwitchOver;
 import io.varve.spring.ReadModel;
 import io.varve.spring.ReadModels;
@@ -58,12 +59,43 @@ class RebuildTest extends ShopTest {
           Math.multiplyExact(2, sold.cents()));
     }
 
-    // snippet: spring-switch-over
     @OnSwitchOver(generation = 2)
     void replaceView() {
       sql.execute("CREATE OR REPLACE VIEW balances_report AS SELECT * FROM balance_2");
     }
+  }
+
+  @ReadModel(name = "totals", sources = "customer/", generation = 2)
+  record EmptiedFirst(JdbcTemplate sql) {
+    @On
+    void sold(SaleEvent.Sold sold, Event event) {
+      sql.update("INSERT INTO balance_2 VALUES (?, '', ?)", event.source(), sold.cents());
+    }
+
+    @OnReset
+    void clear() {
+      sql.update("DELETE FROM balance_2");
+    }
+
+    // snippet: spring-switch-over
+    @OnSwitchOver(generation = 2, reset = true)
+    void replaceView() {
+      sql.execute("CREATE OR REPLACE VIEW balances_report AS SELECT * FROM balance_2");
+    }
     // end
+  }
+
+  @Test
+  void generationWithResetEmptiesItsOwnTableFirst() {
+    sell("ada", 1);
+    jdbc(JdbcTotals.class)
+        .run(
+            old ->
+                old.getBean(JdbcTemplate.class)
+                    .execute("CREATE TABLE balance_2 AS SELECT * FROM customer"));
+
+    jdbc(EmptiedFirst.class)
+        .run(context -> assertThat(rows(context, "balances_report")).containsExactly("ada  1"));
   }
 
   @Test

@@ -11,18 +11,20 @@ import java.util.List;
 /** The client libraries, each with a service that speaks the protocol of {@link Instance}. */
 enum Client {
   SPRING,
+  JAVA,
   TYPESCRIPT,
   PYTHON;
 
   /** Whether startup waits, a view can be switched, and a restore needs no new generation. */
   boolean isJava() {
-    return this != TYPESCRIPT && this != PYTHON;
+    return this == SPRING || this == JAVA;
   }
 
   /** The service's command. Builds what it needs in a directory, unless that has been done. */
   List<String> command(Path builds) throws IOException, InterruptedException {
     return switch (this) {
       case SPRING -> java(SpringService.class.getName());
+      case JAVA -> java(JavaService.class.getName());
       case PYTHON -> PythonPackage.DEBIAN.command("tests/model_service.py");
       case TYPESCRIPT -> {
         Path service = builds.resolve("client/typescript/target/test/model-service.js");

@@ -122,6 +122,7 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
                     .define("name", release.name())
                     .defineArray("sources", "product/", "order/")
                     .define("generation", release.generation())
+                    .define("park", false)
                     .define("skipExpired", release.skipExpired())
                     .build());
     if (release.refunds() == Release.Refunds.HANDLED) {
@@ -133,7 +134,8 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
               shop,
               "pointView",
               AnnotationDescription.Builder.ofType(OnSwitchOver.class)
-                  .define("generation", release.switchOverAt()));
+                  .define("generation", release.switchOverAt())
+                  .define("reset", true));
     }
     return shop.make()
         .load(

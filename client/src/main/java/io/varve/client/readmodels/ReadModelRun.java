@@ -1,4 +1,4 @@
-package io.varve.spring;
+package io.varve.client.readmodels;
 
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.EventsGoneException;
@@ -11,8 +11,9 @@ import io.varve.client.projections.ParkedAction;
 import io.varve.client.projections.ParkedSource;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionException;
-import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.readmodels.Rebuilds.Plan;
+import io.varve.client.retry.BackgroundRunner;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Connection>> {
   private static final Logger LOG = LoggerFactory.getLogger(ReadModel.class);
 
-  /** Startup stops waiting for a live generation that has not advanced for this long. */
+  /** Startup stops waiting for complete tables that have not advanced for this long. */
   private static final Duration STALL = Duration.ofSeconds(10);
 
   /** The old generation is paused for at most this long. */
@@ -39,10 +40,9 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
 
   private static final long RETRY_MILLIS = 500;
 
-  private final ReadModelBean bean;
   private final VarveClient client;
   private final Projection<Connection> projection;
-  private final Supplier<ProjectionRunner<Connection>> starter;
+  private final Rebuilds rebuilds;
   private final BackgroundRunner<ProjectionRunner<Connection>> background;
   private final StoredProgress stored;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -50,26 +50,34 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   private volatile boolean maySwitchOver;
   private volatile @Nullable Throwable failure;
 
-  ReadModelRun(
-      ReadModelBean bean,
-      VarveClient client,
-      Projection<Connection> projection,
-      Supplier<ProjectionRunner<Connection>> starter) {
-    this.bean = bean;
+  /** For the first attempt to start. A later one plans again. */
+  private final AtomicReference<@Nullable Plan> checked = new AtomicReference<>();
+
+  ReadModelRun(VarveClient client, ReadModel model, Rebuilds rebuilds) {
     this.client = client;
-    this.projection = projection;
-    this.starter = starter;
+    this.projection = model.projection;
+    this.rebuilds = rebuilds;
     this.background = new BackgroundRunner<>("read model " + projection.name(), this);
     this.stored = new StoredProgress(projection);
   }
 
-  /** Starts the runner, in the background if the cluster is unavailable. */
-  void begin() {
-    background.start(
-        why -> {
-          failure = why;
-          endStartup(why);
-        });
+  /** Carries out a plan and starts the runner, in the background if the cluster is unavailable. */
+  ReadModelRun start(Plan plan) {
+    checked.set(plan);
+    background.start(this::fail);
+    return this;
+  }
+
+  /** Starts the runner once the cluster is available. */
+  ReadModelRun startLater(RuntimeException outage) {
+    LOG.warn("Cannot start the read model {}, retrying: {}", projection, outage.getMessage());
+    background.startLater(this::fail);
+    return this;
+  }
+
+  private void fail(Throwable why) {
+    failure = why;
+    endStartup(why);
   }
 
   void allowSwitchOver() {
@@ -82,7 +90,14 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
 
   @Override
   public ProjectionRunner<Connection> start() {
-    return starter.get();
+    rebuilds.begin(
+        Objects.requireNonNullElseGet(checked.getAndSet(null), () -> rebuilds.plan(false)));
+    return ProjectionRunner.start(client, projection);
+  }
+
+  @Override
+  public boolean isTransient(RuntimeException failure) {
+    return failure instanceof CheckpointStoreException;
   }
 
   @Override
@@ -129,11 +144,12 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
         if (!maySwitchOver) {
           return false;
         }
-        runner.switchOver(SWITCH_TIMEOUT, connection -> bean.switchOver());
+        runner.switchOver(SWITCH_TIMEOUT, rebuilds::pointViews);
         LOG.info("Read model {} is live", projection);
       } else if (!parked.isEmpty()) {
         LOG.warn("Read model {} is incomplete, because it has {}", projection, describe(parked));
       }
+      rebuilds.finish();
       caughtUp.complete(null);
       live.complete(null);
       return true;
@@ -168,26 +184,61 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
 
   /** Blocks until it has caught up and, if that is allowed, is live. Throws if it fails first. */
   void awaitStartup() {
-    if (background.current().isEmpty()) {
+    Optional<ProjectionRunner<Connection>> runner = started();
+    if (runner.isEmpty()) {
+      if (rebuilds.isUnfinished()) {
+        throw new UnavailableException(
+            "the rebuild of the read model "
+                + projection
+                + " is unfinished, and the cluster is unavailable",
+            null);
+      }
       return;
     }
-    for (long before = stored.position(); !completes(maySwitchOver ? live : caughtUp); ) {
-      long now = stored.position();
-      if (now <= before && stored.liveGeneration() >= projection.generation()) {
-        LOG.warn(
-            "Read model {} is not advancing from position {}; startup continues", projection, now);
-        live.complete(null);
-        return;
+    long before = stored.position();
+    long checkedNanos = System.nanoTime();
+    while (!completes(maySwitchOver ? live : caughtUp)) {
+      boolean isUnfinished = rebuilds.isUnfinished();
+      if (isUnfinished) {
+        requireNotHeldUp(runner.get());
       }
-      LOG.info("Startup waits for the read model {}, at position {}", projection, now);
-      before = now;
+      if (System.nanoTime() - checkedNanos >= STALL.toNanos()) {
+        long now = stored.position();
+        if (now <= before && !isUnfinished) {
+          LOG.warn(
+              "Read model {} is not advancing from position {}; startup continues",
+              projection,
+              now);
+          live.complete(null);
+          return;
+        }
+        LOG.info("Startup waits for the read model {}, at position {}", projection, now);
+        before = now;
+        checkedNanos = System.nanoTime();
+      }
     }
   }
 
-  /** Waits for at most {@link #STALL}. */
+  /** Only another release would end the wait for a rebuild that has stopped at an event. */
+  private void requireNotHeldUp(ProjectionRunner<Connection> runner) {
+    Optional<Throwable> why =
+        runner
+            .blockedBy()
+            .or(
+                () ->
+                    Optional.ofNullable(ProjectionRunner.deferrals(client).get(projection.name())));
+    if (why.isPresent()) {
+      throw new ProjectionException(
+          "the rebuild of the read model %s has stopped at an event: %s. Deploy a fix; the rebuild then continues"
+              .formatted(projection, why.get()),
+          why.get());
+    }
+  }
+
+  /** Waits for a moment. */
   private boolean completes(CompletableFuture<Void> stage) {
     try {
-      stage.get(STALL.toNanos(), TimeUnit.NANOSECONDS);
+      stage.get(RETRY_MILLIS, TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException stillBehind) {
       return false;
@@ -203,7 +254,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   private ProjectionException failed(Throwable why) {
     String remedy =
         why instanceof EventsGoneException
-            ? ". In a @ReadModel, set skipExpired or narrow its sources"
+            ? ". In a read model, set skipExpired or narrow its sources"
             : "";
     return new ProjectionException(
         "the read model " + projection + " has failed: " + why + remedy, why);
@@ -238,8 +289,9 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
     }
   }
 
-  Optional<ProjectionMetrics> metrics() {
-    return background.current().map(ProjectionRunner::metrics);
+  /** Empty until it has reached the cluster. */
+  Optional<ProjectionRunner<Connection>> started() {
+    return background.current();
   }
 
   /** Why it has failed, unless a newer generation has replaced it. */

@@ -1,9 +1,8 @@
-package io.varve.spring;
+package io.varve.client.retry;
 
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.OverloadedException;
 import io.varve.client.UnavailableException;
-import io.varve.client.projections.CheckpointStoreException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,12 +20,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param <R> what is started
  */
-final class BackgroundRunner<R> implements AutoCloseable {
+public final class BackgroundRunner<R> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundRunner.class);
   private static final long RETRY_SECONDS = 1;
 
   /** The life cycle of what is run. */
-  interface Task<R> {
+  public interface Task<R> {
     /** Starts it; may call the cluster. */
     R start();
 
@@ -36,6 +35,11 @@ final class BackgroundRunner<R> implements AutoCloseable {
     void attend(R running) throws Exception;
 
     void close(R running);
+
+    /** Whether a start in the background is retried after this failure, as in an outage. */
+    default boolean isTransient(RuntimeException failure) {
+      return false;
+    }
   }
 
   private final String name;
@@ -44,7 +48,7 @@ final class BackgroundRunner<R> implements AutoCloseable {
   private final CompletableFuture<R> started = new CompletableFuture<>();
 
   /** The name, such as {@code group mailer}, is for the log and the thread. */
-  BackgroundRunner(String name, Task<R> task) {
+  public BackgroundRunner(String name, Task<R> task) {
     this.name = name;
     this.task = task;
   }
@@ -52,8 +56,13 @@ final class BackgroundRunner<R> implements AutoCloseable {
   /**
    * Throws a non-retryable error of the first attempt, and passes later ones to {@code onFailure}.
    */
-  void start(Consumer<Throwable> onFailure) {
+  public void start(Consumer<Throwable> onFailure) {
     tryStart();
+    startLater(onFailure);
+  }
+
+  /** Like {@link #start}, but makes even the first attempt in the background. */
+  public void startLater(Consumer<Throwable> onFailure) {
     Thread thread = new Thread(() -> run(onFailure), "varve-keep-alive-" + name.replace(' ', '-'));
     // The task's threads are daemons, and a worker without a web server has no others.
     thread.setDaemon(false);
@@ -85,7 +94,10 @@ final class BackgroundRunner<R> implements AutoCloseable {
         }
         try {
           tryStart();
-        } catch (CheckpointStoreException e) {
+        } catch (RuntimeException e) {
+          if (!task.isTransient(e)) {
+            throw e;
+          }
           LOG.warn("Cannot start the {}, retrying: {}", name, e.getMessage());
         }
       }
@@ -105,17 +117,17 @@ final class BackgroundRunner<R> implements AutoCloseable {
   }
 
   /** What has been started; empty while the cluster is unavailable. */
-  Optional<R> current() {
+  public Optional<R> current() {
     return Optional.ofNullable(started.getNow(null));
   }
 
   /** Like {@link #current}, but waits for the start. */
-  Optional<R> await(Duration timeout) {
+  public Optional<R> await(Duration timeout) {
     return Optional.ofNullable(
         started.copy().completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS).join());
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return closed.getCount() == 0;
   }
 

@@ -1,4 +1,4 @@
-package io.varve.spring;
+package io.varve.client.readmodels;
 
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.projections.Applied;

@@ -1,4 +1,4 @@
-package io.varve.spring;
+package io.varve.client.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +31,11 @@ class BackgroundRunnerTest {
 
     @Override
     public void close(String running) {}
+
+    @Override
+    public boolean isTransient(RuntimeException failure) {
+      return failure instanceof CheckpointStoreException;
+    }
   }
 
   @Test

@@ -1,0 +1,267 @@
+package io.varve.client.readmodels;
+
+import io.varve.client.DeadlineExceededException;
+import io.varve.client.OverloadedException;
+import io.varve.client.UnavailableException;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.CommandResult;
+import io.varve.client.projections.Applied;
+import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionMetrics;
+import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.readmodels.Rebuilds.Plan;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link ReadModel} in this process, and rebuilds its tables when that is due. Any number of
+ * instances may run it on one database: they share its partitions, or stand by. It keeps the JVM
+ * alive until it is closed or fails. Thread-safe.
+ */
+public final class ReadModelRunner implements AutoCloseable {
+  private final VarveClient client;
+  private final ReadModel model;
+  private final Rebuilds rebuilds;
+  private boolean hasStarted;
+
+  /** A rebuild in place that waits until the whole release has been checked. */
+  private @Nullable Plan pending;
+
+  private volatile @Nullable ReadModelRun run;
+
+  /**
+   * Creates a runner for {@link #startTogether}, without starting it.
+   *
+   * @param client of the read model's log; owned by the caller, and closed after the runner
+   */
+  public ReadModelRunner(VarveClient client, ReadModel model) {
+    this.client = Objects.requireNonNull(client, "client");
+    this.model = model;
+    this.rebuilds = new Rebuilds(client, model);
+  }
+
+  /**
+   * Starts a read model, and by default blocks until it has caught up and is live. It never returns
+   * during a rebuild. It does return, with a warning, if complete tables do not advance for ten
+   * seconds, or if the cluster is unavailable and no rebuild has begun or is due.
+   *
+   * @param client of the read model's log; owned by the caller, and closed after the runner
+   * @throws ProjectionException with a remedy, if the tables cannot be continued or rebuilt, or a
+   *     rebuild stops at an event
+   * @throws IllegalStateException if a rebuild is due, but the read model has no {@code onReset}
+   * @throws io.varve.client.VarveException if the cluster is unavailable during a rebuild
+   */
+  public static ReadModelRunner start(VarveClient client, ReadModel model) {
+    ReadModelRunner runner = new ReadModelRunner(client, model);
+    startTogether(List.of(runner), () -> {});
+    return runner;
+  }
+
+  /**
+   * Like {@link #start}, for all read models of a release. None replaces an older generation unless
+   * all have been accepted, so the previous release keeps working if this one is refused. After a
+   * failure, all are closed. Closed runners can be started again.
+   *
+   * @param beforeReplacing further checks of the release; runs only if tables are about to be
+   *     replaced, and prevents that by throwing
+   */
+  public static void startTogether(Collection<ReadModelRunner> runners, Runnable beforeReplacing) {
+    try {
+      prepareAll(runners);
+      if (runners.stream().anyMatch(ReadModelRunner::replacesTables)) {
+        beforeReplacing.run();
+      }
+      runners.forEach(ReadModelRunner::awaitStartup);
+      runners.forEach(ReadModelRunner::goLive);
+      runners.forEach(ReadModelRunner::awaitStartup);
+    } catch (RuntimeException e) {
+      runners.forEach(ReadModelRunner::close);
+      throw e;
+    }
+  }
+
+  /** Reports all refusals at once, since a restore needs a remedy for each read model. */
+  private static void prepareAll(Collection<ReadModelRunner> runners) {
+    List<ProjectionException> refusals = new ArrayList<>();
+    for (ReadModelRunner runner : runners) {
+      try {
+        runner.prepare();
+      } catch (ProjectionException e) {
+        refusals.add(e);
+      }
+    }
+    if (refusals.size() > 1) {
+      throw new ProjectionException(
+          refusals.stream().map(Throwable::getMessage).collect(Collectors.joining("\n")),
+          refusals.get(0));
+    }
+    if (!refusals.isEmpty()) {
+      throw refusals.get(0);
+    }
+  }
+
+  /** Starts the run, or only checks a rebuild in place. An older generation is left running. */
+  private synchronized void prepare() {
+    if (run != null) {
+      throw new IllegalStateException("the read model " + model + " is running already");
+    }
+    rebuilds.createMissingTables();
+    boolean reset = model.resetsAtStartup && !hasStarted;
+    hasStarted = true;
+    Plan plan;
+    try {
+      plan = rebuilds.plan(reset);
+    } catch (UnavailableException | OverloadedException | DeadlineExceededException e) {
+      if (rebuilds.replacesOlderGeneration() || (reset && rebuilds.liveGeneration() > 0)) {
+        throw e;
+      }
+      run = new ReadModelRun(client, model, rebuilds).startLater(e);
+      return;
+    }
+    if (plan.takesLiveTables()) {
+      pending = plan;
+    } else {
+      run = new ReadModelRun(client, model, rebuilds).start(plan);
+    }
+  }
+
+  private synchronized boolean replacesTables() {
+    return rebuilds.replacesOlderGeneration() || (pending != null && model.onReset.isPresent());
+  }
+
+  /** Ends the older generation, if any, now or as soon as this one has caught up. */
+  private synchronized void goLive() {
+    if (pending != null) {
+      run = new ReadModelRun(client, model, rebuilds).start(pending);
+      pending = null;
+    }
+    running().allowSwitchOver();
+  }
+
+  private void awaitStartup() {
+    if (model.waitsAtStartup) {
+      current().ifPresent(ReadModelRun::awaitStartup);
+    }
+  }
+
+  /** Returns the read model that it runs. */
+  public ReadModel readModel() {
+    return model;
+  }
+
+  /**
+   * Blocks until the tables show a command's events, on whichever instance the read model runs. If
+   * the command has appended nothing, waits for the log's head, since an earlier attempt may have.
+   * Hold no connection of the database meanwhile.
+   *
+   * @param result of a command in the read model's log
+   * @throws io.varve.client.commands.RejectedException if the command was rejected
+   * @throws io.varve.client.ConflictException if the command has conflicted
+   * @throws DeadlineExceededException after the read model's timeout; the command has committed
+   * @throws ProjectionException if a source of the command is parked, or the read model has failed
+   */
+  public void await(CommandResult result) {
+    long position = result.position();
+    Applied applied = await(position > 0 ? position : client.head().position());
+    if (result instanceof CommandResult.Appended appended) {
+      refuseParked(applied, appended.versions().keySet(), "the command has committed, but ");
+    }
+  }
+
+  /**
+   * Like {@link #await(CommandResult)}, for all events up to a position. A read model that parks
+   * reports the sources whose events are missing, instead of throwing.
+   */
+  public Applied await(long position) {
+    Applied applied = running().await(position, model.awaitTimeout);
+    if (!model.parks) {
+      // An earlier release may have parked them.
+      refuseParked(applied, applied.parked(), "");
+    }
+    return applied;
+  }
+
+  private void refuseParked(Applied applied, Set<String> sources, String prefix) {
+    for (String source : sources) {
+      if (applied.parked().contains(source)) {
+        throw new ProjectionException(
+            "%sthe read model %s lacks events, because it has parked the source '%s': see its log, or parked()"
+                .formatted(prefix, model, source));
+      }
+    }
+  }
+
+  /**
+   * Returns why it has ended, for health checks. It is empty while it runs, after {@link #close},
+   * and after a newer generation has replaced it.
+   */
+  public Optional<Throwable> failure() {
+    return current().flatMap(ReadModelRun::failure);
+  }
+
+  /**
+   * Returns the failure of the event at which this instance has stopped, because it does not {@link
+   * ReadModel.Builder#park park}. The event is retried, and this is empty once it has passed.
+   */
+  public Optional<Throwable> blockedBy() {
+    return current().flatMap(ReadModelRun::started).flatMap(ProjectionRunner::blockedBy);
+  }
+
+  /** Returns a snapshot of its metrics; empty until it has reached the cluster, and once closed. */
+  public Optional<ProjectionMetrics> metrics() {
+    return current().flatMap(ReadModelRun::started).map(ProjectionRunner::metrics);
+  }
+
+  /**
+   * Returns the runner of its projection, for parked sources. Do not close or keep it.
+   *
+   * @throws UnavailableException if it has not reached the cluster within the read model's timeout
+   */
+  public ProjectionRunner<Connection> projectionRunner() {
+    return running().runner(model.awaitTimeout);
+  }
+
+  /**
+   * Empties the tables and the checkpoint, and replays the log as at a start. Meant for development
+   * and tests: readers see incomplete tables meanwhile.
+   *
+   * @throws IllegalStateException if the read model has no {@code onReset}
+   * @throws ProjectionException if events have expired, or a newer generation is live; nothing has
+   *     changed
+   */
+  public synchronized void reset() {
+    ReadModelRun before = running();
+    Plan plan = rebuilds.plan(true);
+    rebuilds.begin(plan);
+    // It would notice only within five seconds, and confirm waits until then.
+    before.stop();
+    pending = new Plan(Rebuilds.Kind.NONE, plan.log());
+    goLive();
+    awaitStartup();
+  }
+
+  /** Stops the read model as {@link ProjectionRunner#close} does. Idempotent. */
+  @Override
+  public synchronized void close() {
+    current().ifPresent(ReadModelRun::stop);
+    run = null;
+    pending = null;
+  }
+
+  private ReadModelRun running() {
+    return current()
+        .orElseThrow(
+            () -> new IllegalStateException("the read model " + model + " is not running"));
+  }
+
+  private Optional<ReadModelRun> current() {
+    return Optional.ofNullable(run);
+  }
+}

@@ -1,0 +1,225 @@
+package io.varve.client.readmodels;
+
+import io.varve.client.EventsGoneException;
+import io.varve.client.VarveClient;
+import io.varve.client.projections.CheckpointStoreException;
+import io.varve.client.projections.JdbcRebuild;
+import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.projections.TransactionalWork;
+import io.varve.client.serialization.NewerEventException;
+import io.varve.client.text.Warnings;
+import java.sql.Connection;
+import java.util.Map;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides from the stored facts whether a read model's tables must be emptied before it runs.
+ * Thread-safe. Errors name the starter's annotations too, because it runs its read models here.
+ */
+final class Rebuilds {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadModel.class);
+
+  enum Kind {
+    /** Continue from the checkpoint, or begin on own tables that need no emptying. */
+    NONE,
+    BESIDE_LIVE,
+    IN_PLACE,
+    /** In place, although the generation is live. */
+    AGAIN
+  }
+
+  /** A rebuild that has been checked, for the log with this identity. */
+  record Plan(Kind kind, UUID log) {
+    boolean takesLiveTables() {
+      return kind == Kind.IN_PLACE || kind == Kind.AGAIN;
+    }
+  }
+
+  private final VarveClient client;
+  private final ReadModel model;
+  private final JdbcRebuild stored;
+  private final int generation;
+
+  Rebuilds(VarveClient client, ReadModel model) {
+    this.client = client;
+    this.model = model;
+    this.stored = new JdbcRebuild(model.projection);
+    this.generation = model.projection.generation();
+  }
+
+  /** Looks first, because the application may lack the privilege to create tables. */
+  void createMissingTables() {
+    try {
+      liveGeneration();
+    } catch (CheckpointStoreException missing) {
+      try {
+        model.store.createTables();
+      } catch (CheckpointStoreException e) {
+        throw new CheckpointStoreException(
+            "cannot read the checkpoint tables (%s), nor create them"
+                .formatted(missing.getMessage()),
+            e);
+      }
+    }
+  }
+
+  /** Returns 0 before the first start under this name. */
+  int liveGeneration() {
+    return model.store.liveGeneration(model.name()).orElse(0);
+  }
+
+  boolean replacesOlderGeneration() {
+    int live = liveGeneration();
+    return live > 0 && live < generation;
+  }
+
+  /** Whether this generation's tables are incomplete, rather than only behind the log. */
+  boolean isUnfinished() {
+    return replacesOlderGeneration() || stored.isUnfinished();
+  }
+
+  void finish() {
+    stored.finish();
+  }
+
+  /**
+   * Returns what a start must do, and throws if that could lose or repeat events. Changes nothing.
+   *
+   * @param reset whether to empty the tables of a live generation too
+   */
+  Plan plan(boolean reset) {
+    UUID log = client.head().logIdentity();
+    // In this order, since another instance may begin meanwhile.
+    int live = liveGeneration();
+    Map<Integer, UUID> generations = stored.generations();
+    Kind kind = kind(reset, log, live, generations);
+    Plan plan = new Plan(kind, log);
+    // The generation that is reset has passed all events, so only expiry could stop its replay.
+    boolean isSafe = kind == Kind.AGAIN && model.skipsExpired;
+    if (plan.takesLiveTables() && model.onReset.isPresent() && !isSafe) {
+      checkReplay();
+    }
+    return plan;
+  }
+
+  private Kind kind(boolean reset, UUID log, int live, Map<Integer, UUID> generations) {
+    UUID own = generations.get(generation);
+    if (reset && live > 0) {
+      requireOnReset("cannot be reset");
+      return Kind.AGAIN;
+    }
+    if (live > generation) {
+      // The projection's runner refuses to start.
+      return Kind.NONE;
+    }
+    if (own != null && !own.equals(log)) {
+      if (model.rebuildForLog.filter(log::equals).isEmpty()) {
+        throw new ProjectionException(
+            "the read model '%s' was built from another log. If its log was restored or replaced, empty and rebuild its tables with rebuildForLog(%s), or in Spring with varve.read-models.%1$s.rebuild-for-log=%2$s"
+                .formatted(model.name(), log));
+      }
+      requireOnReset("cannot be rebuilt for another log");
+      return Kind.IN_PLACE;
+    }
+    if (live == 0 || (live == generation && own == null)) {
+      if (model.onReset.isEmpty()) {
+        Warnings.warn(
+            LOG,
+            "Read model {} has no checkpoint, and starts from the first event without emptying its tables, so any rows that they have would count twice: add onReset, or in Spring an @OnReset method",
+            model);
+      }
+      return Kind.IN_PLACE;
+    }
+    if (live == generation) {
+      return Kind.NONE;
+    }
+    return model.hasOwnTables ? besideLive(live, generations) : inPlace(live, generations);
+  }
+
+  private Kind besideLive(int live, Map<Integer, UUID> generations) {
+    if (model.resetsBeforeSwitchOver) {
+      return Kind.BESIDE_LIVE;
+    }
+    if (!generations.containsKey(generation)
+        && generations.keySet().stream().anyMatch(other -> other != live)) {
+      Warnings.warn(
+          LOG,
+          "Read model {} follows a switch-over or an aborted rebuild, and does not empty its tables, so any rows that they have would count twice: set resetBeforeSwitchOver, or in Spring @OnSwitchOver(reset = true), and raise the generation",
+          model);
+    }
+    return Kind.NONE;
+  }
+
+  private Kind inPlace(int live, Map<Integer, UUID> generations) {
+    requireOnReset("would apply every event again to the tables of generation " + live);
+    // A switch-over keeps the checkpoints of the generation that it has ended.
+    if (model.onSwitchOver.isEmpty()
+        && generations.keySet().stream().anyMatch(other -> other < live)) {
+      Warnings.warn(
+          LOG,
+          "Read model {} replaces generation {}, which went live by a switch-over, but does not switch the views. If they show other tables than its own, readers get no more events or erasures: add onSwitchOver, or in Spring an @OnSwitchOver method, and raise the generation",
+          model,
+          live);
+    }
+    return Kind.IN_PLACE;
+  }
+
+  private void requireOnReset(String otherwise) {
+    if (model.onReset.isEmpty()) {
+      throw new IllegalStateException(
+          "the read model '%s' %s, because nothing empties its tables: add onReset, or in Spring an @OnReset method"
+              .formatted(model.name(), otherwise));
+    }
+  }
+
+  /** The tables may hold the only trace of expired events. */
+  private void checkReplay() {
+    try {
+      ProjectionRunner.checkReplay(client, model.projection);
+    } catch (NewerEventException e) {
+      throw new ProjectionException(
+          "the read model '%s' was not emptied, because its rebuild would stop: %s. To skip the type, list it in ignoring(…), or in Spring in ignoredTypes"
+              .formatted(model.name(), e.getMessage()),
+          e);
+    } catch (EventsGoneException e) {
+      throw new ProjectionException(
+          "the read model '%s' was not emptied, because some of its events may have expired. To rebuild it without them, set skipExpired"
+              .formatted(model.name()),
+          e);
+    }
+  }
+
+  /** Empties the tables as planned, unless another instance has done so. */
+  void begin(Plan plan) {
+    TransactionalWork<Connection> inPlace =
+        connection -> {
+          empty(connection);
+          pointViews(connection);
+        };
+    try {
+      switch (plan.kind) {
+        case NONE -> {}
+        case BESIDE_LIVE -> stored.beginBesideLive(plan.log, this::empty);
+        case IN_PLACE -> stored.beginInPlace(plan.log, inPlace);
+        case AGAIN -> stored.beginAgain(plan.log, inPlace);
+      }
+    } catch (Exception e) {
+      throw new ProjectionException("cannot reset the read model " + model + ": " + e, e);
+    }
+  }
+
+  private void empty(Connection connection) throws Exception {
+    if (model.onReset.isPresent()) {
+      model.onReset.get().run(connection);
+    }
+  }
+
+  void pointViews(Connection connection) throws Exception {
+    if (model.onSwitchOver.isPresent()) {
+      model.onSwitchOver.get().run(connection);
+    }
+  }
+}

@@ -1,0 +1,253 @@
+package io.varve.client.readmodels;
+
+import static io.varve.client.internal.JdbcStatements.update;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.commands.EventType;
+import io.varve.client.internal.JdbcStatements;
+import io.varve.client.projections.JdbcRebuild;
+import io.varve.client.projections.ProjectionException;
+import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The life cycle's refusals, warnings and races. Its whole histories are in the model. */
+@Tag("integration")
+class ReadModelRunnerTest extends ReadModelTestBase {
+  @EventType("Booked")
+  record Booked(long cents) {}
+
+  private final AtomicInteger resets = new AtomicInteger();
+
+  @BeforeEach
+  void createTables() {
+    execute("CREATE TABLE balance_1 (cents INT); CREATE TABLE balance_2 (cents INT)");
+    execute("CREATE VIEW balance AS SELECT * FROM balance_1");
+  }
+
+  private ReadModel.Builder withoutReset(String name, String table) {
+    return ReadModel.builder(name, dataSource)
+        .sources("account/")
+        .park(false)
+        .awaitTimeout(Eventually.TIMEOUT)
+        .on(
+            Booked.class,
+            (booked, event, sql) ->
+                update(sql, "INSERT INTO " + table + " VALUES (?)", booked.cents()));
+  }
+
+  private ReadModel.Builder writing(String table) {
+    return withoutReset("balances", table)
+        .onReset(
+            sql -> {
+              resets.incrementAndGet();
+              update(sql, "DELETE FROM " + table);
+            });
+  }
+
+  private ReadModel.Builder behindView(int generation, String table) {
+    return writing(table)
+        .generation(generation)
+        .onSwitchOver(
+            generation,
+            sql -> update(sql, "CREATE OR REPLACE VIEW balance AS SELECT * FROM " + table));
+  }
+
+  private ReadModelRunner start(ReadModel.Builder model) {
+    return closeLater(ReadModelRunner.start(client, model.build()));
+  }
+
+  private List<String> warningsOf(ReadModel.Builder model) {
+    try (LogCapture logged = LogCapture.ofCurrentThread()) {
+      start(model).close();
+      return logged.lines(ReadModel.class).stream().filter(line -> line.contains("WARN")).toList();
+    }
+  }
+
+  private long book(long cents) {
+    return client
+        .append(NewEvent.builder("account/ada", "Booked").data("{\"cents\":" + cents + "}").build())
+        .orThrow()
+        .lastPosition();
+  }
+
+  private long balance() {
+    return number("SELECT SUM(cents) FROM balance");
+  }
+
+  @Test
+  void rollbackBehindAViewEmptiesItsTableWithoutSwitchingEarly() {
+    book(500);
+    start(behindView(1, "balance_1")).close();
+    assertThat(warningsOf(behindView(2, "balance_2"))).as("of a first switch-over").isEmpty();
+    assertThat(resets).as("a first switch-over must not reset").hasValue(1);
+
+    long[] seenDuringReset = {0};
+    start(
+        behindView(3, "balance_1")
+            .resetBeforeSwitchOver(true)
+            .onReset(
+                sql -> {
+                  update(sql, "DELETE FROM balance_1");
+                  seenDuringReset[0] = JdbcStatements.number(sql, "SELECT SUM(cents) FROM balance");
+                }));
+
+    assertThat(seenDuringReset).containsExactly(500);
+    assertThat(balance()).isEqualTo(500);
+  }
+
+  @Test
+  void rollbackThatNeitherEmptiesNorSwitchesIsWarnedOf() {
+    start(writing("balance_1")).close();
+    start(behindView(2, "balance_2")).close();
+
+    assertThat(warningsOf(behindView(3, "balance_1")))
+        .singleElement()
+        .asString()
+        .contains("resetBeforeSwitchOver");
+    assertThat(warningsOf(writing("balance_2").generation(4)))
+        .singleElement()
+        .asString()
+        .contains("add onSwitchOver");
+  }
+
+  @Test
+  void startFromTheBeginningWithoutResetIsWarnedOf() {
+    assertThat(warningsOf(withoutReset("balances", "balance_1")))
+        .singleElement()
+        .asString()
+        .contains("count twice");
+    assertThat(warningsOf(withoutReset("balances", "balance_1"))).isEmpty();
+  }
+
+  @Test
+  void startupFailsOnAnUnfinishedRebuildUntilTheFix() {
+    book(1);
+    book(1L << 40);
+    book(2);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> start(writing("balance_1")))
+          .hasMessageContaining("has stopped at an event");
+    }
+    assertThat(balance()).isOne();
+
+    execute("ALTER TABLE balance_1 ALTER COLUMN cents BIGINT");
+    ReadModelRunner fixed = start(writing("balance_1"));
+
+    assertThat(number("SELECT SUM(cents) FROM balance_1")).isEqualTo((1L << 40) + 3);
+    assertThat(resets).hasValue(1);
+    assertThat(new JdbcRebuild(fixed.readModel().projection).isUnfinished()).isFalse();
+  }
+
+  @Test
+  void completeTablesThatStopAtAnEventStartAndReportIt() {
+    start(writing("balance_1")).close();
+    book(1L << 40);
+
+    ReadModelRunner runner = start(writing("balance_1"));
+
+    Eventually.holds("the failure", () -> runner.blockedBy().isPresent());
+    assertThat(runner.metrics().orElseThrow().lag()).isPositive();
+  }
+
+  @Test
+  void sourcesThatAnEarlierReleaseHasParkedFailTheWaitsOfAnOrderedReadModel() {
+    long position = book(1L << 40);
+    start(writing("balance_1").park(true)).close();
+
+    ReadModelRunner ordered = start(writing("balance_1"));
+
+    assertThatThrownBy(() -> ordered.await(position))
+        .hasMessageContaining("parked the source 'account/ada'");
+  }
+
+  @Test
+  void oneOfSeveralInstancesEmptiesTheTablesForAnotherLog() {
+    book(1);
+    start(writing("balance_1")).close();
+    replaceLog();
+    book(7);
+    ReadModel.Builder model = writing("balance_1").rebuildForLog(client.head().logIdentity());
+    ReadModel shared = model.build();
+    // All have seen the old checkpoint before the first one begins.
+    Rebuilds.Plan plan = new Rebuilds(client, shared).plan(false);
+
+    Stream.generate(
+            () -> CompletableFuture.runAsync(() -> new Rebuilds(client, shared).begin(plan)))
+        .limit(3)
+        .toList()
+        .forEach(CompletableFuture::join);
+    start(model);
+    new Rebuilds(client, shared).begin(plan);
+
+    assertThat(resets).hasValue(2);
+    assertThat(balance()).isEqualTo(7);
+  }
+
+  @Test
+  void leaseFromBeforeAResetDoesNotDelayIt() {
+    book(3);
+    // Its lease looks as one from a backup does: recent, and of a process that may be running.
+    ReadModelRunner before = start(writing("balance_1").lease(Duration.ofHours(1)));
+    Event taken =
+        client
+            .readAsync(ReadOptions.builder().source("$projection/balances/1/lease/0").limit(1).build())
+            .join()
+            .get(0);
+    before.close();
+    client.append(
+        NewEvent.builder(taken.source(), taken.type())
+            .id(taken.id())
+            .key(taken.key())
+            .metadata(taken.metadata())
+            .data(taken.data())
+            .build());
+
+    start(writing("balance_1").resetAtStartup(true));
+
+    assertThat(balance()).isEqualTo(3);
+    assertThat(resets).hasValue(2);
+  }
+
+  @Test
+  void restoreNamesTheRemedyForEveryReadModelAndChangesNothing() {
+    book(1);
+    List<ReadModel> models =
+        List.of(writing("balance_1").build(), withoutReset("second", "balance_2").build());
+    models.forEach(model -> ReadModelRunner.start(client, model).close());
+    replaceLog();
+
+    assertThatThrownBy(
+            () ->
+                ReadModelRunner.startTogether(
+                    models.stream().map(model -> new ReadModelRunner(client, model)).toList(),
+                    () -> {}))
+        .isInstanceOf(ProjectionException.class)
+        .hasMessageContainingAll("'balances'", "'second'", client.head().logIdentity().toString());
+    assertThat(balance()).isOne();
+  }
+
+  @Test
+  void incompleteDefinitionsAreRefused() {
+    assertThatThrownBy(() -> ReadModel.builder("a", dataSource).build())
+        .hasMessageContaining("no sources");
+    assertThatThrownBy(() -> ReadModel.builder("a", dataSource).sources().build())
+        .hasMessageContaining("no handler");
+    assertThatThrownBy(() -> writing("balance_1").resetBeforeSwitchOver(true).build())
+        .hasMessageContaining("needs both");
+    assertThatThrownBy(() -> behindView(2, "balance_2").generation(1).build())
+        .hasMessageContaining("later generation");
+  }
+}

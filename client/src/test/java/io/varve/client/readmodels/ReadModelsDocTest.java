@@ -1,0 +1,113 @@
+package io.varve.client.readmodels;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.DeadlineExceededException;
+import io.varve.client.Erasures;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.CommandResult;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Effect;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.projections.ProjectionException;
+import io.varve.testing.Eventually;
+import io.varve.testing.SnippetPage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Runs the snippets of {@code docs/read-models.md} and compares them with the page. */
+class ReadModelsDocTest extends ReadModelTestBase {
+  // snippet: read-model-events
+  @EventType("AmountBooked")
+  record AmountBooked(long cents) {}
+
+  static void update(Connection sql, String statement, Object... values) throws SQLException {
+    try (PreparedStatement prepared = sql.prepareStatement(statement)) {
+      for (int i = 0; i < values.length; i++) {
+        prepared.setObject(i + 1, values[i]);
+      }
+      prepared.executeUpdate();
+    }
+  }
+
+  // end
+
+  @Command
+  record Book(EventSourceId account, long cents) {
+    Effect handle() {
+      return Effect.append(account, new AmountBooked(cents));
+    }
+  }
+
+  @Test
+  void pageMatchesSnippets() throws IOException {
+    SnippetPage.assertShows(
+        Path.of("../docs/read-models.md"),
+        Path.of("src/test/java/io/varve/client/readmodels/ReadModelsDocTest.java"));
+  }
+
+  private static int book(Commands commands, ReadModelRunner runner, Book command) {
+    // snippet: read-model-await
+    CommandResult result = commands.run(command);
+    try {
+      runner.await(result);
+      return 200;
+    } catch (DeadlineExceededException | ProjectionException behind) {
+      return 202; // The command has committed, but the table does not show it yet.
+    }
+    // end
+  }
+
+  @Test
+  void commandThatTheTableDoesNotShowIsAccepted() {
+    ReadModel failing =
+        ReadModel.builder("failing", dataSource)
+            .sources("account/")
+            .park(false)
+            .awaitTimeout(Duration.ofMillis(1))
+            .on(AmountBooked.class, (booked, event, sql) -> update(sql, "DELETE FROM missing"))
+            .build();
+    ReadModelRunner runner = closeLater(ReadModelRunner.start(client, failing));
+
+    assertThat(book(Commands.of(client), runner, new Book(EventSourceId.of("account/ada"), 5)))
+        .isEqualTo(202);
+  }
+
+  @Test
+  void keepsTableThroughACommandAndAnErasure() {
+    execute("CREATE TABLE booking (account VARCHAR(100), cents BIGINT)");
+
+    // snippet: read-model
+    ReadModel bookings =
+        ReadModel.builder("bookings", dataSource)
+            .sources("account/")
+            .park(false)
+            .on(
+                AmountBooked.class,
+                (booked, event, sql) ->
+                    update(
+                        sql, "INSERT INTO booking VALUES (?, ?)", event.source(), booked.cents()))
+            .onErased(
+                (notice, sql) ->
+                    update(sql, "DELETE FROM booking WHERE account = ?", notice.source()))
+            .onReset(sql -> update(sql, "DELETE FROM booking"))
+            .build();
+
+    ReadModelRunner runner = ReadModelRunner.start(client, bookings);
+    // end
+
+    closeLater(runner);
+    Commands commands = Commands.of(client);
+    assertThat(book(commands, runner, new Book(EventSourceId.of("account/ada"), 5))).isEqualTo(200);
+    assertThat(number("SELECT SUM(cents) FROM booking")).isEqualTo(5);
+
+    client.erasures().erase(new Erasures.Selection.Source("account/ada"), "request");
+    Eventually.holds("the erasure", () -> number("SELECT COUNT(*) FROM booking") == 0);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.client.readmodels;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,104 @@
+package io.varve.readmodels;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.varve.client.Event;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.JdbcStatements;
+import io.varve.client.readmodels.ReadModel;
+import io.varve.client.readmodels.ReadModelRunner;
+import io.varve.client.serialization.EventCodec;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.UUID;
+
+/** The service in plain Java. */
+record JavaService(VarveClient client, ReadModelRunner runner) implements Service {
+  private record Handlers(int tables) {
+    void apply(Connection sql, Event event, String type, String product, long amount)
+        throws SQLException {
+      JdbcStatements.update(
+          sql,
+          "CALL apply(?, ?, ?, ?, ?, ?)",
+          tables,
+          event.source(),
+          event.position(),
+          type,
+          product,
+          amount);
+    }
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    Service.serve(JavaService::start);
+  }
+
+  private static Service start(Release release) {
+    HikariDataSource pool = new HikariDataSource();
+    pool.setJdbcUrl(Service.jdbcUrl());
+    Handlers shop = new Handlers(release.tables());
+    ReadModel.Builder model =
+        ReadModel.builder(release.name(), pool)
+            .sources("product/", "order/")
+            .codec(EventCodec.json(Service.types(release)))
+            .generation(release.generation())
+            .park(false)
+            .skipExpired(release.skipExpired())
+            .awaitTimeout(Duration.ofSeconds(1))
+            .on(
+                Priced.class,
+                (priced, event, sql) -> shop.apply(sql, event, "Priced", "", priced.amount()))
+            .on(
+                Ordered.class,
+                (order, event, sql) ->
+                    shop.apply(sql, event, "Ordered", order.product(), order.amount()))
+            .onErased((notice, sql) -> shop.apply(sql, notice.event(), "Erased", "", 0))
+            .onReset(sql -> JdbcStatements.update(sql, "CALL empty(?)", release.tables()));
+    if (release.refunds() == Release.Refunds.HANDLED) {
+      model.on(
+          Refunded.class,
+          (refund, event, sql) -> shop.apply(sql, event, "Refunded", "", refund.amount()));
+    }
+    if (release.switchOverAt() > 0) {
+      model
+          .onSwitchOver(
+              release.switchOverAt(),
+              sql ->
+                  JdbcStatements.update(
+                      sql, "CALL point_view(?, ?)", release.name(), release.tables()))
+          .resetBeforeSwitchOver(true);
+    }
+    if (!release.rebuildForLog().isEmpty()) {
+      model.rebuildForLog(UUID.fromString(release.rebuildForLog()));
+    }
+    VarveClient client =
+        VarveClient.builder()
+            .target(System.getenv("VARVE_TARGET"))
+            .deadline(Eventually.TIMEOUT)
+            .build();
+    return new JavaService(client, ReadModelRunner.start(client, model.build()));
+  }
+
+  @Override
+  public void await(long position) {
+    var unused = runner.await(position);
+  }
+
+  @Override
+  public long lag() {
+    return runner.metrics().orElseThrow().lag();
+  }
+
+  @Override
+  public String failure() {
+    return runner.failure().or(runner::blockedBy).map(Service::describe).orElse("");
+  }
+
+  @Override
+  public void close() {
+    runner.close();
+    client.close();
+  }
+}
