@@ -7,6 +7,7 @@ import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ final class BatchApplier<T> {
   private final ParkedActions<T> parkedActions;
   private final HandlerCalls<T> handler;
   private final SkippedTypes skippedTypes;
+  private final RecentFailures recentFailures;
   private final Counters counters;
   private final StopSignal stop;
   private final Clock clock;
@@ -51,6 +53,7 @@ final class BatchApplier<T> {
     this.parkedActions = parkedActions;
     this.handler = handler;
     this.skippedTypes = skippedTypes;
+    this.recentFailures = context.supervisor().recentFailures;
     this.counters = context.counters();
     this.stop = stop;
   }
@@ -202,11 +205,18 @@ final class BatchApplier<T> {
           projection.blocksAtParkingLimit() ? partition.parkedSources() : partition.failedSources();
       boolean capacity =
           counted < projection.maxParkedSources() || partition.parked(event.source()).isPresent();
-      FailureAction action = attempts.after(failure, capacity);
+      // Where the limit ends the runner, an outage of what the handler calls must not reach it
+      // fast.
+      boolean hurry =
+          capacity
+              && (projection.blocksAtParkingLimit() || counted < projection.maxParkedSources() / 2)
+              && recentFailures.repeats(projection, failure);
+      FailureAction action = attempts.after(failure, capacity, hurry);
       if (action == FailureAction.STOP) {
         throw failure.newerEvent().isPresent() ? failure.newerEvent().get() : full(event, failure);
       }
       if (action == FailureAction.PARK) {
+        recentFailures.exhausted(failure);
         park(event, failure.reason());
         return true;
       }
@@ -225,7 +235,7 @@ final class BatchApplier<T> {
             tries,
             Printable.line(failure.reason().toString()));
       }
-      stop.pause(backoff.nextSpaced());
+      stop.pause(hurry ? Duration.ZERO : backoff.nextSpaced());
       if (stop.isRequested()) {
         return false;
       }

@@ -28,6 +28,7 @@ enum FailureAction {
   /** Counts the failures of one event, and decides after each. Not thread-safe. */
   static final class Attempts {
     private static final int MAX = 1_000;
+    private static final int HURRIED = 2;
 
     private final Projection<?> projection;
     private long ofEvent;
@@ -41,8 +42,9 @@ enum FailureAction {
      * Counts a failed attempt and returns the next step.
      *
      * @param capacity whether another source may be parked
+     * @param hurry whether one retry is enough; see {@link RecentFailures}
      */
-    FailureAction after(HandlerFailure failure, boolean capacity) {
+    FailureAction after(HandlerFailure failure, boolean capacity, boolean hurry) {
       if (failure.newerEvent().isPresent()) {
         return STOP;
       }
@@ -53,7 +55,7 @@ enum FailureAction {
       boolean again =
           failure.isTransient()
               ? ++ofConnection < projection.storeAttempts()
-              : ++ofEvent < Math.min(projection.retry().maxAttempts(), MAX);
+              : ++ofEvent < Math.min(projection.retry().maxAttempts(), hurry ? HURRIED : MAX);
       if (again) {
         return RETRY;
       }

@@ -11,10 +11,14 @@ import io.varve.client.retry.Backoff;
 import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;
 import io.varve.sources.SystemType;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +36,9 @@ final class ParkedActions<T> {
   /** How often the store is polled for requests made through other runners. */
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A round of replays takes at least this many steps before new events get their turn. */
+  private static final int ROUND = 100;
+
   /** No action skips these. */
   private static final Optional<Filter> NOTICES =
       Optional.of(Filter.types(SystemType.NOTICE.type()));
@@ -42,6 +49,7 @@ final class ParkedActions<T> {
   private final HandlerCalls<T> handler;
   private final Counters counters;
   private final StartupRetries retries;
+  private final RecentFailures recentFailures;
   private final StopSignal stop;
   private final Clock clock;
   private volatile boolean woken;
@@ -58,6 +66,7 @@ final class ParkedActions<T> {
       StopSignal stop) {
     this.clock = context.clock();
     this.retries = context.supervisor().retries;
+    this.recentFailures = context.supervisor().recentFailures;
     this.client = context.client();
     this.projection = context.projection();
     this.partition = partition;
@@ -138,25 +147,33 @@ final class ParkedActions<T> {
 
   /** Performs the requested actions, if woken or if a poll is due. */
   void perform() throws Exception {
-    if (partition.parkedSources() == 0
-        || !(woken || clock.nanoTime() - polledNanos > INTERVAL_NANOS)) {
-      return;
+    // Where order matters, new events must not overtake those that an earlier release has parked.
+    perform(projection.maxParkedSources() == 0);
+  }
+
+  private void perform(boolean completely) throws Exception {
+    boolean due = woken || clock.nanoTime() - polledNanos > INTERVAL_NANOS;
+    while (due && partition.parkedSources() > 0 && !stop.isRequested()) {
+      performRound();
+      due = completely && woken;
     }
+  }
+
+  private void performRound() throws Exception {
     woken = false;
     polledNanos = clock.nanoTime();
+    Queue<ParkedSource> requested =
+        new PriorityQueue<>(Comparator.comparingLong(ParkedSource::firstPosition));
     for (ParkedSource source : partition.verify()) {
       if (projection.skips(source.source())) {
         // Earlier releases passed timer records to every unfiltered handler.
         release(source);
       } else if (source.action() != ParkedAction.NONE) {
         partition.park(source);
-        if (source.action() == ParkedAction.SKIP_EVENT) {
-          skipEvent(source);
-        } else {
-          replay(source);
-        }
+        requested.add(source.action() == ParkedAction.SKIP_EVENT ? skipEvent(source) : source);
       }
     }
+    replayInLogOrder(requested);
     partition.report();
     retries.update(
         partition.id(),
@@ -192,10 +209,11 @@ final class ParkedActions<T> {
         }
       }
     }
-    perform();
+    perform(true);
   }
 
-  private void skipEvent(ParkedSource source) throws Exception {
+  /** Returns the source with its remaining events. */
+  private ParkedSource skipEvent(ParkedSource source) throws Exception {
     boolean notice =
         ParkedEvents.read(
                 client, NOTICES, source.source(), source.firstPosition(), partition.position())
@@ -214,7 +232,7 @@ final class ParkedActions<T> {
     partition.commit(new Park(rest, ParkedAction.SKIP_EVENT));
     partition.park(rest);
     counters.skipped.add(skipped);
-    woken = true;
+    return rest;
   }
 
   private void release(ParkedSource source) throws Exception {
@@ -224,55 +242,110 @@ final class ParkedActions<T> {
   }
 
   /**
-   * Replays one slice per round, so that other sources are not starved; only notices if skipping.
+   * Merges the sources' events by position, since one source's may depend on another's. Only one
+   * source's events are in memory at a time: each stored first position marks where its source
+   * continues.
    */
-  private void replay(ParkedSource source) throws Exception {
-    ParkedAction action = source.action();
-    boolean skipping = action == ParkedAction.SKIP_ALL;
-    List<Event> events =
+  private void replayInLogOrder(Queue<ParkedSource> requested) throws Exception {
+    Map<String, Integer> lastRuns = new HashMap<>();
+    // Each round reads all parked sources, so it grows with their number.
+    int steps = Math.max(ROUND, requested.size());
+    while (steps > 0 && !requested.isEmpty() && !stop.isRequested()) {
+      ParkedSource source = requested.remove();
+      long until = requested.isEmpty() ? Long.MAX_VALUE : requested.element().firstPosition();
+      // Interleaved sources have short runs, and would discard most of a full slice.
+      int limit =
+          requested.isEmpty()
+              ? ParkedEvents.SLICE
+              : Math.min(ParkedEvents.SLICE, 2 * lastRuns.getOrDefault(source.source(), 1) + 1);
+      int run = replayRun(source, until, limit);
+      lastRuns.put(source.source(), run);
+      steps -= run;
+      partition
+          .parked(source.source())
+          .filter(left -> left.action() != ParkedAction.NONE)
+          .ifPresent(requested::add);
+    }
+    if (!requested.isEmpty()) {
+      woken = true;
+    }
+  }
+
+  /**
+   * Replays a source's events up to a position; only its notices if skipping. Releases the source
+   * if none is left.
+   *
+   * @param limit how many events to read; at least 2
+   * @return the number of steps taken; at least 1
+   */
+  private int replayRun(ParkedSource source, long until, int limit) throws Exception {
+    boolean skipping = source.action() == ParkedAction.SKIP_ALL;
+    List<Event> read =
         ParkedEvents.read(
             client,
             skipping ? NOTICES : projection.filter(),
             source.source(),
             source.firstPosition(),
-            partition.position());
+            partition.position(),
+            limit);
+    List<Event> events =
+        read.stream().takeWhile(event -> event.position() <= partition.position()).toList();
+    boolean more = events.size() >= limit;
     ParkedSource left = source;
-    for (Event event : events) {
-      if (event.position() > partition.position()) {
-        break;
-      }
-      if (event.isMissing() || (skipping && !event.isErasureNotice())) {
-        try {
-          // When skipping, a gap marker stands for notices that may have expired.
-          if (event.isMissing()) {
-            projection.missing(event);
-          }
-        } catch (EventsGoneException gone) {
-          parkAgain(left, event, gone);
-          return;
+    int run = 0;
+    // The last event of a full slice only shows where the source continues.
+    for (; run < events.size() - (more ? 1 : 0); run++) {
+      Event event = events.get(run);
+      if (!event.isMissing() && event.position() > until) {
+        if (left.firstPosition() < event.position()) {
+          store(left.from(event.position(), left.events(), left.error(), left.action()));
         }
-        left = left.from(event.position() + 1, left.events(), left.error(), action);
-        partition.commit(new Park(left, action));
-        partition.park(left);
-        continue;
+        return Math.max(1, run);
       }
-      Optional<Throwable> failure = replay(event, left);
+      // A gap's marker is not at its first position.
+      long next =
+          run + 1 < events.size() && !events.get(run + 1).isMissing()
+              ? events.get(run + 1).position()
+              : event.position() + 1;
+      Optional<Throwable> failure =
+          event.isMissing() || (skipping && !event.isErasureNotice())
+              ? pass(event, left, next)
+              : replay(event, left, next);
       if (stop.isRequested()) {
-        return;
+        return run + 1;
       }
       if (failure.isPresent()) {
         parkAgain(left, event, failure.get());
-        return;
+        return run + 1;
       }
       left = partition.parked(source.source()).orElseThrow();
     }
-    if (events.size() < ParkedEvents.SLICE
-        || events.get(events.size() - 1).position() >= partition.position()) {
+    if (!more) {
       release(left);
       counters.skipped.add(skipping ? left.events() : 0);
-    } else {
-      woken = true;
     }
+    return Math.max(1, run);
+  }
+
+  /**
+   * Moves past an event that no handler gets, and returns why that is not allowed, if it is not.
+   */
+  private Optional<Throwable> pass(Event event, ParkedSource from, long next) throws Exception {
+    try {
+      // When skipping, a gap marker stands for notices that may have expired.
+      if (event.isMissing()) {
+        projection.missing(event);
+      }
+    } catch (EventsGoneException gone) {
+      return Optional.of(gone);
+    }
+    store(from.from(next, from.events(), from.error(), from.action()));
+    return Optional.empty();
+  }
+
+  private void store(ParkedSource advanced) throws Exception {
+    partition.commit(new Park(advanced, advanced.action()));
+    partition.park(advanced);
   }
 
   private void parkAgain(ParkedSource source, Event at, Throwable why) throws Exception {
@@ -291,9 +364,8 @@ final class ParkedActions<T> {
   }
 
   /** Applies one parked event with retries, and returns the final failure, if any. */
-  private Optional<Throwable> replay(Event event, ParkedSource from) throws Exception {
-    ParkedSource after =
-        from.from(event.position() + 1, from.events() - 1, from.error(), from.action());
+  private Optional<Throwable> replay(Event event, ParkedSource from, long next) throws Exception {
+    ParkedSource after = from.from(next, from.events() - 1, from.error(), from.action());
     FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     // Backing off for each of a thousand sources would hold up every start.
     boolean once = retries.isPending(partition.id(), from.source());
@@ -310,10 +382,15 @@ final class ParkedActions<T> {
         return Optional.empty();
       } catch (HandlerFailure failure) {
         // The source is already parked, so the limit does not apply; it stays parked on failure.
-        if (once || attempts.after(failure, true) != FailureAction.RETRY) {
+        if (once) {
           return Optional.of(failure.reason());
         }
-        stop.pause(backoff.nextSpaced());
+        boolean hurry = recentFailures.repeats(projection, failure);
+        if (attempts.after(failure, true, hurry) != FailureAction.RETRY) {
+          recentFailures.exhausted(failure);
+          return Optional.of(failure.reason());
+        }
+        stop.pause(hurry ? Duration.ZERO : backoff.nextSpaced());
         if (stop.isRequested()) {
           return Optional.empty();
         }

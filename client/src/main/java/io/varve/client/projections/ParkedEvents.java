@@ -25,10 +25,20 @@ final class ParkedEvents {
    */
   static List<Event> read(
       VarveClient client, Optional<Filter> filter, String source, long from, long position) {
+    return read(client, filter, source, from, position, SLICE);
+  }
+
+  static List<Event> read(
+      VarveClient client,
+      Optional<Filter> filter,
+      String source,
+      long from,
+      long position,
+      int limit) {
     ReadOptions.Builder options =
         ReadOptions.builder()
             .fromPosition(from)
-            .limit(SLICE)
+            .limit(limit)
             .tellMissing()
             .tellErasures()
             .consistency(ReadConsistency.atLeast(position));

@@ -43,6 +43,9 @@ public final class Projection<T> {
   static final Duration MIN_LEASE = Duration.ofMillis(200);
   static final Duration MAX_LEASE = Duration.ofHours(1);
 
+  private static final RetryPolicy DEFAULT_RETRY =
+      new RetryPolicy(Duration.ofMillis(100), Duration.ofSeconds(10), 2.0, 5);
+
   /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
   private static final Filter ALL_BUT_TIMERS =
       Filter.anyEvent().except(TimerRecords.TYPES.toArray(String[]::new));
@@ -223,7 +226,11 @@ public final class Projection<T> {
   }
 
   RetryPolicy retry() {
-    return settings.retry;
+    return settings.retry.orElse(DEFAULT_RETRY);
+  }
+
+  boolean hasDefaultRetry() {
+    return settings.retry.isEmpty();
   }
 
   int maxParkedSources() {
@@ -271,8 +278,7 @@ public final class Projection<T> {
     private boolean shared;
     private Duration lease = Duration.ofSeconds(30);
     private int batchEvents = 100;
-    private RetryPolicy retry =
-        new RetryPolicy(Duration.ofMillis(100), Duration.ofSeconds(10), 2.0, 5);
+    private Optional<RetryPolicy> retry = Optional.empty();
     private int maxParkedSources = 1_000;
     private long maxParkedEvents = Long.MAX_VALUE;
     private boolean blocksAtParkingLimit;
@@ -444,9 +450,13 @@ public final class Projection<T> {
      * the retries. Default: 5 attempts, with a backoff that doubles from 100 ms up to 10 s.
      * Attempts are capped at 1,000. Transient database failures (such as SQL state classes 08, 40,
      * 53 and 57, but not timeouts) count against {@link #storeAttempts} instead.
+     *
+     * <p>The default gives up sooner when many sources fail alike: for ten seconds after an event
+     * has used up its attempts, others that fail with the same class of exception get one immediate
+     * retry. A policy that is set here applies to every event in full.
      */
     public Builder<T> retry(RetryPolicy retry) {
-      this.retry = Objects.requireNonNull(retry, "retry");
+      this.retry = Optional.of(Objects.requireNonNull(retry, "retry"));
       return this;
     }
 

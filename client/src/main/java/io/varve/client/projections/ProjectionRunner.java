@@ -287,8 +287,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   /**
    * Requests a replay of a source's parked events from the log, in order, starting with the failed
-   * one. The request is durable, and the partition's owner acts on it within about a second. If an
-   * event fails again, the source stays parked from that event on.
+   * one. The request is durable, and the partition's owner acts on it within about a second. A
+   * partition's resumed sources are replayed together, in log order. If an event fails again, the
+   * source stays parked from that event on.
    *
    * @return whether the source is parked
    */

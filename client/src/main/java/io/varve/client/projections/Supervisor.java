@@ -24,6 +24,7 @@ final class Supervisor {
   final Clock clock;
   final Counters counters = new Counters(Optional.empty());
   final StartupRetries retries = new StartupRetries();
+  final RecentFailures recentFailures;
   final UnusedConnection unusedConnection = new UnusedConnection();
   final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -36,6 +37,7 @@ final class Supervisor {
 
   Supervisor(Clock clock) {
     this.clock = clock;
+    this.recentFailures = new RecentFailures(clock);
   }
 
   void start(String name, Runnable task) {

@@ -109,9 +109,9 @@ class FailureActionTest {
     FailureAction.Attempts counted = new FailureAction.Attempts(projection);
     HandlerFailure failure = new HandlerFailure(0, cause(why));
     for (int i = 1; i < attempts; i++) {
-      counted.after(failure, canPark);
+      counted.after(failure, canPark, false);
     }
-    assertThat(counted.after(failure, canPark)).isEqualTo(expected);
+    assertThat(counted.after(failure, canPark, false)).isEqualTo(expected);
   }
 
   private static Stream<Arguments> failuresOfLogOrStore() {

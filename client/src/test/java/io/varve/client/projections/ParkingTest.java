@@ -10,7 +10,10 @@ import io.varve.testing.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -136,6 +139,53 @@ class ParkingTest extends ProjectionTestBase {
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     runner.await(last, TIMEOUT);
     assertThat(violations()).isEmpty();
+  }
+
+  /** More events than one round replays, in short and long runs, and not in the order of names. */
+  private long appendInterleaved() {
+    Random random = new Random(1);
+    List<String> sources = new ArrayList<>();
+    for (int run = 0; run < 60; run++) {
+      sources.addAll(
+          Collections.nCopies(run == 30 ? 220 : 1 + random.nextInt(3), "s" + random.nextInt(5)));
+    }
+    append("s4", "s3", "s2", "s1", "s0");
+    return append(sources.toArray(String[]::new));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void parkedSourcesResumeTogetherInLogOrder(boolean orderFirst) {
+    long last = appendInterleaved();
+    bad.addAll(logPositions());
+    try (ProjectionRunner<Connection> broken = start(projection().build())) {
+      assertThat(broken.await(last, TIMEOUT).parked()).hasSize(5);
+    }
+    bad.clear();
+    // Otherwise new events do not wait for the replay.
+    long head = orderFirst ? append("healthy") : last;
+
+    var fixed = start(projection().maxParkedSources(orderFirst ? 0 : 5).build());
+
+    assertThat(fixed.await(head, TIMEOUT).parked()).isEmpty();
+    assertThat(database.positions(name)).isEqualTo(logPositions());
+  }
+
+  @Test
+  void sourceThatFailsAgainDoesNotHoldUpTheOtherReplays() {
+    long last = append("b", "a", "b", "a", "b", "a");
+    bad.addAll(logPositions());
+    try (ProjectionRunner<Connection> broken = start(projection().build())) {
+      broken.await(last, TIMEOUT);
+    }
+    bad.retainAll(Set.of(last - 3));
+
+    var runner = start(projection().build());
+
+    assertThat(runner.await(last, TIMEOUT).parked()).containsExactly(source("b"));
+    assertThat(database.positions(name)).containsExactly(last - 5, last - 4, last - 2, last);
+    assertThat(runner.parked().get(0).firstPosition()).isEqualTo(last - 3);
+    assertThat(runner.parked().get(0).events()).isEqualTo(2);
   }
 
   @Test
