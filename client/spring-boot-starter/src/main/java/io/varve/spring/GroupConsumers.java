@@ -22,6 +22,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -31,6 +33,8 @@ import org.springframework.core.env.Environment;
 
 /** Runs a consumer for each group that has a {@link GroupHandler}, while the application runs. */
 final class GroupConsumers implements SmartLifecycle, ApplicationListener<ContextRefreshedEvent> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupConsumers.class);
 
   private record Running(String group, BackgroundRunner<GroupConsumer> runner) {}
 
@@ -156,7 +160,11 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
       VarveClient log,
       Groups groups) {
     EventCodec codec = codec(methods);
+    // Before the scanned types are added, whose former names would change an existing filter.
     GroupSettings settings = options.settings(codec.types());
+    if (options.deferUnknownTypes()) {
+      codec = withApplicationTypes(group, codec);
+    }
     GroupConsumer.Builder builder =
         GroupConsumer.builder(log, group)
             .codec(codec)
@@ -181,10 +189,7 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     return new Consume(group, options, groups, settings, builder);
   }
 
-  /**
-   * Prefers the application's beans, which know older generations, to JSON of the handlers'
-   * classes. Never the starter's codec, whose further types the group would no longer defer.
-   */
+  /** Prefers the application's beans, which know older generations, to the handlers' classes. */
   private EventCodec codec(List<HandlerMethod> methods) {
     Supplier<EventTypes> ofHandlers =
         () ->
@@ -195,6 +200,26 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     return ApplicationEvents.definesCodec(beans)
         ? beans.getBean(EventCodec.class)
         : EventCodec.json(beans.getBeanProvider(EventTypes.class).getIfAvailable(ofHandlers));
+  }
+
+  /** No newer instance would ever come for a type that this application itself declares. */
+  private EventCodec withApplicationTypes(String group, EventCodec codec) {
+    if (ApplicationEvents.definesCodec(beans)) {
+      return codec;
+    }
+    try {
+      EventTypes types = ApplicationEvents.types(beans);
+      for (Class<?> handled : codec.types().classes()) {
+        types = types.with(handled);
+      }
+      return EventCodec.json(types);
+    } catch (IllegalStateException | IllegalArgumentException contradictory) {
+      LOG.warn(
+          "the group {} knows only its handlers' types, and leaves all others to a newer instance: {}",
+          group,
+          contradictory.getMessage());
+      return codec;
+    }
   }
 
   /** The types that consumers have left to a newer instance, by group. */
