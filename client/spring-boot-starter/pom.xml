@@ -101,6 +101,19 @@
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Surefire disables Flyway, except for the tests that enable it. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-flyway</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-testkit</artifactId>
@@ -155,6 +168,7 @@
               </classpathDependencyExcludes>
               <systemPropertyVariables>
                 <spring-boot.version>${spring-boot.version}</spring-boot.version>
+                <spring.flyway.enabled>false</spring.flyway.enabled>
               </systemPropertyVariables>
             </configuration>
           </execution>
@@ -232,6 +246,7 @@
               </additionalClasspathDependencies>
               <systemPropertyVariables>
                 <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
+                <spring.flyway.enabled>false</spring.flyway.enabled>
               </systemPropertyVariables>
             </configuration>
           </execution>

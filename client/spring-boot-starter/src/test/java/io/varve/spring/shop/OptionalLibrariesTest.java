@@ -25,7 +25,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 @VarveTest
 class OptionalLibrariesTest {
   private static final String JPA_AND_MICROMETER =
-      "jpa|hibernate|persistence-api|spring-orm|spring-data|data-commons|micrometer-core|micrometer-jakarta";
+      "flyway|jpa|hibernate|persistence-api|spring-orm|spring-data|data-commons|micrometer-core|micrometer-jakarta";
 
   /** Runs a command in an application with the given beans. */
   @EnableAutoConfiguration

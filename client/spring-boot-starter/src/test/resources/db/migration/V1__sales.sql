@@ -1,0 +1,1 @@
+CREATE TABLE sale (log_position BIGINT);
