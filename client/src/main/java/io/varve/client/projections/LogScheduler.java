@@ -105,6 +105,10 @@ final class LogScheduler {
         });
   }
 
+  synchronized StartupRetries retries(String name) {
+    return find(name).map(log -> log.retries).orElseGet(StartupRetries::new);
+  }
+
   synchronized long head(String name) {
     return find(name).map(log -> log.head).orElse(0L);
   }

@@ -50,7 +50,13 @@ final class LogTurn<T> {
     this.worker =
         new PartitionWorker<>(
             new WorkerContext<>(
-                client, supervisor, opened.projection(), progress, counters, reopen),
+                client,
+                supervisor,
+                opened.projection(),
+                progress,
+                counters,
+                scheduler.retries(log),
+                reopen),
             0,
             0);
     scheduler.blockage(log).ifPresent(worker::inherit);

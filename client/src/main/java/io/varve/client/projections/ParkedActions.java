@@ -65,7 +65,7 @@ final class ParkedActions<T> {
       HandlerCalls<T> handler,
       StopSignal stop) {
     this.clock = context.clock();
-    this.retries = context.supervisor().retries;
+    this.retries = context.retries();
     this.recentFailures = context.supervisor().recentFailures;
     this.client = context.client();
     this.projection = context.projection();

@@ -59,6 +59,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final CheckpointStore<T> store;
   private final LocalProgress progress = new LocalProgress(this::progressed);
   private final Waiters waiters = new Waiters(progress::awaited);
+  private final StartupRetries retries = new StartupRetries();
   private final Supervisor supervisor;
   private final Thread thread;
   private final PartitionWorkers<T> workers;
@@ -85,7 +86,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     this.supervisor = new Supervisor(clock);
     WorkerContext<T> context =
         new WorkerContext<>(
-            client, supervisor, projection, progress, supervisor.counters, this::reopen);
+            client, supervisor, projection, progress, supervisor.counters, retries, this::reopen);
     this.workers = new PartitionWorkers<>(context, this::ended);
     this.metrics = new RunnerMetrics(context, startHead.logIdentity());
     this.overall = new OverallProgress(projection, progress, AWAIT_INTERVAL, clock);
@@ -559,7 +560,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     }
     // A source that is about to be retried is not reported as parked. Shared partitions may never
     // come here.
-    boolean retrying = !projection.shared() && !supervisor.retries.haveEnded();
+    boolean retrying = !projection.shared() && !retries.haveEnded();
     overall
         .now()
         .filter(now -> !retrying || now.parked().isEmpty())

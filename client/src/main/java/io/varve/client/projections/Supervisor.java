@@ -23,7 +23,6 @@ final class Supervisor {
 
   final Clock clock;
   final Counters counters = new Counters(Optional.empty());
-  final StartupRetries retries = new StartupRetries();
   final RecentFailures recentFailures;
   final UnusedConnection unusedConnection = new UnusedConnection();
   final CompletableFuture<Void> done = new CompletableFuture<>();

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What a {@link LogsRunner} knows of one log. Guarded by its {@link LogScheduler}. */
 final class TrackedLog {
+  /** Per log, since logs with separate stores may share a projection's name. */
+  final StartupRetries retries = new StartupRetries();
+
   long head;
   boolean inOtherCluster;
 

@@ -14,6 +14,7 @@ record WorkerContext<T>(
     Projection<T> projection,
     LocalProgress progress,
     Counters counters,
+    StartupRetries retries,
     Runnable reopen) {
   Clock clock() {
     return supervisor.clock;

@@ -11,8 +11,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,29 @@ class LogsRunnerTest extends ProjectionTestBase {
         event -> {
           throw new IllegalStateException("a bug");
         });
+  }
+
+  @Test
+  void restartRetriesTheParkedSourcesOfLogsThatShareAName() throws Exception {
+    Map<String, MemoryCheckpointStore> stores = new ConcurrentHashMap<>();
+    AtomicBoolean broken = new AtomicBoolean(true);
+    Function<String, Projection<NoTransaction>> projections =
+        log ->
+            Projection.builder(
+                    "same", stores.computeIfAbsent(log, any -> new MemoryCheckpointStore()))
+                .retry(QUICK)
+                .handler(event -> assertThat(broken).isFalse())
+                .build();
+    List.of("a", "b").forEach(tenants::append);
+    try (var first = LogsRunner.start(client, tenants.prefix, projections)) {
+      first.awaitAll(TIMEOUT);
+      assertThat(first.parked()).hasSize(2);
+    }
+    broken.set(false);
+
+    var fixed = closeLater(LogsRunner.start(client, tenants.prefix, projections, 1));
+
+    Eventually.holds(() -> stores.keySet().stream().allMatch(log -> fixed.parked(log).isEmpty()));
   }
 
   @Test

@@ -147,6 +147,21 @@ class RollingDeploymentTest extends ProjectionTestBase {
   }
 
   @Test
+  void resumeAfterARollbackSkipsNoEventOfTheNewerHandler() {
+    start(projection(withUnusedClass()).build()).close();
+    long broken = client.append(typed("a", "Retried").data("{").build()).orThrow().lastPosition();
+    try (var newer = start(projection(handling(Retried.class).deferUnknownTypes()).build())) {
+      newer.await(broken, TIMEOUT);
+    }
+    var rolledBack = start(projection(withUnusedClass()).build());
+
+    rolledBack.resume(name + "/a");
+
+    Eventually.holds(() -> rolledBack.parked().get(0).error().contains("another release"));
+    assertThat(rolledBack.parked().get(0).firstPosition()).isEqualTo(broken);
+  }
+
+  @Test
   void runnerOnStandbyEndsWithItsGeneration() throws Exception {
     write("a", "Retried");
     var older = start(shared(Renewed.class).build());
