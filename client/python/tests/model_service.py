@@ -10,6 +10,7 @@ from dataclasses import dataclass
 import psycopg
 
 from varve_client import Client, VarveError, event_type
+from varve_client._projection.tables import Tables
 
 RELEASE = json.loads(os.environ["RELEASE"])
 
@@ -71,6 +72,13 @@ def run(shop):
     with contextlib.suppress(VarveError):  # It is among the failures.
         shop.run()
 
+
+async def keep_checkpoint(tables, sql):
+    return False
+
+
+if RELEASE["seededBug"]:
+    Tables.reset = keep_checkpoint
 
 with Client(os.environ["VARVE_TARGET"], timeout=60) as client:
     shop = client.read_model(

@@ -2,6 +2,7 @@
 import { createInterface } from 'node:readline';
 import pg from 'pg';
 import { eventType, pgTransaction, typeOnly, VarveClient } from '../src/index.js';
+import { ReadModelTables } from '../src/projection/read-model-tables.js';
 
 interface Release {
   name: string;
@@ -20,6 +21,9 @@ interface Applied {
 }
 
 const release = JSON.parse(process.env.RELEASE ?? '') as Release;
+// A rebuild then keeps its checkpoint.
+if (release.seededBug) ReadModelTables.prototype.reset = () => Promise.resolve(false);
+
 const client = new VarveClient({ targets: process.env.VARVE_TARGET ?? '', timeoutMs: 60_000 });
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 pool.on('error', console.warn);

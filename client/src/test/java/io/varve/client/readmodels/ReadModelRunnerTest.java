@@ -203,7 +203,8 @@ class ReadModelRunnerTest extends ReadModelTestBase {
     ReadModelRunner before = start(writing("balance_1").lease(Duration.ofHours(1)));
     Event taken =
         client
-            .readAsync(ReadOptions.builder().source("$projection/balances/1/lease/0").limit(1).build())
+            .readAsync(
+                ReadOptions.builder().source("$projection/balances/1/lease/0").limit(1).build())
             .join()
             .get(0);
     before.close();

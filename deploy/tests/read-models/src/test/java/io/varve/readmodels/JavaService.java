@@ -3,13 +3,12 @@ package io.varve.readmodels;
 import com.zaxxer.hikari.HikariDataSource;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.JdbcStatements;
 import io.varve.client.readmodels.ReadModel;
 import io.varve.client.readmodels.ReadModelRunner;
 import io.varve.client.serialization.EventCodec;
 import io.varve.testing.Eventually;
-import java.io.IOException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
@@ -19,7 +18,7 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
   private record Handlers(int tables) {
     void apply(Connection sql, Event event, String type, String product, long amount)
         throws SQLException {
-      JdbcStatements.update(
+      call(
           sql,
           "CALL apply(?, ?, ?, ?, ?, ?)",
           tables,
@@ -31,7 +30,16 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
     }
   }
 
-  public static void main(String[] arguments) throws IOException {
+  private static void call(Connection sql, String statement, Object... values) throws SQLException {
+    try (PreparedStatement prepared = sql.prepareStatement(statement)) {
+      for (int i = 0; i < values.length; i++) {
+        prepared.setObject(i + 1, values[i]);
+      }
+      prepared.execute();
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
     Service.serve(JavaService::start);
   }
 
@@ -55,7 +63,7 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
                 (order, event, sql) ->
                     shop.apply(sql, event, "Ordered", order.product(), order.amount()))
             .onErased((notice, sql) -> shop.apply(sql, notice.event(), "Erased", "", 0))
-            .onReset(sql -> JdbcStatements.update(sql, "CALL empty(?)", release.tables()));
+            .onReset(sql -> call(sql, "CALL empty(?)", release.tables()));
     if (release.refunds() == Release.Refunds.HANDLED) {
       model.on(
           Refunded.class,
@@ -65,9 +73,7 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
       model
           .onSwitchOver(
               release.switchOverAt(),
-              sql ->
-                  JdbcStatements.update(
-                      sql, "CALL point_view(?, ?)", release.name(), release.tables()))
+              sql -> call(sql, "CALL point_view(?, ?)", release.name(), release.tables()))
           .resetBeforeSwitchOver(true);
     }
     if (!release.rebuildForLog().isEmpty()) {

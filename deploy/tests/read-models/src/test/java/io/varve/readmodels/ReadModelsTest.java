@@ -1,5 +1,7 @@
 package io.varve.readmodels;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.varve.readmodels.History.Step;
 import io.varve.testing.databases.PostgresServer;
 import io.varve.testing.seeds.Seeds;
@@ -58,6 +60,13 @@ class ReadModelsTest {
   @MethodSource("clients")
   void shortHistoryKeepsTablesRight(Client client) throws Exception {
     play(client, false, 1, List.of(Step.FAILING_HANDLER, Step.ERASURE, Step.ROLLBACK));
+  }
+
+  @ParameterizedTest
+  @MethodSource("clients")
+  void seededBugIsDetected(Client client) {
+    assertThatThrownBy(() -> play(client, true, 1, Collections.nCopies(4, Step.ROLLBACK)))
+        .hasMessageContaining("wrong tables");
   }
 
   /** Neighbouring seeds of {@link Random} begin with similar numbers. */

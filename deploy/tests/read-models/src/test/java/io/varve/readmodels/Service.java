@@ -1,16 +1,24 @@
 package io.varve.readmodels;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Throwables;
 import io.varve.client.commands.EventType;
+import io.varve.client.readmodels.ReadModel;
 import io.varve.client.serialization.EventTypes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.invoke.MethodHandles;
 import java.util.stream.Collectors;
+import net.bytebuddy.ByteBuddy;
+import net.bytebuddy.dynamic.ClassFileLocator;
+import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
+import net.bytebuddy.implementation.StubMethod;
+import net.bytebuddy.pool.TypePool;
 
 /** What the two Java services share: the events, and the protocol of {@link Instance}. */
 interface Service extends AutoCloseable {
@@ -53,10 +61,13 @@ interface Service extends AutoCloseable {
         .collect(Collectors.joining(" < "));
   }
 
-  static void serve(Startup startup) throws IOException {
+  static void serve(Startup startup) throws IOException, IllegalAccessException {
     PrintStream replies = System.out;
     System.setOut(System.err);
     Release release = new JsonMapper().readValue(System.getenv("RELEASE"), Release.class);
+    if (release.seededBug()) {
+      seedBug();
+    }
     BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     try (Service service = startup.start(release)) {
       replies.println("> started");
@@ -70,6 +81,22 @@ interface Service extends AutoCloseable {
           .lines()
           .forEach(request -> replies.println("> " + (request.equals("lag") ? "-1" : error)));
     }
+  }
+
+  /** Makes a rebuild keep its tables' rows. Must run before the client's class is loaded. */
+  private static void seedBug() throws IllegalAccessException {
+    ClassLoader loader = Service.class.getClassLoader();
+    new ByteBuddy()
+        .redefine(
+            TypePool.Default.of(loader).describe("io.varve.client.readmodels.Rebuilds").resolve(),
+            ClassFileLocator.ForClassLoader.of(loader))
+        .method(named("empty"))
+        .intercept(StubMethod.INSTANCE)
+        .make()
+        .load(
+            loader,
+            ClassLoadingStrategy.UsingLookup.of(
+                MethodHandles.privateLookupIn(ReadModel.class, MethodHandles.lookup())));
   }
 
   private static String answer(Service service, String request) {

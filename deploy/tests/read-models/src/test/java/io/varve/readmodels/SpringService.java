@@ -10,7 +10,6 @@ import io.varve.spring.OnReset;
 import io.varve.spring.OnSwitchOver;
 import io.varve.spring.ReadModel;
 import io.varve.spring.ReadModels;
-import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +83,7 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
     }
   }
 
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws Exception {
     System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
     Service.serve(SpringService::start);
   }
