@@ -205,8 +205,7 @@ final class BatchApplier<T> {
           projection.blocksAtParkingLimit() ? partition.parkedSources() : partition.failedSources();
       boolean capacity =
           counted < projection.maxParkedSources() || partition.parked(event.source()).isPresent();
-      // Where the limit ends the runner, an outage of what the handler calls must not reach it
-      // fast.
+      // The default limit ends the runner, so a short outage of a dependency must not reach it.
       boolean hurry =
           capacity
               && (projection.blocksAtParkingLimit() || counted < projection.maxParkedSources() / 2)

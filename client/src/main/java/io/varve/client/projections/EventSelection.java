@@ -126,8 +126,7 @@ final class EventSelection {
     // Without a record, nothing tells which events the checkpoint has passed.
     String unhandled = stored.isEmpty() && advanced ? SKIPPED : UNHANDLED;
     for (String type : skipped) {
-      // With both lines, this may be a rollback, which leaves the type's events to the other
-      // release.
+      // With both lines this may be a rollback, which defers the type's events.
       if (lines.contains(line(HANDLED, type)) && !lines.contains(line(UNHANDLED, type))) {
         throw changed("has run with a handler for '" + type + "', and now has none");
       }
