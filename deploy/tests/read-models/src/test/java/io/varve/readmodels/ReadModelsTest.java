@@ -20,12 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Plays seeded histories. To run some clients' only, add {@code
- * -Dvarve.test.jvmArgs=-Dvarve.clients=TYPESCRIPT,PYTHON} to {@code mvn -B -pl
- * deploy/tests/read-models -am verify -Dtest='ReadModelsTest#random*'
- * -Dsurefire.failIfNoSpecifiedTests=false}.
- */
+/** Plays seeded histories, for every client or those in the property {@code varve.clients}. */
 @Tag("faults")
 class ReadModelsTest {
   private static final Seeds SEEDS = Seeds.random(2);
