@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -18,24 +17,18 @@ import java.util.function.Supplier;
  */
 final class History {
   enum Step {
-    FAILING_HANDLER(History::failingHandler),
-    NEW_TYPE(History::newType),
-    REBUILD(history -> history.rebuild(history.nextRelease())),
-    ROLLBACK(History::rollback),
-    ABORTED_REBUILD(History::abortedRebuild),
-    SLOW_REBUILD(History::slowRebuild),
-    ERASURE(history -> history.log.eraseSource()),
-    EXPIRY(History::expiry),
-    RESTORE(History::restore),
-    LOST_CONNECTION(History::lostConnection),
-    KILL(History::kill),
-    SCALING(History::scaling);
-
-    private final Consumer<History> action;
-
-    Step(Consumer<History> action) {
-      this.action = action;
-    }
+    FAILING_HANDLER,
+    NEW_TYPE,
+    REBUILD,
+    ROLLBACK,
+    ABORTED_REBUILD,
+    SLOW_REBUILD,
+    ERASURE,
+    EXPIRY,
+    RESTORE,
+    LOST_CONNECTION,
+    KILL,
+    SCALING
   }
 
   /** More than one transaction's events, in every client. */
@@ -84,11 +77,28 @@ final class History {
       awaitBuild(fleet.start(release));
       for (Step step : steps) {
         notes.add(step.name());
-        step.action.accept(this);
+        take(step);
         settle();
       }
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(e.getMessage() + "\nafter:\n" + String.join("\n", notes), e);
+    }
+  }
+
+  private void take(Step step) {
+    switch (step) {
+      case FAILING_HANDLER -> failingHandler();
+      case NEW_TYPE -> newType();
+      case REBUILD -> rebuild(nextRelease());
+      case ROLLBACK -> rollback();
+      case ABORTED_REBUILD -> abortedRebuild();
+      case SLOW_REBUILD -> slowRebuild();
+      case ERASURE -> log.eraseSource();
+      case EXPIRY -> expiry();
+      case RESTORE -> restore();
+      case LOST_CONNECTION -> lostConnection();
+      case KILL -> kill();
+      case SCALING -> scaling();
     }
   }
 
