@@ -415,18 +415,30 @@ def test_exit_in_a_handler_is_reported(client, database, caplog):
     assert "has ended" in caplog.text
 
 
-def test_cancellation_in_a_handler_is_reported(client, database, settings):
-    async def handle(*_):
-        raise asyncio.CancelledError
+@pytest.mark.skipif(sys.version_info < (3, 11), reason="needs Task.cancelling")
+def test_cancellation_in_a_handler_fails_its_event_but_that_of_the_run_ends_it(client, database, settings):
+    async def handle(event, *arguments):
+        if event.source == "hanging":
+            hanging.set()
+            await asyncio.Event().wait()
+        if cancellations:
+            raise cancellations.pop()
+        insert(event, *arguments)
 
     async def main():
         async with AsyncClient(**settings) as client:
             projection = client.projection("p", database.transaction, handle)
-            await asyncio.wait([asyncio.create_task(projection.run())])
-            assert "cancelled" in str(projection.failures[""])
+            run = asyncio.create_task(projection.run())
+            await projection.wait_for((await client.append(NewEvent("a", "T"))).last_position)
+            await client.append(NewEvent("hanging", "T"))
+            await hanging.wait()
+            run.cancel()
+            await asyncio.wait([run])
+            assert run.cancelled() and "cancelled" in str(projection.failures[""])
 
-    client.append(NewEvent("a", "T"))
+    hanging, cancellations = asyncio.Event(), [asyncio.CancelledError()]
     asyncio.run(main())
+    assert database.lines() == ["a1"]
 
 
 def test_hung_handler_on_a_daemon_thread_lets_the_process_exit(client, database, program):

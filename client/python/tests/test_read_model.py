@@ -1,6 +1,8 @@
 """Read models on SQLite. real_postgres_read_model.py runs the same tests on PostgreSQL."""
 
+import asyncio
 import contextlib
+import pickle
 import random
 import sqlite3
 from uuid import uuid4
@@ -17,6 +19,7 @@ from varve_client import (
     FailedPreconditionError,
     Filter,
     InvalidArgumentError,
+    LogIdentityMismatchError,
     NewerEventError,
     NewEvent,
 )
@@ -171,7 +174,7 @@ def test_another_selection_is_refused_until_a_higher_generation_rebuilds_the_tab
     (old := shop.start()).wait_for(last)
 
     for attempt, message in [
-        (shop.define(*both).run, "has run without a handler for 'Withdrawn'"),
+        (shop.define(*both).run, "without a handler for 'Withdrawn'.*skipped a 'Withdrawn' at position 2"),
         (lambda: shop.define(*both).wait_for(last), "has run without a handler for 'Withdrawn'"),
         (shop.define(sources="all").run, "has run with the sources account/, and now has all"),
         (shop.define(log="default").run, "has run on the log t-.*, and now on default"),
@@ -194,6 +197,165 @@ def test_another_selection_is_refused_until_a_higher_generation_rebuilds_the_tab
     with pytest.raises(EventsGoneError, match="keeps its tables"):
         shop.define(*both, generation=3, **rebuilding).run()
     assert shop.table() == {"ada": [9, -9, 1]}
+
+
+def empty(connection):
+    connection.execute("DELETE FROM entry")
+
+
+def amounts(shop):
+    return [amount for (amount,) in shop.execute("SELECT amount FROM entry ORDER BY id")]
+
+
+def test_many_failing_sources_take_few_transactions_and_resume_together_in_log_order(shop):
+    def counted():
+        begun.append(True)
+        return transaction()
+
+    def deposited(event: Deposited, recorded, connection):
+        # Each event needs the row of the one before it, which is of another source.
+        if event.amount > 100 and event.amount - 1 not in {
+            one for (one,) in connection.execute("SELECT amount FROM entry")
+        }:
+            raise KeyError("no predecessor")
+        shop.deposited(event, recorded, connection)
+
+    transaction, begun, shop.transaction, shop.refused = shop.transaction, [], counted, {100}
+    expected = range(100, 100 + 4 * 150)
+    shop.client.append([NewEvent.of(f"account/{-amount % 150}", Deposited(amount)) for amount in expected])
+    last = shop.deposit("healthy", 1)
+    with running(shop.define(deposited)) as model:
+        model.wait_for(last)
+        assert len(model.parked) == 150 and len(begun) < 4 * 150
+
+    shop.refused.clear()
+    (fixed := shop.start(deposited)).wait_for(last)
+    eventually(lambda: not fixed.parked)
+    assert amounts(shop) == [1, *expected]
+
+
+def test_without_parking_sources_of_an_earlier_release_come_first_and_count_as_lag(shop):
+    first, _, last = shop.deposit("ada", 1), shop.deposit("bob", 13), shop.deposit("cy", 2)
+    with running(shop.define()) as earlier:
+        earlier.wait_for(last)
+    newest = shop.deposit("cy", 3)
+
+    model = shop.start(park=False)
+    eventually(lambda: "unlucky" in str(model.failures.get(shop.client.name)))
+    for one in (model, shop.define(park=False)):
+        one.wait_for(first)
+        assert one.measure_lag() == {shop.client.name: 3}
+        with pytest.raises(DeadlineExceededError, match="unlucky" if one is model else "has not reached"):
+            one.wait_for(last, timeout=0.5)
+    assert (model.lag, amounts(shop)) == ({shop.client.name: 3}, [1, 2])
+
+    shop.refused.clear()
+    model.wait_for(newest)
+    assert (model.parked, amounts(shop)) == ([], [1, 2, 13, 3])
+
+
+def test_lag_is_measured_in_objects_that_do_not_run(shop):
+    with running(shop.define()) as model:
+        model.wait_for(shop.deposit("ada", 1))
+    shop.deposit("ada", 2)
+    assert model.measure_lag() == shop.define().measure_lag() == {shop.client.name: 1}
+    assert shop.define(generation=2).measure_lag() == {shop.client.name: 2}
+
+
+def test_checkpoint_of_a_replaced_log_is_behind_even_an_empty_log(shop):
+    shop.execute(CHECKPOINT_DDL)
+    with running(shop.define(log_prefix=shop.client.name)) as model:
+        model.wait_for(0, log=shop.client.name)
+        shop.execute(f"INSERT INTO varve_log_checkpoint VALUES ('entries', '{shop.client.name}', '{uuid4()}', 5)")
+        assert model.measure_lag() == model.lag == {shop.client.name: 1}
+        with pytest.raises(DeadlineExceededError):
+            model.wait_for(0, log=shop.client.name, timeout=0.1)
+
+
+def test_one_instance_empties_the_tables_and_the_old_generation_confirms_nothing_that_they_lack(shop, monkeypatch):
+    def reset(connection):
+        resets.append(empty(connection))
+
+    monkeypatch.setattr("varve_client._projection.projection._RELOAD_INTERVAL", 3600)
+    resets, last = [], shop.deposit("ada", 1)
+    (old := shop.start()).wait_for(last)
+    shop.refused.add(1)
+    models = [shop.start(generation=2, on_reset=reset, park=False) for _ in range(3)]
+    eventually(lambda: all(shop.client.name in model.failures for model in models))
+
+    with pytest.raises(DeadlineExceededError):
+        old.wait_for(last, timeout=0.5)
+    assert (old.measure_lag(), len(resets)) == ({shop.client.name: 1}, 1)
+
+
+def test_result_of_another_log_is_refused(shop):
+    (model := shop.start()).wait_for(result := shop.deposit("ada", 1))
+    shop.client.logs.create(name := f"{shop.client.name}.other")
+    with pytest.raises(InvalidArgumentError, match=f"is a result of the log {name}"):
+        model.wait_for(shop.client.log(name).append(NewEvent("a", "A")))
+    assert pickle.loads(pickle.dumps(result)) == result and b"rigin" not in pickle.dumps(result)
+
+    result._origin = result._origin._replace(identity=uuid4())  # as before a restore
+    with pytest.raises(LogIdentityMismatchError):
+        model.wait_for(result)
+
+
+@pytest.mark.parametrize("skipping", [{}, {"events": None, "ignore": [Withdrawn]}])
+def test_handler_for_a_type_without_skipped_events_needs_no_rebuild_and_older_instances_leave_it(shop, skipping):
+    both = shop.deposited, shop.withdrawn
+    shop.client.append(NewEvent.of("other/ada", Withdrawn(1)))
+    (old := shop.start(**skipping)).wait_for(shop.deposit("ada", 9))
+    with running(shop.define(*both)) as new:
+        new.wait_for(None)
+
+    old.wait_for(shop.deposit("ada", 1))
+    last = shop.client.decide(withdraw("account/ada", 4))
+    for model in (old, shop.start(**skipping)):
+        eventually(lambda model=model: isinstance(model.failures.get(shop.client.name), NewerEventError))
+    shop.start(*both).wait_for(last)
+    assert shop.table() == {"ada": [9, 1, -4]}
+
+
+@pytest.mark.parametrize("obstacle", ["expired events", "skipped a 'Withdrawn'", "now has one, so"])
+def test_late_handler_is_refused_if_any_log_may_have_had_its_type(shop, trim, obstacle):
+    both, options = (shop.deposited, shop.withdrawn), {"log_prefix": shop.client.name}
+    shop.client.logs.create((second := shop.client.log(f"{shop.client.name}.2")).name)
+    skipped = {"expired events": shop.client, "skipped a 'Withdrawn'": second}.get(obstacle)
+    old = shop.start(**options)
+    for log in (shop.client, second):
+        old.wait_for(
+            log.append(NewEvent.of("account/ada", (Withdrawn if log is skipped else Deposited)(1))), log=log.name
+        )
+    if obstacle == "expired events":
+        trim("account/ada", 1)
+    if not skipped:  # As an instance records it that would go on skipping the type.
+        shop.execute("UPDATE varve_read_model SET selection = replace(selection, '~3fWithdrawn', '')")
+
+    with pytest.raises(FailedPreconditionError, match=obstacle):
+        shop.define(*both, **options).run()
+    old.wait_for(second.append(NewEvent.of("account/ada", Withdrawn(1))), log=second.name)
+
+
+def test_first_start_without_on_reset_and_discarding_a_handled_type_are_warned_of(shop, caplog):
+    with running(shop.define(shop.deposited, shop.withdrawn, on_reset=empty)) as model:
+        model.wait_for(shop.deposit("ada", 9))
+    assert not caplog.messages
+    with running(shop.define(events=None, ignore=[Withdrawn])) as model:
+        model.wait_for(shop.client.decide(withdraw("account/ada", 4)))
+    assert "ignores 'Withdrawn'" in caplog.text and "on_reset" not in caplog.text
+
+    shop.execute("DROP TABLE varve_read_model")
+    shop.execute("DROP TABLE varve_log_checkpoint")
+    shop.start().wait_for(None)
+    assert "starts from the beginning without on_reset" in caplog.text
+
+
+def test_cancelled_error_in_a_blocking_handler_parks_its_source(shop):
+    def deposited(event: Deposited, recorded, connection):
+        raise asyncio.CancelledError
+
+    with pytest.raises(FailedPreconditionError, match="has parked account/ada: .*raised CancelledError"):
+        shop.start(deposited).wait_for(shop.deposit("ada", 1))
 
 
 def test_name_belongs_to_one_read_model_and_a_misspelled_prefix_is_reported(shop, caplog):

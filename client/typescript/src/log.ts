@@ -154,7 +154,7 @@ export class Log {
   async getAppend(id: AppendId, options: CallOptions = {}): Promise<Appended | undefined> {
     checkShape('options', options, SHAPES.logCall, { log: this.name });
     const { appended } = await this.call(Service.getAppend, { ...this.state.named, appendId: toAppendId(id) }, options);
-    return appended && toAppended(appended);
+    return appended && toAppended(appended, this.state);
   }
 
   /** The events that exist when the iteration begins. If a node is lost, the read goes on with another. */

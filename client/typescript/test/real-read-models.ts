@@ -3,9 +3,12 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import pg from 'pg';
+import { withOrigin } from '../src/append/origins.js';
 import {
+  type Appended,
   CHECKPOINT_DDL,
   eventType,
+  type Log,
   NewerEventError,
   pgTransaction,
   type ReadModelOptions,
@@ -19,6 +22,17 @@ import { withSqlite } from './sqlite.js';
 const targets = (process.env.VARVE_TARGET = process.argv[2] ?? '');
 const Frozen = eventType('Frozen');
 type Options = Partial<ReadModelOptions<pg.PoolClient, (typeof events)[number] | typeof Frozen>>;
+
+const empty = (sql: pg.PoolClient) => sql.query('DELETE FROM entry');
+const ALLOW_13 = 'ALTER TABLE entry DROP CONSTRAINT entry_amount_check';
+const both: Options['on'] = {
+  Deposited: ({ source, data }, sql) => insert(sql, source, data.amount),
+  Withdrawn: ({ source, data }, sql) => insert(sql, source, -data.amount),
+};
+
+function insert(sql: pg.PoolClient, source: string, amount: number) {
+  return sql.query('INSERT INTO entry VALUES ($1, $2)', [source, amount]);
+}
 
 /** A log and a schema of its own. */
 async function shop(t: TestContext) {
@@ -45,8 +59,6 @@ async function shop(t: TestContext) {
     `CREATE SCHEMA ${log}; CREATE TABLE entry (source text, amount int CHECK (amount <> 13), id serial)`,
   );
 
-  const insert = (sql: pg.PoolClient, source: string, amount: number) =>
-    sql.query('INSERT INTO entry VALUES ($1, $2)', [source, amount]);
   const define = (options: Options = {}, on = connect()) =>
     on.readModel('entries', {
       transaction: pgTransaction(pool),
@@ -64,10 +76,12 @@ async function shop(t: TestContext) {
     return Object.assign(runner, { stop });
   }
   return {
-    ...{ client, pool, warnings, insert, define, run },
+    ...{ client, pool, warnings, define, run },
     start: (options?: Options) => run(define(options)),
     deposit: (name: string, amount: number) => client.append(Deposited(`account/${name}`, { amount })),
     warned: (pattern: RegExp) => until(() => warnings.some((warning) => pattern.test(warning))),
+    amounts: async () =>
+      (await pool.query<{ amount: number }>('SELECT amount FROM entry ORDER BY id')).rows.map(({ amount }) => amount),
     table: async () => {
       const sql =
         "SELECT substr(source, 9) || '=' || string_agg(amount::text, '+' ORDER BY id) AS line FROM entry GROUP BY source ORDER BY 1";
@@ -108,7 +122,7 @@ test('a failing source is parked while others and erasures continue, and a fixed
   assert.equal(await table(), `bob=3+6 ${awkward}=2`);
 
   await model.stop();
-  await pool.query('ALTER TABLE entry DROP CONSTRAINT entry_amount_check');
+  await pool.query(ALLOW_13);
   const fixed = start();
   await fixed.waitFor(await deposit('bob', 8));
   await until(() => fixed.parked.length === 0);
@@ -116,7 +130,7 @@ test('a failing source is parked while others and erasures continue, and a fixed
 });
 
 test('two instances apply each event once, although handlers and commits fail at random', async (t) => {
-  const { client, pool, start, insert } = await shop(t);
+  const { client, pool, start } = await shop(t);
   await pool.query('CREATE TABLE single (id int UNIQUE DEFERRABLE INITIALLY DEFERRED)');
   let bits = 7;
   let failing = true;
@@ -134,7 +148,7 @@ test('two instances apply each event once, although handlers and commits fail at
   const amounts = Array.from({ length: 1_500 }, (_, index) => 100 + index);
   await client.append(amounts.map((amount) => Deposited(`account/${amount % 50}`, { amount })));
   await models[0]?.waitFor(await client.head());
-  assert.equal(models[0]?.parked[0]?.source, 'account/0');
+  assert.ok(models[0]?.parked.some(({ source }) => source === 'account/0'));
   failing = false;
   await until(() => models.every(({ parked }) => parked.length === 0));
   const { rows } = await pool.query<{ amount: number }>('SELECT amount FROM entry ORDER BY amount');
@@ -167,7 +181,7 @@ for (const [fault, options, begin, end] of [
   });
 
 test("a driver's timeout holds up the log, but a handler's own network error parks its source", async (t) => {
-  const { client, start, deposit, insert } = await shop(t);
+  const { client, start, deposit } = await shop(t);
   let isSlow = true;
   await deposit('ada', 1);
   await deposit('bob', 2);
@@ -199,7 +213,7 @@ test('a dropped log has no parked sources', async (t) => {
 });
 
 test('an unknown type waits for a newer instance, unless a device has sent it', async (t) => {
-  const { client, start, deposit, table, insert } = await shop(t);
+  const { client, start, deposit, table } = await shop(t);
   await client.append({ source: 'account/eve', type: 'Invented', tags: ['_varve/user:eve'] });
   await deposit('ada', 1);
   await client.append(Frozen('account/ada'));
@@ -221,20 +235,16 @@ test('an unknown type waits for a newer instance, unless a device has sent it', 
 });
 
 test('another selection is refused, until a higher generation rebuilds the table', async (t) => {
-  const { client, start, define, deposit, table, insert } = await shop(t);
+  const { client, start, define, deposit, table } = await shop(t);
   await deposit('ada', 9);
   const last = await client.decide(withdraw('account/ada', 9));
   const old = start();
   await old.waitFor(last);
-  const on: Options['on'] = {
-    Deposited: ({ source, data }, sql) => insert(sql, source, data.amount),
-    Withdrawn: ({ source, data }, sql) => insert(sql, source, -data.amount),
-  };
-  const onReset = (sql: pg.PoolClient) => sql.query('DELETE FROM entry');
+  const [on, onReset] = [both, empty];
 
-  await assert.rejects(define({ on }).run(), /has run without a handler for 'Withdrawn'/);
+  await assert.rejects(define({ on }).run(), /without a handler for 'Withdrawn'.*skipped a 'Withdrawn' at position 2/);
   await assert.rejects(define({ on }).waitFor(last), /has run without a handler for 'Withdrawn'/);
-  await assert.rejects(define({ on: { Withdrawn: on.Withdrawn } }).run(), /handler for 'Withdrawn'/);
+  await assert.rejects(define({ on: { Withdrawn: on.Withdrawn } }).run(), /'Deposited', and now has none/);
   await assert.rejects(define({ sources: 'all' }).run(), /has run with the sources account., and now has all/);
   await assert.rejects(define({ log: 'default' }).run(), /has run on the log t.*, and now on default/);
   await assert.rejects(define({ logPrefix: 't' }).waitFor(last), /log: is required/);
@@ -254,6 +264,176 @@ test('another selection is refused, until a higher generation rebuilds the table
   await client.rules.trim('account/ada', 1n);
   await assert.rejects(define({ on, onReset, generation: 3 }).run(), /keeps its tables/);
   assert.equal(await table(), 'ada=9+-9+1');
+});
+
+test('many failing sources take few transactions and connections, and resume together in log order', async (t) => {
+  const { client, pool, start, deposit, amounts } = await shop(t);
+  let [begun, connections, isFixed] = [0, 0, false];
+  const options: Options = {
+    transaction: (work) => (begun++, pgTransaction(pool)(work)),
+    on: {
+      // Each event needs the row of the one before it, which is of another source.
+      async Deposited({ source, data: { amount } }, sql) {
+        const needsRow = amount > (isFixed ? 100 : 99);
+        if (needsRow) await sql.query('SELECT 1 / count(*) FROM entry WHERE amount = $1', [amount - 1]);
+        await insert(sql, source, amount);
+      },
+    },
+  };
+  const expected = Array.from({ length: 4 * 150 }, (_, index) => 100 + index);
+  await client.append(expected.map((amount) => Deposited(`account/${(900 - amount) % 150}`, { amount })));
+  const last = await deposit('healthy', 1);
+  pool.on('connect', () => connections++);
+  const model = start(options);
+  await model.waitFor(last);
+  // One is discarded at the start, when the checkpoint tables are missing.
+  assert.deepEqual([model.parked.length, connections], [150, 1]);
+  assert.ok(begun < 4 * 150, `${begun} transactions`);
+  await model.stop();
+
+  isFixed = true;
+  const fixed = start(options);
+  await fixed.waitFor(last);
+  await until(() => fixed.parked.length === 0);
+  assert.deepEqual(await amounts(), [1, ...expected]);
+});
+
+test("a failed handler's later statements do not reach its connection's next user", async (t) => {
+  const { pool, amounts } = await shop(t);
+  let kept!: pg.PoolClient;
+  const failing = pgTransaction(pool)((sql) => ((kept = sql), insert(sql, 'a', 13).then(() => undefined)));
+  await assert.rejects(failing, /violates check/);
+  await assert.rejects(insert(kept, 'a', 1), /the transaction has ended/);
+  assert.deepEqual(await amounts(), []);
+});
+
+test('without parking, the sources that an earlier release has parked come first, and count as lag', async (t) => {
+  const { client, pool, start, define, deposit, amounts } = await shop(t);
+  const [first, , last] = [await deposit('ada', 1), await deposit('bob', 13), await deposit('cy', 2)];
+  const earlier = start();
+  await earlier.waitFor(last);
+  await earlier.stop();
+  const newest = await deposit('cy', 3);
+
+  const model = start({ park: false });
+  await until(() => String(model.failures.get(client.name)).includes('violates check'));
+  for (const one of [model, define({ park: false })]) {
+    await one.waitFor(first);
+    assert.equal((await one.measureLag()).get(client.name), 3n);
+    await assert.rejects(one.waitFor(last, { timeoutMs: 500 }), one === model ? /violates check/ : /has not reached/);
+  }
+  assert.deepEqual([model.lag.get(client.name), await amounts()], [3n, [1, 2]]);
+
+  await pool.query(ALLOW_13);
+  await model.waitFor(newest);
+  assert.deepEqual([model.parked, await amounts()], [[], [1, 2, 13, 3]]);
+});
+
+test('lag is measured in objects that do not run', async (t) => {
+  const { client, start, define, deposit } = await shop(t);
+  const model = start();
+  await model.waitFor(await deposit('ada', 1));
+  await model.stop();
+  await deposit('ada', 2);
+  const lags = await Promise.all([model, define(), define({ generation: 2 })].map((one) => one.measureLag()));
+  assert.deepEqual(
+    lags.map((lag) => lag.get(client.name)),
+    [1n, 1n, 2n],
+  );
+});
+
+test("a replaced log's checkpoint is behind even an empty log", async (t) => {
+  const { client, pool, start } = await shop(t);
+  const { name: log } = client;
+  const model = start({ logPrefix: log });
+  await model.waitFor(0n, { log });
+  await pool.query("INSERT INTO varve_log_checkpoint VALUES ('entries', $1, gen_random_uuid(), 5)", [log]);
+  await until(() => model.lag.get(log) === 1n);
+  assert.equal((await model.measureLag()).get(log), 1n);
+  await assert.rejects(model.waitFor(0n, { log, timeoutMs: 100 }), { code: 'DEADLINE_EXCEEDED' });
+});
+
+test('one instance empties the tables, and the old generation confirms nothing that they lack', async (t) => {
+  const { client, start, deposit } = await shop(t);
+  const last = await deposit('ada', 1);
+  const old = start();
+  await old.waitFor(last);
+  let resets = 0;
+  const failing: Options = {
+    generation: 2,
+    park: false,
+    onReset: (sql) => (resets++, empty(sql)),
+    on: { Deposited: () => Promise.reject(new Error('a typo')) },
+  };
+  const models = [start(failing), start(failing), start(failing)];
+  await until(() => models.every(({ failures }) => failures.has(client.name)));
+
+  await assert.rejects(old.waitFor(last, { timeoutMs: 500 }), { code: 'DEADLINE_EXCEEDED' });
+  assert.deepEqual([(await old.measureLag()).get(client.name), resets], [1n, 1]);
+});
+
+test("another log's result is refused", async (t) => {
+  const { client, start, deposit } = await shop(t);
+  const model = start();
+  await model.waitFor(await deposit('ada', 1));
+  const log = `${client.name}.other`;
+  await client.logs.create(log);
+  const other = await client.log(log).append({ source: 'a', type: 'A' });
+  await assert.rejects(model.waitFor(other), /result: is of the log t.*other/);
+
+  const beforeRestore = withOrigin(await deposit('ada', 1), { log: client.name, identity: Buffer.alloc(16, 1) });
+  await assert.rejects(model.waitFor(beforeRestore), /result is of another log/);
+});
+
+for (const [how, skipping] of Object.entries({ skipped: {}, ignored: { events: [Deposited], ignore: [Withdrawn] } }))
+  test(`a handler for a type that was ${how} but has no event needs no rebuild, and older instances leave it`, async (t) => {
+    const { client, start, deposit, table } = await shop(t);
+    await client.append(Withdrawn('other/ada', { amount: 1 }));
+    const old = start(skipping);
+    await old.waitFor(await deposit('ada', 9));
+    const newer = start({ on: both });
+    await newer.waitFor(undefined);
+    await newer.stop();
+
+    await old.waitFor(await deposit('ada', 1));
+    const last = await client.decide(withdraw('account/ada', 4));
+    for (const model of [old, start(skipping)])
+      await until(() => model.failures.get(client.name) instanceof NewerEventError);
+    await start({ on: both }).waitFor(last);
+    assert.equal(await table(), 'ada=9+1+-4');
+  });
+
+for (const obstacle of ['expired events', "skipped a 'Withdrawn'", 'now has one, so'])
+  test(`a late handler is refused if any log may have had its type: ${obstacle}`, async (t) => {
+    const { client, pool, start, define } = await shop(t);
+    const [logPrefix, second] = [client.name, client.log(`${client.name}.2`)];
+    await client.logs.create(second.name);
+    const skipped = { 'expired events': client, "skipped a 'Withdrawn'": second }[obstacle];
+    const old = start({ logPrefix });
+    const append = async (log: Log, type: typeof Deposited | typeof Withdrawn) =>
+      old.waitFor(await log.append(type('account/ada', { amount: 1 })), { log: log.name });
+    for (const log of [client, second]) await append(log, log === skipped ? Withdrawn : Deposited);
+    if (skipped === client) await client.rules.trim('account/ada', 1n);
+    // As an instance records it that would go on skipping the type.
+    if (!skipped) await pool.query("UPDATE varve_read_model SET selection = replace(selection, '~3fWithdrawn', '')");
+
+    await assert.rejects(define({ logPrefix, on: both }).run(), new RegExp(obstacle));
+    await append(second, Withdrawn);
+  });
+
+test('a first start without onReset, and discarding a handled type, are warned of', async (t) => {
+  const { client, pool, start, deposit, warnings } = await shop(t);
+  const runUntil = async (result: Promise<Appended | undefined>, options: Options) => {
+    const model = start(options);
+    await model.waitFor(await result);
+    await model.stop();
+    return warnings.splice(0).join();
+  };
+  assert.equal(await runUntil(deposit('ada', 9), { on: both, onReset: empty }), '');
+  const ignoring = { events: [Deposited], ignore: [Withdrawn] };
+  assert.match(await runUntil(client.decide(withdraw('account/ada', 4)), ignoring), /^[^,]* ignores 'Withdrawn'/);
+  await pool.query('DROP TABLE varve_read_model, varve_log_checkpoint');
+  assert.match(await runUntil(deposit('ada', 1), {}), /starts from the beginning without onReset/);
 });
 
 test('a name belongs to one read model, and a misspelled prefix is reported', async (t) => {
@@ -278,7 +458,7 @@ for (const [mistake, handler] of [
   ['calls release', (sql: pg.PoolClient) => sql.release()],
 ] as const)
   test(`a handler that ${mistake.replace(/^before/, 'returns before')} fails its event`, async (t) => {
-    const { start, deposit, table, insert } = await shop(t);
+    const { start, deposit, table } = await shop(t);
     const model = start({
       on: { Deposited: ({ source }, sql) => insert(sql, source, 1).then((): unknown => handler(sql)) },
     });
@@ -296,7 +476,7 @@ test('a raw projection warns of a changed filter, a shared name, a missing await
     ['Deposited', 'B'],
     ['B', 'Deposited'],
   ]) {
-    const projection = start('p', types, (_event, sql) => sql.query('SAVEPOINT s; ROLLBACK TO s'));
+    const projection = start('p', types, (_event, sql) => sql.query('SAVEPOINT s; ROLLBACK TO s; DELETE FROM entry'));
     await projection.waitFor(lastPosition);
     await projection.stop();
   }
@@ -309,7 +489,7 @@ test('a raw projection warns of a changed filter, a shared name, a missing await
   start('q', ['Deposited'], (_event, sql) => void sql.query('SELECT 1'));
   await warned(/projection q has returned before its statement/);
   start('r', ['Deposited'], () => pool.query('SELECT 1'));
-  await warned(/projection r leaves its connection unused/);
+  await warned(/projection r writes nothing on its connection/);
 });
 
 test('a read model parks and retries on SQLite', async (t) => {
@@ -357,7 +537,7 @@ test('a typed consumer reacts once, acknowledges rejections, and defers only the
   await handle([]);
   assert.deepEqual(await balances(), [25, 15]);
   assert.match((await client.groups.describe('welcome')).failing[0]?.error ?? '', /knows generation 1 of Frozen/);
-  assert.equal(warnings.length, 1);
+  assert.match(warnings.join('\n'), /^.*Frozen; if none is coming, add the type to events or ignore$/);
   await handle([Frozen]);
   assert.equal((await client.source('account/cy')).version, 3n);
   await assert.rejects(handle([], ['account/', 'card/']), /widen it first/);

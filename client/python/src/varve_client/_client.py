@@ -137,14 +137,15 @@ class AsyncClient(AsyncLog):
 
         Each takes `(event, recorded, connection)`. The annotation of `event` names its event class, or a union of them;
         `recorded` is the `Event`. `on_erased` takes `(notice, connection)`, and `on_missing` `(marker, connection)`.
-        Any of them may also have a parameter `log`. A source whose event keeps failing is parked, and retried. Set
-        `park` to False if a handler needs the rows of another source; the event then holds up its log.
+        Any of them may also have a parameter `log`. Set `park` to False to keep the log's order: an event that keeps
+        failing then holds up its log. Otherwise its source is parked, and other sources overtake it, which suits only
+        tables whose sources are independent.
 
         `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
         names in `ignore`, are skipped. Any other event is left to a newer instance.
 
-        Raise the `generation` to rebuild, as other sources or a handler for a skipped type need. `on_reset(connection)`
-        then empties the tables, as it does at the first start under this `name`.
+        Raise the `generation` to rebuild, as other sources or a handler for skipped events need. `on_reset(connection)`
+        then empties the tables, as it does at the first start under this `name`, which warns without it.
         `transaction`, `log`, `log_prefix`, `query` and `idempotent` are as in `projection`.
         """
         options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
@@ -190,7 +191,9 @@ class AsyncClient(AsyncLog):
             and with_optional_log("on_missing", options.on_missing, "marker", "connection"),
         )
         logs = own.name if log_prefix is None else f"{log_prefix}*"
-        applier = ParkingApplier(self._cluster, options, handlers, generation, logs, park, on_reset, current_logs)
+        applier = ParkingApplier(
+            self._cluster, options, handlers, generation, logs, park, on_reset, current_logs, self.log
+        )
         return AsyncReadModel(self.log, own, log_prefix, applier, self._running_projections)
 
     async def close(self) -> None:

@@ -142,7 +142,7 @@ class LogBase:
         """Returns the result of the append with this `append_id`, or None if it has not committed so far."""
         request = pb.GetAppendRequest(append_id=to_append_id(append_id))
         response = await self._call(rpc.GetAppend, request, timeout)
-        return from_appended(response.appended) if response.HasField("appended") else None
+        return from_appended(response.appended, self.name, self.identity) if response.HasField("appended") else None
 
     @_warns_of_none
     def read(
@@ -425,7 +425,7 @@ class LogBase:
                     raise FailedPreconditionError(_predates(feature)) from error
                 raise
         if response.HasField("appended"):
-            return from_appended(response.appended)
+            return from_appended(response.appended, self.name, self.identity)
         failed = response.conflict.failed
         raise conflict(
             [FailedCondition(conditions[one.index], one.found_version, one.newest.position) for one in failed]

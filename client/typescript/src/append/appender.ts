@@ -222,7 +222,7 @@ export class Appender {
       pending.giveUp(mismatch as VarveError);
       return;
     }
-    const outcome = appended ? toAppended(appended) : conflict && toConflict(conflict, pending.conditions);
+    const outcome = appended ? toAppended(appended, this.log) : conflict && toConflict(conflict, pending.conditions);
     if (outcome) pending.finish(outcome);
     else pending.giveUp(new VarveError('INTERNAL', "the node's answer makes no sense"));
   }

@@ -7,7 +7,9 @@ import type * as pb from '../generated/varve/v1/append.js';
 import { type Condition as WireCondition, Existence } from '../generated/varve/v1/event.js';
 import { withToJSON } from '../json.js';
 import { checkShape, SHAPES } from '../shapes.js';
+import type { LogState } from '../transport/log-state.js';
 import { toMillis } from '../wire.js';
+import { withOrigin } from './origins.js';
 import type { Appended, AppendId, AppendOptions, Condition } from './types.js';
 
 export function toAppend(
@@ -60,8 +62,8 @@ export function sizeOf(value: unknown): number {
   return size;
 }
 
-export function toAppended(appended: pb.Appended): Appended {
-  return withToJSON({
+export function toAppended(appended: pb.Appended, { name, identity }: LogState): Appended {
+  const result = withToJSON({
     firstPosition: appended.firstPosition,
     lastPosition: appended.lastPosition,
     versions: new Map(appended.versions.map(({ source, version }) => [source, version])),
@@ -71,6 +73,7 @@ export function toAppended(appended: pb.Appended): Appended {
     doneBefore: appended.doneBefore,
     ...(appended.causeErased && { causeErased: true as const }),
   });
+  return withOrigin(result, { log: name, identity });
 }
 
 /** Undefined if the conflict names a condition that the append does not have. */

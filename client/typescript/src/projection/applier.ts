@@ -1,18 +1,20 @@
 import { isGeneratorObject } from 'node:util/types';
 import { atMostOne, invalid } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
+import { nextTurn } from '../clock.js';
 import { VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, SYSTEM_SOURCE, toErasureNotice } from '../events.js';
 import type { Filter } from '../filters.js';
 import type { Read, ReadOptions } from '../read/read.js';
 import { type Checkpoint, Checkpoints } from './checkpoints.js';
-import { guardConnection } from './connection-guard.js';
+import { ENDS_ITS_TRANSACTION, guardConnection } from './connection-guard.js';
+import { driverOf } from './pg-transaction.js';
 import { type Transaction, Transactions } from './transactions.js';
 import type { ProjectionOptions } from './types.js';
 
 export const MAX_BATCH = 500;
 /** A handler may have nothing to write for some events. */
-const MAX_UNUSED = 20;
+const MAX_UNWRITTEN = 20;
 /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
 const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled', '_varve/TimerFired'] };
 
@@ -54,8 +56,8 @@ export abstract class Applier<T> {
   abstract readonly tables: string;
   readonly transactions: Transactions<T>;
   readonly checkpoints: Checkpoints<T>;
-  /** For how many events the handler has left its connection unused; infinite once it has used it. */
-  private unused = 0;
+  /** For how many more events the handler may write nothing; 0 once that is no longer checked. */
+  private unwrittenLeft: number;
 
   constructor(
     protected readonly client: ClientContext,
@@ -67,6 +69,7 @@ export abstract class Applier<T> {
     if (typeof options.transaction !== 'function') throw invalid('transaction', 'must be a function');
     this.transactions = new Transactions(options);
     this.checkpoints = new Checkpoints(name, this.transactions);
+    this.unwrittenLeft = options.idempotent ? 0 : MAX_UNWRITTEN;
   }
 
   get logName(): string {
@@ -87,9 +90,24 @@ export abstract class Applier<T> {
   /** Applies a batch or its first events, and returns the stored checkpoint. */
   abstract apply(batch: Batch): Promise<bigint>;
 
-  load(): Promise<Map<string, Checkpoint>> {
-    return this.checkpoints.load();
+  /** Reads the checkpoints of all logs, or of one, for the run. */
+  load(only?: string): Promise<Map<string, Checkpoint>> {
+    return this.checkpoints.load(only);
   }
+
+  /** Reads how far the tables are complete, for an object that does not run. */
+  poll(deadline: number, only?: string): Promise<Map<string, Checkpoint>> {
+    return this.checkpoints.poll(deadline, only);
+  }
+
+  /** Whether the stored checkpoints say anything about this object's tables. */
+  hasStarted?(deadline: number): Promise<boolean>;
+
+  /** The position from which `resume` must apply events below a log's checkpoint, before any batch. */
+  heldAt?(log: string): bigint | undefined;
+
+  /** Applies the next events of a log's parked sources, in log order. */
+  resume?(log: ProjectedLog, signal: AbortSignal): Promise<void>;
 
   /** Does one piece of work besides batches, and returns whether any was due. */
   retry?(logs: (name: string) => ProjectedLog | undefined, signal: AbortSignal): Promise<boolean>;
@@ -107,25 +125,35 @@ export abstract class Applier<T> {
   protected async handle(event: RecordedEvent, transaction: Transaction<T>, log: string): Promise<void> {
     const call = this.anyCallFor(event);
     if (!call) return;
-    const isUsed = await this.invoke(transaction, (connection) => call(connection, log));
-    if (event.type === OwnType.ERASURE_NOTICE || event.type === OwnType.MISSING || this.options.idempotent) return;
-    this.unused = isUsed ? Infinity : this.unused + 1;
-    if (this.unused === MAX_UNUSED)
+    const counts = this.unwrittenLeft > 0 && event.type !== OwnType.ERASURE_NOTICE && event.type !== OwnType.MISSING;
+    const before = counts ? await this.transactions.countWrites(transaction) : 0;
+    await this.invoke(transaction, (connection) => call(connection, log));
+    if (!counts) return;
+    if ((await this.transactions.countWrites(transaction)) > before) this.unwrittenLeft = 0;
+    else if (--this.unwrittenLeft === 0)
       this.warnOnce(
-        `leaves its connection unused for ${MAX_UNUSED} events; any writes elsewhere can be repeated: use the connection, or set idempotent`,
+        `writes nothing on its connection for ${MAX_UNWRITTEN} events; any writes elsewhere can be repeated: use the connection, or set idempotent`,
       );
   }
 
-  /** Returns whether the call may have used its connection. */
-  protected async invoke(transaction: Transaction<T>, call: (connection: T) => unknown): Promise<boolean> {
+  protected invoke(transaction: Transaction<T>, call: (connection: T) => unknown): Promise<void> {
     const connection = transaction.connection();
+    const driver = driverOf(connection);
     const handle = async () => {
+      const result = await call(connection);
       // Calling a generator function runs none of its code.
-      if (isGeneratorObject(await call(connection))) throw new TypeError('a handler must not be a generator');
+      if (isGeneratorObject(result)) throw new TypeError('a handler must not be a generator');
+      if (result !== connection && typeof (result as { execute?: unknown } | undefined)?.execute === 'function')
+        this.misuse('has returned a statement that it has not executed: call its execute()');
+      // A query builder sends a statement a few promises after its call.
+      if (driver !== connection) await nextTurn();
     };
-    // Other libraries have other methods, and statements that start only when they are awaited.
-    if (this.options.query) return handle().then(() => true);
-    return guardConnection(connection as object, handle, (what) => this.misuse(what));
+    return guardConnection(Object(driver) as object, handle, (what) => this.misuse(what));
+  }
+
+  /** With the option `query`, the guard may not see a handler's statements. */
+  protected async warnIfEnded(transaction: Transaction<T>): Promise<void> {
+    if (this.options.query && (await this.transactions.hasEnded(transaction))) this.warnOnce(ENDS_ITS_TRANSACTION);
   }
 
   private anyCallFor(event: RecordedEvent): ((connection: T, log: string) => unknown) | undefined {

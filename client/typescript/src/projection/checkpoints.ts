@@ -36,6 +36,30 @@ export function positionIn(log: string, identity: string, stored: Checkpoint | u
   return stored?.position ?? 0n;
 }
 
+/** Stands for a position that confirms no wait, not even for position 0. */
+export const UNKNOWN = -1n;
+
+/**
+ * Returns `UNKNOWN` where `positionIn` would throw, or if the checkpoints could not be read.
+ *
+ * @internal
+ */
+export function usablePosition(
+  checkpoints: ReadonlyMap<string, Checkpoint> | undefined,
+  log: string,
+  identity: string | undefined,
+): bigint {
+  const stored = checkpoints?.get(log);
+  if (!stored) return checkpoints ? 0n : UNKNOWN;
+  return stored.identity === identity && stored.position >= 0n ? stored.position : UNKNOWN;
+}
+
+/** Tables in an unknown state are behind even an empty log. */
+export function lagOf(head: bigint, applied: bigint): bigint {
+  if (applied === UNKNOWN) return head || 1n;
+  return head > applied ? head - applied : 0n;
+}
+
 /**
  * A projection's checkpoints, in the application's transactions. Statements have literals, because drivers differ in
  * their placeholders.
@@ -74,12 +98,11 @@ export class Checkpoints<T> {
   }
 
   async load(only?: string): Promise<Map<string, Checkpoint>> {
-    const where = only ? this.where(only) : `WHERE projection = ${this.projection}`;
-    return byLog(await this.transactions.run((transaction) => transaction.rows(`${SELECT} ${where}`)));
+    return byLog(await this.transactions.run((transaction) => transaction.rows(this.select(only))));
   }
 
-  async poll(log: string, deadline: number): Promise<Checkpoint | undefined> {
-    return byLog(await this.transactions.poll(`${SELECT} ${this.where(log)}`, deadline)).get(log);
+  async poll(deadline: number, only?: string): Promise<Map<string, Checkpoint>> {
+    return byLog(await this.transactions.poll(this.select(only), deadline));
   }
 
   /** Records the digest of a filter, and returns false if the checkpoints were made with another. */
@@ -138,6 +161,10 @@ export class Checkpoints<T> {
     const row = byLog(rows).get(log);
     if (!row) throw invalid('query', "must return a statement's rows");
     return positionIn(log, identity, { ...row, position: ~row.position });
+  }
+
+  private select(only: string | undefined): string {
+    return `${SELECT} ${only ? this.where(only) : `WHERE projection = ${this.projection}`}`;
   }
 
   private where(log: string): string {

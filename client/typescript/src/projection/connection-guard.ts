@@ -2,9 +2,11 @@ import { nextTurn } from '../clock.js';
 
 const ENDS_TRANSACTION = /^\s*(commit|end|abort|rollback(?!(\s+(work|transaction))?\s+to\b))\b/i;
 
+export const ENDS_ITS_TRANSACTION = "commits or rolls back its checkpoint's transaction: use a savepoint";
+
 /**
- * Calls a handler, watches what it does with a connection that is like those of `pg`, and returns whether it has used
- * it. This replaces methods during the call, because a proxy would not be the application's object.
+ * Calls a handler, and watches what it does with a connection that is like those of `pg`. This replaces methods during
+ * the call, because a proxy would not be the application's object.
  *
  * @param misuse hears of what can corrupt the tables; if it throws, the handler fails
  */
@@ -12,16 +14,13 @@ export async function guardConnection(
   connection: object,
   handle: () => Promise<void>,
   misuse: (what: string) => void,
-): Promise<boolean> {
+): Promise<void> {
   const pending = new Set<Promise<unknown>>();
-  let isUsed = false;
 
   function query(send: () => unknown, statement: unknown): unknown {
-    isUsed = true;
     const sql: unknown =
       typeof statement === 'string' ? statement : (statement as { text?: unknown } | undefined)?.text;
-    if (typeof sql === 'string' && ENDS_TRANSACTION.test(sql))
-      misuse("commits or rolls back its checkpoint's transaction: use a savepoint");
+    if (typeof sql === 'string' && ENDS_TRANSACTION.test(sql)) misuse(ENDS_ITS_TRANSACTION);
     const result = send();
     if (result instanceof Promise) {
       const finished = () => pending.delete(result);
@@ -40,7 +39,6 @@ export async function guardConnection(
   try {
     await handle();
     if (pending.size > 0) misuse('has returned before its statement has finished: await each one');
-    return isUsed;
   } finally {
     // Otherwise they would run among the next event's statements.
     while (pending.size > 0) await Promise.allSettled(pending).then(nextTurn);

@@ -8,7 +8,7 @@ import type { KnownEvents } from '../model/known-events.js';
 import { MAX_GENERATION } from '../event-json.js';
 import type { TypedHandlers } from '../model/typed-handlers.js';
 import type { Applier } from './applier.js';
-import type { ReadModelTables, Registration } from './read-model-tables.js';
+import type { ReadModelTables, Registration, Sql } from './read-model-tables.js';
 import type { Transaction } from './transactions.js';
 
 /**
@@ -30,17 +30,23 @@ export class Generation {
     this.number = integer('generation', number, 1, MAX_GENERATION);
   }
 
-  /** Records this release's selection. If its generation is new, it first empties the tables and the checkpoints. */
+  /**
+   * Records this release's selection. If its generation is new, it first empties the tables and the checkpoints.
+   *
+   * @returns in `late`, the skipped types that have got a handler. Then it has only stopped other instances from skipping
+   *   more of them: look for their events below the checkpoints, call `settle`, and register again
+   */
   async register<T>(
     tables: ReadModelTables,
     transaction: Transaction<T>,
     onReset: ((transaction: Transaction<T>) => Promise<unknown>) | undefined,
-  ): Promise<void> {
+  ): Promise<{ isFirst: boolean; late: string[] }> {
     let stored = await tables.lock(transaction);
+    const isFirst = stored.generation === 0;
     if (stored.generation < this.number) {
-      if ((await tables.reset(transaction)) && stored.generation === 0)
+      if ((await tables.reset(transaction)) && isFirst)
         throw this.refusal('has the name of a projection, whose checkpoints it cannot continue: choose another name');
-      if (!onReset && stored.generation > 0)
+      if (!onReset && !isFirst)
         throw this.refusal(
           `would apply all events again to the tables of generation ${stored.generation}: empty them in onReset`,
         );
@@ -50,7 +56,34 @@ export class Generation {
         selection: [`=${this.logs}`, ...this.handlers.sources.map((prefix) => `@${prefix}`)],
       };
     }
-    await tables.register(transaction, this.merged(stored));
+    const { selection } = stored;
+    const late = this.handlers
+      .names(true)
+      .filter((name) => ['-', '?'].every((mark) => selection.includes(mark + name)));
+    const merged = this.merged(without(stored, '-', late));
+    const claimed = { ...stored, selection: [...new Set([...selection, ...late.map((name) => `+${name}`)])] };
+    await tables.register(transaction, late.length > 0 ? claimed : merged);
+    return { isFirst, late };
+  }
+
+  /**
+   * Records types from `register` as handled, or as skipped again, and then returns the refusal.
+   *
+   * @param passed why a checkpoint may have passed one of their events
+   */
+  async settle(
+    tables: ReadModelTables,
+    sql: Sql,
+    late: string[],
+    passed: string | undefined,
+  ): Promise<VarveError | undefined> {
+    const stored = await tables.lock(sql);
+    // Another instance may have settled them.
+    const open = late.filter((name) => ['-', '+'].every((mark) => stored.selection.includes(mark + name)));
+    if (open.length === 0 || stored.generation !== this.number) return undefined;
+    await tables.register(sql, without(stored, passed ? '+' : '-', open));
+    if (!passed) return undefined;
+    return this.changed(`has run without a handler for '${open.join("', '")}', and now has one, but ${passed}`);
   }
 
   /** Adds this release's types to a registration, and throws if they contradict it. */
@@ -75,12 +108,13 @@ export class Generation {
       if (words.has(`-${name}`)) throw this.changed(`has run without a handler for '${name}', and now has one`);
       words.add(`+${name}`);
     }
-    for (const name of this.handlers.names(false)) {
-      if (words.has(`+${name}`)) throw this.changed(`has run with a handler for '${name}', and now has none`);
-      words.add(`-${name}`);
-    }
+    const skipped = this.handlers.names(false);
+    for (const name of skipped)
+      if (words.has(`+${name}`) && !words.has(`?${name}`))
+        throw this.changed(`has run with a handler for '${name}', and now has none`);
     // Ignoring a handled type discards its events on purpose, and can be rolled back.
-    for (const name of known.ignored) if (!words.has(`+${name}`)) words.add(`-${name}`);
+    for (const name of [...skipped, ...known.ignored])
+      if (!words.has(`+${name}`)) words.add(`-${name}`).add(`?${name}`);
     return { generation, selection: [...words] };
   }
 
@@ -91,6 +125,10 @@ export class Generation {
   private refusal(problem: string): VarveError {
     return new VarveError('FAILED_PRECONDITION', `${this.description} ${problem}`);
   }
+}
+
+function without({ generation, selection }: Registration, mark: string, names: string[]): Registration {
+  return { generation, selection: selection.filter((word) => !names.some((name) => word === mark + name)) };
 }
 
 /**

@@ -2,44 +2,34 @@ import { deferralIn, withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent } from '../events.js';
+import { newerEvent } from '../model/event-type.js';
 import { TypedHandlers } from '../model/typed-handlers.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import { sleep, throwIfAborted } from '../waiting.js';
-import { Applier, type Batch, MAX_BATCH, type ProjectedLog, type Watched } from './applier.js';
+import { Applier, type Batch, type ProjectedLog, type Watched } from './applier.js';
+import { type Attempt, Attempts } from './attempts.js';
 import type { Checkpoint } from './checkpoints.js';
-import { isDatabaseFault, isNetworkFault } from './database-errors.js';
 import { checkReplay, Generation } from './generation.js';
+import { findPassed } from './late-handlers.js';
+import { type Page, readParked, rowAfter } from './parked-events.js';
 import { ParkedSources } from './parked-sources.js';
-import { ReadModelTables } from './read-model-tables.js';
+import { ReadModelTables, type Sql } from './read-model-tables.js';
 import type { Transaction } from './transactions.js';
 import type { ParkedReadModelSource as Parked, ReadModelOptions } from './types.js';
 
-/** The pauses between an event's attempts before it is parked. They outlast a deadlock, and hold up its log. */
-const RETRY_DELAYS_MS = [20, 100];
 /** Per log. So many failures have a common cause. */
 const MAX_PARKED = 1_000;
 const MAX_ERROR_LENGTH = 400;
 
-/** An event has failed in a transaction of its own. */
-class EventFailure extends Error {
-  /** @param isOfDatabase whether any other event would have failed too */
-  constructor(
-    cause: unknown,
-    readonly isOfDatabase: boolean,
-  ) {
-    super('an event has failed', { cause });
-  }
+/** A transaction that has locked a log's checkpoint. */
+interface Step extends Omit<Attempt, 'track'> {
+  readonly stored: bigint;
+  /** The log's parked sources by name. Changes are stored. */
+  readonly parked: Map<string, Parked>;
+  readonly handle: (event: RecordedEvent) => Promise<void>;
+  /** Adds or updates a parked source that has just failed. */
+  readonly park: (row: Omit<Parked, 'error'>, cause: unknown) => void;
 }
-
-/** Applies leading events of a list, each by `handle`, in a transaction that has locked the checkpoint. */
-type Work<T> = (step: {
-  events: readonly RecordedEvent[];
-  stored: bigint;
-  /** The log's parked sources by name. The work keeps them equal to the table. */
-  parked: Map<string, Parked>;
-  transaction: Transaction<T>;
-  handle: (event: RecordedEvent) => Promise<void>;
-}) => Promise<bigint>;
 
 /**
  * Passes events to typed handlers, and parks the source of one that keeps failing.
@@ -52,6 +42,10 @@ export class ParkingApplier<T> extends Applier<T> {
   readonly sql = new ReadModelTables(this.checkpoints.projection);
   readonly parked = new ParkedSources();
   readonly generation: Generation;
+  private readonly parks: boolean;
+  private readonly attempts = new Attempts((millis) => sleep(millis, this.client.cluster.signals()));
+  /** The read model's registered words, as of the current transaction. */
+  private words: readonly string[] = [];
 
   private constructor(
     client: ClientContext,
@@ -60,6 +54,7 @@ export class ParkingApplier<T> extends Applier<T> {
     readonly handlers: TypedHandlers<[T, string]>,
   ) {
     super(client, name, options, handlers.filter);
+    this.parks = options.park !== false;
     const logs = options.logPrefix === undefined ? this.logName : `${options.logPrefix}*`;
     this.generation = new Generation(this.description, options.generation ?? 1, handlers, logs);
   }
@@ -83,188 +78,176 @@ export class ParkingApplier<T> extends Applier<T> {
     if (before.generation < generation.number && onReset)
       await checkReplay(this, this.handlers.known, this.client, signal);
     const reset = onReset && ((transaction: Transaction<T>) => this.invoke(transaction, onReset));
-    await watched(() => transactions.run((transaction) => generation.register(sql, transaction, reset)));
+    const write = <R>(work: (transaction: Transaction<T>) => Promise<R>) => watched(() => transactions.run(work));
+    for (;;) {
+      const { isFirst, late } = await write((transaction) => generation.register(sql, transaction, reset));
+      if (isFirst && !onReset && !this.options.idempotent) {
+        const message = `${this.description} starts from the beginning without onReset, so any rows that its tables already have count twice: empty them in onReset`;
+        this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message, { field: 'onReset' }));
+      }
+      if (late.length === 0) break;
+      const checkpoints = await watched(() => this.checkpoints.load());
+      const passed = await findPassed(this.client, checkpoints, this.filter, late, signal);
+      const refusal = await write((transaction) => generation.settle(sql, transaction, late, passed));
+      if (refusal) throw refusal;
+    }
     this.parked.replace([]);
   }
 
-  override async load(): Promise<Map<string, Checkpoint>> {
-    const checkpoints = await super.load();
+  override async load(only?: string): Promise<Map<string, Checkpoint>> {
+    const checkpoints = await super.load(only);
     // Afterwards, so that no checkpoint has passed a source that is parked unnoticed.
-    this.parked.replace(await this.transactions.run((transaction) => this.sql.parked(transaction)));
+    this.parked.replace(await this.transactions.run((transaction) => this.sql.parked(transaction, only)), only);
     return checkpoints;
   }
 
-  async apply(batch: Batch): Promise<bigint> {
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return await this.applyLeading(batch.log, batch.events, this.inOrder(batch));
-      } catch (failure) {
-        if (!(failure instanceof EventFailure)) throw failure;
-        const event = batch.events[0] as RecordedEvent;
-        if (event.type === OwnType.MISSING || deferralIn(failure.cause)) throw failure.cause;
-        const delayMs = RETRY_DELAYS_MS[attempt];
-        if (delayMs !== undefined) await sleep(delayMs, this.client.cluster.signals());
-        // Parking reorders sources, which a fault of the whole database must not do.
-        else if (this.options.park === false || failure.isOfDatabase) throw failure.cause;
-        else return this.park(batch, event, failure.cause);
-      }
+  override async poll(deadline: number, only?: string): Promise<Map<string, Checkpoint>> {
+    const checkpoints = await super.poll(deadline, only);
+    for (const { log, position } of this.parks ? [] : await this.sql.parked(this.polled(deadline), only)) {
+      const stored = checkpoints.get(log);
+      if (stored && stored.position >= position) checkpoints.set(log, { ...stored, position: position - 1n });
     }
+    return checkpoints;
   }
 
-  private inOrder(batch: Batch): Work<T> {
-    return async ({ events, stored, parked, handle }) => {
-      const to = events.length < batch.events.length ? (events.at(-1) as RecordedEvent).position : batch.to;
-      // The database has lost transactions, or another instance is ahead.
-      if (stored < batch.after || stored >= to) return stored;
-      for (const event of events.filter(({ position }) => position > stored)) {
-        // An erasure must not wait for a fix, and may have removed the failing event.
-        const isUrgent = event.type === OwnType.ERASURE_NOTICE || event.type === OwnType.MISSING;
-        if (isUrgent) this.parked.retryNow(batch.log.name, event.source);
-        if (isUrgent || !parked.has(event.source)) await handle(event);
-      }
-      return to;
-    };
+  override async hasStarted(deadline: number): Promise<boolean> {
+    const stored = await this.sql.registration(this.polled(deadline));
+    if (stored.generation === this.generation.number) this.generation.merged(stored);
+    return stored.generation >= this.generation.number;
   }
 
-  private async park(
-    { log, after }: Batch,
-    { source, version, position }: RecordedEvent,
-    cause: unknown,
-  ): Promise<bigint> {
-    const reached = await this.applyLeading(log, [], async ({ stored, parked, transaction }) => {
-      if (stored < after || stored >= position) return stored;
-      if (parked.has(source)) return position;
-      if (parked.size >= MAX_PARKED) throw new Error(`${MAX_PARKED} sources are parked already`, { cause });
-      await this.store(transaction, parked, { log: log.name, source, version, position, error: describe(cause) });
-      return position;
-    });
-    this.reportParked(log.name, source, cause);
-    return reached;
+  polled(deadline: number): Sql {
+    return { rows: (statement) => this.transactions.poll(statement, deadline) };
+  }
+
+  override heldAt(log: string): bigint | undefined {
+    return this.parks ? undefined : this.parked.pending(log)[0]?.position;
+  }
+
+  apply(batch: Batch): Promise<bigint> {
+    const mayPark = ({ type }: RecordedEvent, cause: unknown) => type !== OwnType.MISSING && !deferralIn(cause);
+    return this.commitLeading(batch.log, batch.events, mayPark, (step) => this.inOrder(batch, step));
+  }
+
+  private async inOrder(batch: Batch, { events, failed, stored, parked, handle, park }: Step): Promise<bigint> {
+    const to = events.length < batch.events.length ? (events.at(-1) as RecordedEvent).position : batch.to;
+    // The database has lost transactions, or another instance is ahead, or has parked a source that must come first.
+    if (stored < batch.after || stored >= to || (!this.parks && parked.size > 0)) return stored;
+    for (const event of events.filter(({ position }) => position > stored)) {
+      const { source, version, position } = event;
+      // An erasure must not wait for a fix, and may have removed the failing event.
+      const isUrgent = event.type === OwnType.ERASURE_NOTICE || event.type === OwnType.MISSING;
+      if (isUrgent) this.parked.retryNow(batch.log.name, source);
+      if (parked.has(source) && (!isUrgent || failed.has(event))) continue;
+      if (!failed.has(event)) await handle(event);
+      else if (parked.size < MAX_PARKED) park({ log: batch.log.name, source, version, position }, failed.get(event));
+      else if (position - 1n > stored) return position - 1n;
+      else throw new Error(`${MAX_PARKED} sources are parked already`, { cause: failed.get(event) });
+    }
+    return to;
   }
 
   override async retry(logs: (name: string) => ProjectedLog | undefined, signal: AbortSignal): Promise<boolean> {
-    const due = this.parked.due((name) => logs(name) !== undefined);
-    if (!due) return false;
-    const log = logs(due.log) as ProjectedLog;
+    const name = this.parks ? this.parked.due((one) => logs(one) !== undefined) : undefined;
+    if (name === undefined) return false;
     try {
-      await this.replay(log, due, signal);
-    } catch (failure) {
+      await this.resume(logs(name) as ProjectedLog, signal);
+      if (this.parked.pending(name).length > 0) return true;
+    } catch (cause) {
       throwIfAborted(this.client.cluster.signals({ signal }));
-      const cause = failure instanceof EventFailure ? failure.cause : failure;
-      this.reportParked(due.log, due.source, cause);
-      if (describe(cause) !== due.error) await this.storeError(log, due, describe(cause)).catch(() => undefined);
+      this.warn(`cannot resume the parked sources of the log ${name}, and keeps trying`, cause);
     }
+    this.parked.endRound(name);
     return true;
   }
 
-  /** Applies the next events of a parked source, up to the checkpoint. */
-  private async replay(log: ProjectedLog, due: Parked, signal: AbortSignal): Promise<void> {
-    const { source, version } = due;
+  override async resume(log: ProjectedLog, signal: AbortSignal): Promise<void> {
     const { tellMissing } = this.selection;
-    const read = log.read({ source, fromVersion: version, limit: MAX_BATCH, tellMissing, signal });
-    const all: RecordedEvent[] = [];
-    for await (const event of read.events()) all.push(event);
-    await this.applyLeading(log, all, async ({ events, stored, parked, transaction, handle }) => {
-      if (parked.get(source)?.version !== version) return stored;
-      const passed = events.filter(({ position }) => position <= stored);
-      for (const event of passed) await handle(event);
-      const last = passed.at(-1);
-      const seenUpTo = all.length < MAX_BATCH ? (read.head ?? 0n) : (all.at(-1) as RecordedEvent).position;
-      const position = all[passed.length]?.position ?? seenUpTo + 1n;
-      if (position > stored) {
-        await this.sql.unpark(transaction, due);
-        parked.delete(source);
-      } else if (last) await this.store(transaction, parked, { ...due, version: last.version + 1n, position });
-      return stored;
-    });
-  }
-
-  private storeError(log: ProjectedLog, due: Parked, error: string): Promise<bigint> {
-    return this.applyLeading(log, [], async ({ stored, parked, transaction }) => {
-      if (parked.get(due.source)?.version === due.version) await this.store(transaction, parked, { ...due, error });
-      return stored;
-    });
-  }
-
-  private async store(transaction: Transaction<T>, parked: Map<string, Parked>, row: Parked): Promise<void> {
-    await this.sql.park(transaction, row);
-    parked.set(row.source, row);
-  }
-
-  private reportParked(log: string, source: string, cause: unknown): void {
-    if (!this.parked.failed(log, source)) return;
-    const message = `${this.description} has parked ${source} of the log ${log}, and retries it while other sources continue: ${withCauses(cause)}`;
-    const detail = cause instanceof Error ? cause.stack : undefined;
-    this.client.cluster.warn(Object.assign(new VarveError('HANDLER_FAILED', message, { cause }), { detail }));
-  }
-
-  /**
-   * Runs the work for as many of the leading events as succeed together.
-   *
-   * @throws EventFailure if the first event fails alone, in its handler or at the commit
-   */
-  private async applyLeading(log: ProjectedLog, all: readonly RecordedEvent[], work: Work<T>): Promise<bigint> {
-    for (let events = all; ;) {
-      const progress: { last?: RecordedEvent; returned?: boolean; isConnected?: boolean } = {};
-      try {
-        return await this.locked(log, (transaction, stored, parked) => {
-          const handle = async (event: RecordedEvent) => {
-            Object.assign(progress, { last: event, returned: false });
-            try {
-              await this.handle(event, transaction, log.name);
-            } catch (error) {
-              // The handler may have called another service.
-              progress.isConnected = isNetworkFault(error) && (await isUsable(transaction));
-              throw error;
-            }
-            progress.returned = true;
-          };
-          return work({ events, stored, parked, transaction, handle });
-        });
-      } catch (cause) {
-        if (!progress.last || this.transactions.refusal) throw cause;
-        if (events.length === 1)
-          throw new EventFailure(cause, isDatabaseFault(cause) || (isNetworkFault(cause) && !progress.isConnected));
-        events = events.slice(0, Math.max(1, progress.returned ? events.length >> 1 : events.indexOf(progress.last)));
+    const { pages, merged } = await readParked(log, this.parked.pending(log.name), { tellMissing, signal });
+    if (!this.parks) for (const { gone } of pages) if (gone) throw gone;
+    const work = async ({ events, failed, stored, parked, handle, park }: Step) => {
+      // Another instance has resumed them meanwhile.
+      if (pages.some((page) => parked.get(page.parked.source)?.version !== page.parked.version)) return stored;
+      const applied = new Map<Page, number>();
+      const causes = new Map<Page, unknown>(pages.filter(({ gone }) => gone).map((page) => [page, page.gone]));
+      for (const event of events.filter(({ position }) => position <= stored)) {
+        const page = merged.get(event) as Page;
+        if (causes.has(page)) continue;
+        if (failed.has(event)) causes.set(page, failed.get(event));
+        else await handle(event).then(() => applied.set(page, (applied.get(page) ?? 0) + 1));
       }
-    }
+      for (const page of pages) {
+        const row = rowAfter(page, applied.get(page) ?? 0);
+        if (causes.has(page)) park(row, causes.get(page));
+        else if (row.position > stored) parked.delete(row.source);
+        else parked.set(row.source, row);
+      }
+      return stored;
+    };
+    await this.commitLeading(log, [...merged.keys()], () => true, work);
+  }
+
+  private commitLeading(
+    log: ProjectedLog,
+    all: readonly RecordedEvent[],
+    mayPark: (event: RecordedEvent, cause: unknown) => boolean,
+    work: (step: Step) => Promise<bigint>,
+  ): Promise<bigint> {
+    const mayLeaveOut = (event: RecordedEvent, cause: unknown) => this.parks && mayPark(event, cause);
+    return this.attempts.commitLeading(all, mayLeaveOut, (attempt) => this.locked(log, attempt, work));
   }
 
   private async locked(
     { name, identity }: ProjectedLog,
-    work: (transaction: Transaction<T>, stored: bigint, parked: Map<string, Parked>) => Promise<bigint>,
+    { events, failed, track }: Attempt,
+    work: (step: Step) => Promise<bigint>,
   ): Promise<bigint> {
-    const parked = new Map<string, Parked>();
+    let [before, parked, causes] = [new Map<string, Parked>(), new Map<string, Parked>(), new Map<string, unknown>()];
     const withParked = async (transaction: Transaction<T>, stored: bigint) => {
-      parked.clear();
-      for (const row of await this.sql.parked(transaction, name)) {
-        // Otherwise an operator has deleted the checkpoint.
-        if (row.position <= stored) parked.set(row.source, row);
-        else await this.sql.unpark(transaction, row);
-      }
-      return work(transaction, stored, parked);
+      before = new Map((await this.sql.parked(transaction, name)).map((row) => [row.source, row]));
+      // Otherwise an operator has deleted the checkpoint.
+      parked = new Map([...before].filter(([, { position }]) => position <= stored));
+      causes = new Map();
+      const handle: Step['handle'] = (event) => track(event, transaction, () => this.handle(event, transaction, name));
+      const park: Step['park'] = (row, cause) => {
+        parked.set(row.source, { ...row, error: describe(cause) });
+        causes.set(row.source, cause);
+      };
+      const position = await work({ events, failed, stored, parked, handle, park });
+      await this.warnIfEnded(transaction);
+      await this.sql.replaceParked(transaction, before, parked);
+      return position;
     };
-    const position = await this.checkpoints.advance(name, identity, withParked, async (transaction) =>
-      this.generation.merged(await this.sql.lock(transaction)),
-    );
+    const position = await this.checkpoints.advance(name, identity, withParked, async (transaction) => {
+      this.words = this.generation.merged(await this.sql.lock(transaction)).selection;
+    });
     this.parked.replace(parked.values(), name);
+    for (const [source, cause] of causes) {
+      if (before.has(source)) this.parked.dropOut(name, source);
+      if (this.parked.isFirstFailure(name, source))
+        this.warn(`has parked ${source} of the log ${name}, and retries it while other sources continue`, cause);
+    }
     return position;
   }
 
+  private warn(problem: string, cause: unknown): void {
+    const warning = new VarveError('HANDLER_FAILED', `${this.description} ${problem}: ${withCauses(cause)}`, { cause });
+    this.client.cluster.warn(Object.assign(warning, { detail: cause instanceof Error ? cause.stack : undefined }));
+  }
+
   protected callFor(event: RecordedEvent) {
-    return this.handlers.callFor(event);
+    const call = this.handlers.callFor(event);
+    if (call || !this.words.includes(`+${event.type}`)) return call;
+    if (this.words.includes(`?${event.type}`))
+      throw newerEvent(event, 1, 'has a handler in another release: run that one, or raise the generation');
+    const message = `${this.description} ignores '${event.type}', which another release has handled: raise its generation if the handler returns`;
+    this.client.cluster.warnOnce(new VarveError('FAILED_PRECONDITION', message, { field: 'ignore' }));
+    return undefined;
   }
 
   protected misuse(what: string): void {
     throw new Error(`the handler ${what}`);
   }
-}
-
-function isUsable(transaction: Transaction<unknown>): Promise<boolean> {
-  return transaction.rows('SELECT 1').then(
-    () => true,
-    () => false,
-  );
 }
 
 function describe(error: unknown): string {

@@ -1,3 +1,4 @@
+import { withCauses } from '../causes.js';
 import { invalid, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
@@ -15,7 +16,7 @@ import { LogState } from '../transport/log-state.js';
 import { onAbort, throwIfAborted } from '../waiting.js';
 import { asBuffer, formatUuid } from '../wire.js';
 import { type Applier, MAX_BATCH, type ProjectedLog, type Watched } from './applier.js';
-import { type Checkpoint, positionIn } from './checkpoints.js';
+import { type Checkpoint, lagOf, positionIn, UNKNOWN, usablePosition } from './checkpoints.js';
 import { ALL_LOGS, Health } from './health.js';
 
 /** How soon a database that has lost transactions is noticed. */
@@ -36,7 +37,10 @@ export class Projection<T> {
   private readonly description: string;
   private readonly health: Health;
   private readonly logs = new Map<string, LogInfo>();
-  private stored = new Map<string, Checkpoint>();
+  /** Undefined while they cannot be read. */
+  private stored: Map<string, Checkpoint> | undefined;
+  /** The logs whose checkpoints a caller needs to have read again. */
+  private readonly stale = new Set<string>();
   /** The logs that may have new events, in the order of their turns. */
   private readonly due = new Set<string>();
   private readonly batchSizes = new Map<string, number>();
@@ -60,14 +64,43 @@ export class Projection<T> {
     return this.health.failures();
   }
 
-  /** By log, how many positions its checkpoint is behind the last known head. Empty unless this object runs. */
+  /**
+   * By log, how many positions the tables are behind the last known head. It has entries only while this object runs,
+   * and shows the work of other instances within five seconds; see `measureLag`.
+   */
   get lag(): ReadonlyMap<string, bigint> {
-    const lag = new Map<string, bigint>();
-    for (const { name, head } of this.running ? this.logs.values() : []) {
-      const applied = this.applied(name);
-      lag.set(name, head > applied ? head - applied : 0n);
+    const logs = this.running ? [...this.logs.values()] : [];
+    return new Map(logs.map(({ name, head }) => [name, lagOf(head, this.applied(name))]));
+  }
+
+  /** Reads the lag from the cluster and the database, whether this object runs, has ended or has never run. */
+  async measureLag(options: CallOptions = {}): Promise<ReadonlyMap<string, bigint>> {
+    checkShape('options', options, SHAPES.call);
+    const { applier } = this;
+    const deadline = clock.now() + this.client.cluster.timeout(options);
+    const heads = await this.heads(options);
+    // The run may have the only connection.
+    const before = this.stored ?? null;
+    while (this.running && this.stored === before) {
+      if (clock.now() >= deadline) throw this.timeout('cannot read its checkpoints in time', ALL_LOGS);
+      this.reread(ALL_LOGS);
+      await this.changed(Math.min(deadline - clock.now(), 1_000), options.signal);
     }
-    return lag;
+    const polled = async () => ((await applier.hasStarted?.(deadline)) === false ? undefined : applier.poll(deadline));
+    const stored = this.running ? undefined : await polled();
+    const applied = (name: string, identity: string | undefined) =>
+      this.running ? this.applied(name, identity) : usablePosition(stored, name, identity);
+    return new Map(heads.map(({ name, identity, head }) => [name, lagOf(head, applied(name, identity))]));
+  }
+
+  private async heads(options: CallOptions): Promise<{ name: string; identity: string | undefined; head: bigint }[]> {
+    const { logName: name } = this.applier;
+    const { logPrefix: prefix } = this.applier.options;
+    if (prefix === undefined)
+      return [{ name, head: await this.client.log(name).head(options), identity: this.client.log(name).identity }];
+    const heads = [];
+    for await (const log of this.client.logs.list({ ...options, prefix })) if (!log.movedTo) heads.push(log);
+    return heads;
   }
 
   /**
@@ -100,7 +133,7 @@ export class Projection<T> {
       cancelExitWarning();
       over.abort();
       await Promise.allSettled(tasks);
-      this.stored.clear();
+      this.stored = undefined;
       this.running = false;
       release();
     }
@@ -127,12 +160,12 @@ export class Projection<T> {
     if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
     const deadline = clock.now() + this.client.cluster.timeout(options);
     position('position', upTo);
-    while ((this.running ? this.applied(log) : await this.poll(log, upTo, deadline, options)) < upTo) {
-      if (clock.now() >= deadline) {
-        const cause = this.failures.get(log) ?? this.failures.get(ALL_LOGS);
-        const message = `${this.description} has not reached position ${upTo} of the log ${log}`;
-        throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
-      }
+    // Another instance may have emptied the tables since this checkpoint was read.
+    const outdated = upTo > 0n && this.applied(log) >= upTo ? this.stored?.get(log) : undefined;
+    if (outdated) this.reread(log);
+    const applied = () => (outdated && this.stored?.get(log) === outdated ? UNKNOWN : this.applied(log));
+    while ((this.running ? applied() : await this.poll(log, upTo, deadline, options)) < upTo) {
+      if (clock.now() >= deadline) throw this.timeout(`has not reached position ${upTo} of the log ${log}`, log);
       await this.changed(Math.min(deadline - clock.now(), this.running ? 1_000 : POLL_MS), options.signal);
     }
     const [info, { identity }] = [this.logs.get(log), this.client.log(log)];
@@ -143,11 +176,34 @@ export class Projection<T> {
     }
   }
 
+  /**
+   * The identity of the log whose checkpoint confirms waits, if known.
+   *
+   * @internal
+   */
+  identityOf(log: string): string | undefined {
+    const info = this.running ? this.logs.get(log) : undefined;
+    return info ? formatUuid(info.logIdentity) : this.client.log(log).identity;
+  }
+
+  private timeout(problem: string, log: string): VarveError {
+    const cause = this.failures.get(log) ?? this.failures.get(ALL_LOGS);
+    const message = `${this.description} ${problem}${cause === undefined ? '' : `: ${withCauses(cause)}`}`;
+    return new VarveError('DEADLINE_EXCEEDED', message, { cause });
+  }
+
+  private reread(log: string): void {
+    if (this.stale.has(log)) return;
+    this.stale.add(log);
+    this.notify();
+  }
+
   private async poll(log: string, wanted: bigint, deadline: number, { signal }: CallOptions): Promise<bigint> {
-    const stored = await this.applier.checkpoints.poll(log, deadline).catch((cause: unknown) => {
+    const checkpoints = await this.applier.poll(deadline, log).catch((cause: unknown) => {
       if (cause instanceof VarveError || clock.now() < deadline) throw cause;
       throw new VarveError('DEADLINE_EXCEEDED', `${this.description} cannot read its checkpoint in time`, { cause });
     });
+    const stored = checkpoints.get(log);
     if (!stored) return 0n;
     const handle = this.client.log(log);
     if (stored.position >= wanted && !handle.identity) {
@@ -168,9 +224,10 @@ export class Projection<T> {
       : log.startsWith(this.applier.options.logPrefix);
   }
 
-  private applied(log: string): bigint {
-    const [stored, info] = [this.stored.get(log), this.logs.get(log)];
-    return info && stored?.identity === formatUuid(info.logIdentity) && stored.position > 0n ? stored.position : 0n;
+  /** The position up to which the tables are complete, apart from sources that may be parked. */
+  private applied(log: string, identity = this.logs.has(log) ? this.identityOf(log) : undefined): bigint {
+    const [position, heldAt] = [usablePosition(this.stored, log, identity), this.applier.heldAt?.(log)];
+    return heldAt !== undefined && heldAt <= position ? heldAt - 1n : position;
   }
 
   private async changed(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
@@ -217,30 +274,33 @@ export class Projection<T> {
     }
   }
 
-  private checkDue(info: LogInfo): void {
-    const { identity, position } = this.stored.get(info.name) ?? {
-      identity: formatUuid(info.logIdentity),
-      position: 0n,
-    };
-    if (info.movedTo || position !== info.head || identity !== formatUuid(info.logIdentity)) this.due.add(info.name);
+  private checkDue({ name, head, movedTo, logIdentity }: LogInfo): void {
+    if (movedTo || this.applied(name, formatUuid(logIdentity)) !== head) this.due.add(name);
   }
 
   private async work(signal: AbortSignal): Promise<void> {
+    const { health, stale } = this;
     const nextDue = () => {
-      for (const log of this.due) if (this.health.mayTry(log)) return this.logs.get(log);
+      for (const log of this.due) if (health.mayTry(log)) return this.logs.get(log);
       return undefined;
     };
     for (let reloadAt = 0; ;) {
       throwIfAborted(this.client.cluster.signals({ signal }));
       if (this.applier.transactions.refusal) throw this.applier.transactions.refusal;
-      const log = this.health.retries.has(ALL_LOGS) ? undefined : nextDue();
-      if (clock.now() >= reloadAt && this.health.mayTry(ALL_LOGS)) {
-        if (await this.reload(reloadAt === 0, signal)) reloadAt = clock.now() + RELOAD_MS;
-      } else {
-        const hasRetried = await this.retryParked(signal);
-        if (log) await this.takeTurn(log, signal);
-        else if (!hasRetried) await this.changed(this.health.retries.size > 0 ? 100 : 1_000, signal);
+      const needsAll = clock.now() >= reloadAt || health.retries.has(ALL_LOGS) || stale.size > 1;
+      const [wanted] = needsAll ? [ALL_LOGS] : stale;
+      if (wanted !== undefined && health.mayTry(ALL_LOGS)) {
+        stale.clear();
+        if ((await this.reload(reloadAt === 0, wanted, signal)) && wanted === ALL_LOGS)
+          reloadAt = clock.now() + RELOAD_MS;
+        this.notify();
       }
+      const isFailing = health.retries.has(ALL_LOGS);
+      const log = isFailing ? undefined : nextDue();
+      const hasRetried = await this.retryParked(signal);
+      if (log) await this.takeTurn(log, signal);
+      else if (!hasRetried && (isFailing || stale.size === 0))
+        await this.changed(health.retries.size > 0 ? 100 : 1_000, signal);
       this.notify();
     }
   }
@@ -255,17 +315,21 @@ export class Projection<T> {
     return this.applier.retry(logs, signal).finally(() => clock.clearTimeout(watchdog));
   }
 
-  private async reload(first: boolean, signal: AbortSignal): Promise<boolean> {
+  private async reload(first: boolean, log: string, signal: AbortSignal): Promise<boolean> {
     const watched: Watched = (work) => {
       const watchdog = this.health.watchdog(ALL_LOGS, 'reading its checkpoints', 'the database does not respond');
       return work().finally(() => clock.clearTimeout(watchdog));
     };
     try {
       if (first) await this.applier.open(watched, signal);
-      this.stored = await watched(() => this.applier.load());
+      const loaded = await watched(() => this.applier.load(log || undefined));
+      const checkpoint = loaded.get(log);
+      if (log === ALL_LOGS) this.stored = loaded;
+      else if (checkpoint) this.stored?.set(log, checkpoint);
+      else this.stored?.delete(log);
     } catch (error) {
       if (error instanceof VarveError && !isRetriable(error)) throw error;
-      this.stored.clear();
+      this.stored = undefined;
       this.health.failed(
         ALL_LOGS,
         `cannot use ${error instanceof VarveError ? 'its log' : this.applier.tables}`,
@@ -274,7 +338,7 @@ export class Projection<T> {
       return false;
     }
     this.health.retries.delete(ALL_LOGS);
-    for (const info of this.logs.values()) this.checkDue(info);
+    for (const info of log === ALL_LOGS ? this.logs.values() : [this.logs.get(log)]) if (info) this.checkDue(info);
     return true;
   }
 
@@ -292,7 +356,8 @@ export class Projection<T> {
         this.due.add(name);
         // Single events, so that all before the failing one are applied.
         this.batchSizes.set(name, 1);
-        this.health.failed(name, `has failed in the log ${name} after position ${this.applied(name)}`, error);
+        const applied = this.applied(name);
+        this.health.failed(name, `has failed in the log ${name} after position ${applied > 0n ? applied : 0}`, error);
       } else if (this.applier.options.logPrefix === undefined) throw error;
       else if (hasCode(error, 'LOG_MOVED')) this.client.cluster.warn(error as VarveError);
     } finally {
@@ -304,26 +369,33 @@ export class Projection<T> {
   private async applyBatch(info: LogInfo, signal: AbortSignal): Promise<boolean> {
     const log = this.projected(info);
     const { name, identity } = log;
-    const after = positionIn(name, identity, this.stored.get(name));
+    const forgetIfGone = (error: unknown) => {
+      // Unless another cluster has reported it meanwhile.
+      if ((hasCode(error, 'LOG_NOT_FOUND') || hasCode(error, 'LOG_MOVED')) && this.logs.get(name) === info)
+        for (const state of [this.logs, this.due, this.health.retries, this.batchSizes]) state.delete(name);
+      throw error;
+    };
+    const after = positionIn(name, identity, this.stored?.get(name));
+    if (this.applier.heldAt?.(name) !== undefined) {
+      await this.applier.resume?.(log, signal).catch(forgetIfGone);
+      return true;
+    }
     const limit = this.batchSizes.get(name) ?? MAX_BATCH;
     const read = log.read({ ...this.applier.selection, fromPosition: after + 1n, limit, signal });
     const events: RecordedEvent[] = [];
     try {
       for await (const event of read.events()) events.push(event);
     } catch (error) {
-      // Unless another cluster has reported it meanwhile.
-      if ((hasCode(error, 'LOG_NOT_FOUND') || hasCode(error, 'LOG_MOVED')) && this.logs.get(name) === info)
-        for (const state of [this.logs, this.due, this.health.retries, this.batchSizes]) state.delete(name);
-      throw error;
+      forgetIfGone(error);
     }
     const head = read.head ?? 0n;
     const to = events[limit - 1]?.position ?? head;
     if (to <= after) return false;
     const position = await this.applier.apply({ log, events, after, to });
-    this.stored.set(name, { identity, position });
+    this.stored?.set(name, { identity, position });
     if (2 * limit < MAX_BATCH) this.batchSizes.set(name, 2 * limit);
     else this.batchSizes.delete(name);
-    return position < head;
+    return this.applied(name, identity) < head;
   }
 
   private projected({ name, logIdentity }: LogInfo): ProjectedLog {

@@ -47,6 +47,7 @@ export class RawApplier<T> extends Applier<T> {
       // The database has lost transactions, or another instance is ahead.
       if (stored < after || stored >= to) return stored;
       for (const event of events) if (event.position > stored) await this.handle(event, transaction, log.name);
+      await this.warnIfEnded(transaction);
       return to;
     });
   }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { CHECKPOINT_DDL, IS_PROBE } from './checkpoints.js';
 import type { Transaction, Transactions } from './transactions.js';
 import type { ParkedReadModelSource } from './types.js';
@@ -29,7 +30,10 @@ const SELECT_PARKED = 'SELECT log, source, first_version, first_position, error 
 /** A read model's row. Generation 0 stands for none. */
 export interface Registration {
   generation: number;
-  /** Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type. */
+  /**
+   * Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type. `?` marks
+   * a type that may get a handler later, because the instances that skip it will then leave its events to others.
+   */
   selection: readonly string[];
 }
 
@@ -104,7 +108,17 @@ export class ReadModelTables {
     }));
   }
 
-  async park(sql: Sql, { log, source, version, position, error }: ParkedReadModelSource): Promise<void> {
+  /** Stores how one log's parked sources have changed. */
+  async replaceParked(
+    sql: Sql,
+    before: ReadonlyMap<string, ParkedReadModelSource>,
+    after: ReadonlyMap<string, ParkedReadModelSource>,
+  ): Promise<void> {
+    for (const [source, row] of before) if (!after.has(source)) await this.unpark(sql, row);
+    for (const [source, row] of after) if (!isDeepStrictEqual(before.get(source), row)) await this.park(sql, row);
+  }
+
+  private async park(sql: Sql, { log, source, version, position, error }: ParkedReadModelSource): Promise<void> {
     await sql.rows(
       `INSERT INTO varve_parked_source (projection, log, source, first_version, first_position, error)
        VALUES (${this.projection}, '${escape(log)}', '${escape(source)}', ${version}, ${position}, '${escape(error)}')
@@ -114,7 +128,7 @@ export class ReadModelTables {
     );
   }
 
-  async unpark(sql: Sql, { log, source }: ParkedReadModelSource): Promise<void> {
+  private async unpark(sql: Sql, { log, source }: ParkedReadModelSource): Promise<void> {
     await sql.rows(
       `DELETE FROM varve_parked_source ${this.own} AND log = '${escape(log)}' AND source = '${escape(source)}' RETURNING 1`,
     );

@@ -1,3 +1,4 @@
+import { originOf } from '../append/origins.js';
 import type { Appended } from '../append/types.js';
 import { invalid } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
@@ -7,10 +8,10 @@ import type { CallOptions } from '../options.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import { sleep } from '../waiting.js';
+import { formatUuid } from '../wire.js';
 import { ALL_LOGS } from './health.js';
 import { ParkingApplier } from './parking-applier.js';
 import { POLL_MS, Projection } from './projection.js';
-import type { Sql } from './read-model-tables.js';
 import type { ParkedReadModelSource, ReadModelOptions } from './types.js';
 
 /** Applies each event exactly once to SQL tables, through typed handlers. Any number of instances may run. */
@@ -37,9 +38,14 @@ export class ReadModel<T> {
     return this.runner.failures;
   }
 
-  /** By log, how many positions its checkpoint is behind the last known head. Empty unless this object runs. */
+  /** As `Projection.lag`. It counts parked sources only if `park` is false. */
   get lag(): ReadonlyMap<string, bigint> {
     return this.runner.lag;
+  }
+
+  /** As `Projection.measureLag`. The checkpoints of a lower generation do not count. */
+  measureLag(options: CallOptions = {}): Promise<ReadonlyMap<string, bigint>> {
+    return this.runner.measureLag(options);
   }
 
   /** The sources whose rows are incomplete. Each is retried at the start, and then at least every five minutes. */
@@ -78,6 +84,9 @@ export class ReadModel<T> {
     const remaining = cluster.startTimeout(options);
     const deadline = clock.now() + cluster.timeout(options);
     const log = options.log ?? this.applier.logName;
+    const origin = typeof result === 'object' ? originOf(result) : undefined;
+    if (origin && origin.log !== log)
+      throw invalid('result', `is of the log ${origin.log}, but this wait is for the log ${log}`);
     const position =
       typeof result === 'bigint' ? result : result?.lastPosition || (await this.client.log(log).head(remaining()));
     await this.waitForGeneration(deadline, options);
@@ -85,7 +94,15 @@ export class ReadModel<T> {
     // The run may have been refused meanwhile.
     await this.waitForGeneration(deadline, options);
     if (typeof result !== 'object') return;
-    const parked = this.runner.running ? this.parked : await this.applier.sql.parked(this.polled(deadline), log);
+    const identity = this.runner.identityOf(log);
+    if (origin?.identity.length && identity && formatUuid(origin.identity) !== identity)
+      throw new VarveError(
+        'LOG_IDENTITY_MISMATCH',
+        `the result is of another log named ${log}, such as a replaced one`,
+      );
+    const parked = this.runner.running
+      ? this.parked
+      : await this.applier.sql.parked(this.applier.polled(deadline), log);
     const hidden = parked.find((one) => one.log === log && result.versions.has(one.source) && one.position <= position);
     if (!hidden) return;
     const message = `the append has committed, but ${this.applier.description} has parked ${hidden.source}: ${hidden.error}`;
@@ -94,26 +111,21 @@ export class ReadModel<T> {
 
   /** The checkpoints of an older generation, or of another selection, say nothing about this one's tables. */
   private async waitForGeneration(deadline: number, options: CallOptions): Promise<void> {
-    const { sql, generation, description } = this.applier;
+    const { generation, description } = this.applier;
     while (!this.runner.running) {
       let cause = this.failures.get(ALL_LOGS);
-      const stored = await sql.registration(this.polled(deadline)).catch((error: unknown) => {
+      const hasStarted = await this.applier.hasStarted(deadline).catch((error: unknown) => {
         if (error instanceof VarveError) throw error;
         // The process that runs it may be about to create the tables.
         cause = error;
-        return { generation: 0, selection: [] };
+        return false;
       });
-      if (stored.generation === generation.number) generation.merged(stored);
-      if (stored.generation >= generation.number) return;
+      if (hasStarted) return;
       if (clock.now() >= deadline) {
         const message = `generation ${generation.number} of ${description} has not started: no process runs it, or its run has failed`;
         throw new VarveError('DEADLINE_EXCEEDED', message, { cause });
       }
       await sleep(POLL_MS, this.client.cluster.signals(options));
     }
-  }
-
-  private polled(deadline: number): Sql {
-    return { rows: (statement) => this.applier.transactions.poll(statement, deadline) };
   }
 }

@@ -1,6 +1,7 @@
 import { invalid } from '../checks.js';
 import { clock } from '../clock.js';
 import type { VarveError } from '../errors.js';
+import { driverOf } from './pg-transaction.js';
 import { type Database, inTurn, type Turn, waitForEnd, writes } from './turns.js';
 import type { ProjectionOptions } from './types.js';
 
@@ -10,6 +11,8 @@ export interface Transaction<T> {
   connection(): T;
   /** Runs a statement. Values are in column order, because some libraries rename columns. */
   rows(sql: string): Promise<string[][]>;
+  /** Identifies a PostgreSQL transaction. */
+  key?: string;
 }
 
 /** The open PostgreSQL transactions of this process's projections. */
@@ -63,6 +66,17 @@ export class Transactions<T> {
   async write(transaction: Transaction<T>, sql: string): Promise<string[] | undefined> {
     const ids = this.database.isPostgres ? 'txid_current() AS top, CAST(xmin AS TEXT) AS own' : '1';
     return (await transaction.rows(`${sql} RETURNING ${ids}`))[0];
+  }
+
+  /** Returns a number that a handler's first write in this transaction raises. */
+  async countWrites(transaction: Transaction<T>): Promise<number> {
+    const tables = "(SELECT count(*) FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'RowExclusiveLock')";
+    return Number(await select(transaction, this.database.isPostgres ? tables : 'total_changes()'));
+  }
+
+  /** Whether a handler has committed or rolled back. Only PostgreSQL can tell. */
+  async hasEnded(transaction: Transaction<T>): Promise<boolean> {
+    return transaction.key !== undefined && transaction.key !== (await identify(transaction));
   }
 
   /** Refuses a write that was only a savepoint in a transaction that is still open. */
@@ -140,8 +154,7 @@ export class Transactions<T> {
     this.database.isPostgres ??= (await select(transaction, 'CAST(1 = 1 AS TEXT)')) === 'true';
     if (!this.database.isPostgres) return;
     // One object can stand for many connections, and the reverse, so only the database can tell.
-    const identify = () => select(transaction, "concat(pg_backend_pid(), ' ', now())");
-    const key = await identify();
+    const key = (transaction.key = await identify(transaction));
     const other = open.get(key);
     if (!other) {
       open.set(key, { owner: this, turn });
@@ -153,11 +166,15 @@ export class Transactions<T> {
       await waitForEnd(other.turn, turn.deadline);
       throw refusal;
     }
-    if (writes(turn) && (await identify()) !== key)
+    if (writes(turn) && (await this.hasEnded(transaction)))
       throw this.refuse(
         'does not roll back: its statements commit singly; run them on one connection that is not shared',
       );
   }
+}
+
+function identify(transaction: Transaction<unknown>): Promise<string> {
+  return select(transaction, "concat(pg_backend_pid(), ' ', now())");
 }
 
 async function select(transaction: Transaction<unknown>, expression: string): Promise<string> {
@@ -167,7 +184,7 @@ async function select(transaction: Transaction<unknown>, expression: string): Pr
 }
 
 async function queryLikePg(connection: unknown, sql: string): Promise<object[]> {
-  const own = connection as { query?(sql: string): Promise<unknown> };
+  const own = driverOf(connection) as { query?(sql: string): Promise<unknown> };
   const { rows } = (typeof own.query === 'function' ? await own.query(sql) : {}) as { rows?: object[] };
   if (!rows) throw invalid('query', 'is required, because connection.query(sql) does not return { rows }');
   return rows;

@@ -35,15 +35,15 @@ export interface ReadModelOptions<T, E extends ReadableEventType>
     TypedHandlerOptions<E, [connection: Uninferred<T>, log: string]>,
     Omit<ProjectionOptions<T>, 'handler' | 'filter'> {
   /**
-   * Raise it to rebuild: `onReset` runs, and all events are applied again. Other `sources`, or another choice of the
-   * `events` that have a handler, need that. Default: 1.
+   * Raise it to rebuild: `onReset` runs, and all events are applied again. Other `sources`, a removed handler, or a
+   * handler for events that were skipped need that. Default: 1.
    */
   generation?: number;
-  /** Empties the tables, for a new generation and at the first start under this name. */
+  /** Empties the tables, for a new generation and at the first start under this name, which warns without it. */
   onReset?: (connection: T) => unknown;
   /**
-   * Whether to park the source of an event that keeps failing, while others continue. Set it to false if a handler needs
-   * the rows of another source; the event then holds up its log. Default: true.
+   * Set it to false to keep the log's order: an event that keeps failing then holds up its log. Otherwise its source is
+   * parked, and other sources overtake it, which suits only tables whose sources are independent. Default: true.
    */
   park?: boolean;
 }

@@ -1,8 +1,9 @@
 """Requests and results of appends."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from datetime import datetime
+from typing import NamedTuple
 from uuid import UUID
 
 from .._append_id import AppendId
@@ -33,8 +34,25 @@ class ShareCheck:
     conditions: Sequence[ExpectedVersion]
 
 
+class Origin(NamedTuple):
+    """The log of a result."""
+
+    log: str
+    identity: UUID | None
+
+
+class _WithOrigin:
+    """Keeps the origin out of a result's fields and pickles, whose shape is released."""
+
+    __slots__ = ("_origin",)
+    _origin: Origin
+
+    def __getstate__(self) -> tuple[dict[str, object] | None, dict[str, object]]:
+        return getattr(self, "__dict__", None), {one.name: getattr(self, one.name) for one in fields(Appended)}
+
+
 @dataclass(slots=True)
-class Appended:
+class Appended(_WithOrigin):
     """The result of a committed append. The positions are 0 if it had no event."""
 
     first_position: int
@@ -82,8 +100,13 @@ def to_append_id(append_id: AppendId) -> pb.AppendId:
     )
 
 
-def from_appended(appended: pb.Appended) -> Appended:
-    return Appended(
+def origin_of(result: Appended | None) -> Origin | None:
+    """None for a copy of a result."""
+    return getattr(result, "_origin", None)
+
+
+def from_appended(appended: pb.Appended, log: str, identity: UUID | None) -> Appended:
+    result = Appended(
         appended.first_position,
         appended.last_position,
         {one.source: one.version for one in appended.versions[:]},
@@ -92,3 +115,5 @@ def from_appended(appended: pb.Appended) -> Appended:
         appended.done_before,
         appended.cause_erased,
     )
+    result._origin = Origin(log, identity)  # type: ignore[misc]  # mypy misses the inherited slot
+    return result

@@ -316,6 +316,7 @@ class Projection:
         with _warn_at_exit(self._core):
             run(self._core.run())
 
+    measure_lag = blocking(AsyncProjection.measure_lag)
     wait_for = blocking(AsyncProjection.wait_for)
 
 

@@ -46,6 +46,8 @@ def _checked(result: object) -> object:
     first = next(iter(result), None) if isinstance(result, list | tuple) else result
     if isinstance(first, Entry) or declaration(type(first)) or inspect.isfunction(first) or inspect.ismethod(first):
         raise TypeError("a handler's events or command must go to its context's append or decide, not be returned")
+    if getattr(result, "is_dml", False) is True:  # SQLAlchemy's insert, update or delete
+        raise TypeError("the handler has returned a statement that it has not executed")
     return result
 
 

@@ -1,5 +1,6 @@
 """Writes a projection's batches to its database. The runner decides which batch is next."""
 
+import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
@@ -64,7 +65,7 @@ class Applier(ABC):
         self.checkpoints = Checkpoints(options.name, options.transactions)
         self._cluster, self._options, self._filter = cluster, options, filter
         # For how many more events the handler may write nothing; 0 once that is no longer checked.
-        self._unwritten_left = _MAX_UNWRITTEN if self.transactions.uses_cursors and not options.idempotent else 0
+        self._unwritten_left = 0 if options.idempotent else _MAX_UNWRITTEN
 
     def read(self, log: AsyncLog, after: int, limit: int) -> Read:
         """Reads the selected events; all of them if the limit is 0."""
@@ -84,8 +85,25 @@ class Applier(ABC):
     async def apply(self, batch: Batch) -> int:
         """Applies a batch or its first events, and returns the stored checkpoint."""
 
-    async def load(self) -> dict[str, Checkpoint]:
-        return await self.checkpoints.load()
+    async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
+        """Reads the checkpoints of all logs, or of one, for the run."""
+        return await self.checkpoints.load(only)
+
+    async def poll(self, deadline: float, only: str | None = None) -> dict[str, Checkpoint]:
+        """Reads how far the tables are complete, for an object that does not run."""
+        return await self.checkpoints.poll(deadline, only)
+
+    async def has_started(self, deadline: float) -> bool:
+        """Whether the stored checkpoints say anything about this object's tables."""
+        return True
+
+    def held_at(self, log: str) -> int | None:
+        """The position from which `resume` must apply events below a log's checkpoint, before any batch."""
+        return None
+
+    async def resume(self, log: AsyncLog) -> None:
+        """Applies the next events of a log's parked sources, in log order."""
+        raise NotImplementedError
 
     async def retry(self, logs: Callable[[str], AsyncLog | None]) -> bool:
         """Does one piece of work besides batches, and returns whether any was due."""
@@ -96,6 +114,14 @@ class Applier(ABC):
         """Returns the call of an ordinary event's handler, if it has one."""
 
     async def _invoke(self, call: Callable[[Any], object], connection: Any) -> None:
+        try:
+            await self._run_handler(call, connection)
+        except asyncio.CancelledError as error:
+            if _is_cancelled():
+                raise
+            raise RuntimeError("the handler raised CancelledError") from error
+
+    async def _run_handler(self, call: Callable[[Any], object], connection: Any) -> None:
         await run_handler(call(connection))
 
     async def _handle(self, event: Event, connection: Any, log: str) -> None:
@@ -132,6 +158,16 @@ class Applier(ABC):
             return lambda connection, log: on_erased(notice, connection, log)
         self._cluster.warn_once(f"{self.description} has no on_erased, so its tables may keep erased data")
         return None
+
+
+def _is_cancelled() -> bool:
+    """Whether the run itself is being cancelled, and not something that a handler has awaited."""
+    try:
+        task = asyncio.current_task()
+    except RuntimeError:  # The blocking client runs handlers outside its event loop.
+        return False
+    # Python 3.10 cannot tell.
+    return task is not None and bool(getattr(task, "cancelling", lambda: True)())
 
 
 def _names_source(filter: Filter | None, event: Event) -> bool:

@@ -2,7 +2,7 @@
 
 import contextlib
 import re
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, NamedTuple
 from uuid import UUID, uuid4
 
@@ -21,6 +21,8 @@ CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
 FILTER_ROWS = "$filter"
 #: Matches the row with which a starting instance tests its transactions.
 IS_PROBE = "log_position = -1 AND SUBSTR(log, 1, 1) = '_'"
+#: Stands for a position that confirms no wait, not even for position 0.
+UNKNOWN = -1
 _SELECT = "SELECT log, log_identity, log_position FROM varve_log_checkpoint"
 
 
@@ -39,6 +41,20 @@ class Checkpoint(NamedTuple):
                 f"a handler has committed part of a batch of the log {log}; delete its rows and its checkpoint"
             )
         return self.position
+
+
+def usable_position(checkpoints: Mapping[str, Checkpoint] | None, log: str, identity: UUID | None) -> int:
+    """Returns `UNKNOWN` where `Checkpoint.require` would raise, or if the checkpoints could not be read."""
+    if checkpoints is None:
+        return UNKNOWN
+    if not (stored := checkpoints.get(log)):
+        return 0
+    return max(UNKNOWN, stored.position) if stored.identity == identity else UNKNOWN
+
+
+def lag_of(head: int, applied: int) -> int:
+    """Tables in an unknown state are behind even an empty log."""
+    return max(1, head) if applied == UNKNOWN else max(0, head - applied)
 
 
 class _RollBack(Exception):
@@ -75,12 +91,11 @@ class Checkpoints:
         await transactions.confirm(receipt)
 
     async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
-        where = self._where(only) if only else f"WHERE projection = {self.projection}"
-        sql = f"{_SELECT} {where}"
+        sql = self._select(only)
         return _by_log(await self._transactions.run(lambda connection: self._transactions.rows(connection, sql)))
 
-    async def poll(self, log: str, deadline: float) -> Checkpoint | None:
-        return _by_log(await self._transactions.poll(f"{_SELECT} {self._where(log)}", deadline)).get(log)
+    async def poll(self, deadline: float, only: str | None = None) -> dict[str, Checkpoint]:
+        return _by_log(await self._transactions.poll(self._select(only), deadline))
 
     async def record_filter(self, digest: str) -> bool:
         """Returns False if the checkpoints were made with a filter of another digest."""
@@ -136,6 +151,9 @@ class Checkpoints:
             " RETURNING log_identity, log_position",
         )
         return Checkpoint(UUID(stored_identity), ~position).require(log, identity)
+
+    def _select(self, only: str | None) -> str:
+        return f"{_SELECT} {self._where(only)}" if only else f"{_SELECT} WHERE projection = {self.projection}"
 
     def _where(self, log: str) -> str:
         return f"WHERE projection = {self.projection} AND log = {_literal('log', log, 128)}"

@@ -22,23 +22,52 @@ class Generation:
         self.number = integer("generation", number, 1, MAX_GENERATION)
         self._description, self._handlers, self._logs = description, handlers, logs
 
-    async def register(self, tables: Tables, sql: Sql, on_reset: Callable[[], Awaitable[None]] | None) -> None:
-        """Records this release's selection. If its generation is new, it first empties the tables and checkpoints."""
+    async def register(
+        self, tables: Tables, sql: Sql, on_reset: Callable[[], Awaitable[None]] | None
+    ) -> tuple[bool, list[str]]:
+        """Records this release's selection. If its generation is new, it first empties the tables and checkpoints.
+
+        Returns whether this is the first start, and the skipped types that have got a handler. If there are any, it has
+        only stopped other instances from skipping more of them: look for their events below the checkpoints, call
+        `settle`, and register again.
+        """
         stored = await tables.lock(sql)
+        is_first = not stored.generation
         if stored.generation < self.number:
-            if await tables.reset(sql) and not stored.generation:
+            if await tables.reset(sql) and is_first:
                 raise self._refusal(
                     "has the name of a projection, whose checkpoints it cannot continue: choose another name"
                 )
             if on_reset:
                 await on_reset()
-            elif stored.generation:
+            elif not is_first:
                 raise self._refusal(
                     f"would apply all events again to the tables of generation {stored.generation}:"
                     " empty them in on_reset"
                 )
             stored = Registration(self.number, [f"={self._logs}", *(f"@{prefix}" for prefix in self._handlers.sources)])
-        await tables.register(sql, self.merged(stored))
+        late = stored.having("-?", self._handlers.names(handled=True))
+        merged = self.merged(stored.without("-", late))
+        claimed = stored._replace(selection=sorted({*stored.selection, *(f"+{name}" for name in late)}))
+        await tables.register(sql, claimed if late else merged)
+        return is_first, late
+
+    async def settle(
+        self, tables: Tables, sql: Sql, late: list[str], passed: str | None
+    ) -> FailedPreconditionError | None:
+        """Records types from `register` as handled, or as skipped again, and then returns the refusal.
+
+        `passed` says why a checkpoint may have passed one of their events.
+        """
+        stored = await tables.lock(sql)
+        # Another instance may have settled them.
+        if not (unsettled := stored.having("-+", late)) or stored.generation != self.number:
+            return None
+        await tables.register(sql, stored.without("+" if passed else "-", unsettled))
+        names = "', '".join(unsettled)
+        return (
+            self._changed(f"has run without a handler for '{names}', and now has one, but {passed}") if passed else None
+        )
 
     def merged(self, stored: Registration) -> Registration:
         """Adds this release's types to a registration, and raises if they contradict it."""
@@ -58,12 +87,13 @@ class Generation:
             if f"-{name}" in words:
                 raise self._changed(f"has run without a handler for '{name}', and now has one")
             words.add(f"+{name}")
-        for name in handlers.names(handled=False):
-            if f"+{name}" in words:
+        for name in (skipped := handlers.names(handled=False)):
+            if f"+{name}" in words and f"?{name}" not in words:
                 raise self._changed(f"has run with a handler for '{name}', and now has none")
-            words.add(f"-{name}")
         # Ignoring a handled type discards its events on purpose, and can be rolled back.
-        words |= {f"-{name}" for name in handlers.known.ignored if f"+{name}" not in words}
+        words |= {
+            mark + name for name in (*skipped, *handlers.known.ignored) if f"+{name}" not in words for mark in "-?"
+        }
         return Registration(self.number, sorted(words))
 
     async def check_replay(self, log: str, read: Read) -> None:

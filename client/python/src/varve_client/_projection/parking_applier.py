@@ -1,53 +1,48 @@
 """Passes events to typed handlers, and parks the source of one that keeps failing."""
 
-import asyncio
-import contextlib
+from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, cast
 from uuid import UUID
 
 from .._errors import EventsGoneError, FailedPreconditionError, deferral_in, with_causes
+from .._event_types import newer_event
 from .._events import MISSING, NOTICE, Event
 from .._log import AsyncLog
 from .._model.typed_handlers import TypedHandlers
-from .._protocol import pb
 from .._transport.cluster import Cluster, logger
 from .._values import shortened
-from .applier import MAX_BATCH, Applier, Batch, Call, Options, Watchdog
+from .applier import Applier, Batch, Call, Options, Watchdog
+from .attempts import Attempt, Attempts
 from .checkpoints import Checkpoint
-from .database_errors import is_database_fault, is_network_fault
 from .generation import Generation
 from .guard import run_guarded
+from .late_handlers import find_passed
+from .parked_events import read_parked
 from .parked_sources import ParkedSources
 from .tables import ParkedSource, Sql, Tables
 
-# The pauses between an event's attempts before it is parked. They outlast a deadlock, and hold up its log.
-_RETRY_DELAYS = (0.02, 0.1)
 # Per log. So many failures have a common cause.
 _MAX_PARKED = 1000
-
-
-@dataclass
-class _EventFailure(Exception):
-    """An event has failed in a transaction of its own."""
-
-    error: Exception
-    #: Whether any other event would have failed too.
-    is_of_database: bool
 
 
 @dataclass(frozen=True)
 class _Step:
     """A transaction that has locked a log's checkpoint."""
 
-    events: Sequence[Event]
+    attempt: Attempt
     stored: int
-    #: The log's parked sources by name. Work keeps them equal to the table.
+    #: The log's parked sources by name. Changes are stored.
     parked: dict[str, ParkedSource]
-    sql: Sql
-    handle: Callable[[Event], Awaitable[None]]
+    #: Takes the index of one of the attempt's events.
+    handle: Callable[[int], Awaitable[None]]
+    errors: dict[str, Exception] = field(default_factory=dict)
+
+    def park(self, row: ParkedSource, error: Exception) -> None:
+        """Adds or updates a parked source that has just failed."""
+        self.parked[row.source], self.errors[row.source] = replace(row, error=_describe(error)), error
 
 
 class ParkingApplier(Applier):
@@ -63,12 +58,16 @@ class ParkingApplier(Applier):
         park: bool,
         on_reset: Callable[[Any], object] | None,
         current_logs: Callable[[], Awaitable[list[AsyncLog]]],
+        logs_by_name: Callable[[str], AsyncLog],
     ) -> None:
         super().__init__(cluster, f"the read model {options.name}", options, handlers.filter)
         self.handlers, self.parked = handlers, ParkedSources()
         self.generation = Generation(self.description, generation, handlers, logs)
         self.statements = Tables(self.checkpoints.projection)
         self._parks, self._on_reset, self._current_logs = park, on_reset, current_logs
+        self._logs_by_name, self._attempts = logs_by_name, Attempts()
+        # The read model's registered words, as of the current transaction.
+        self._words: Sequence[str] = ()
 
     def share_name_with(self, other: Applier) -> None:
         problem = "has the name of another that is running, and each would get only some events: rename one"
@@ -83,181 +82,188 @@ class ParkingApplier(Applier):
             for log in await self._current_logs():
                 await self.generation.check_replay(log.name, self.read(log, 0, 0))
 
-        async def register(connection: Any) -> None:
+        async def register(connection: Any) -> tuple[bool, list[str]]:
             on_reset = partial(self._invoke, self._on_reset, connection) if self._on_reset else None
-            await self.generation.register(self.statements, self._sql(connection), on_reset)
+            return await self.generation.register(self.statements, self._sql(connection), on_reset)
 
-        with watchdog():
-            await self.transactions.run(register)
+        async def settle(connection: Any) -> FailedPreconditionError | None:
+            return await self.generation.settle(self.statements, self._sql(connection), late, passed)
 
-    async def load(self) -> dict[str, Checkpoint]:
-        checkpoints = await super().load()
+        while True:
+            with watchdog():
+                is_first, late = await self.transactions.run(register)
+                checkpoints = await self.checkpoints.load() if late else {}
+            if is_first and not self._on_reset and not self._options.idempotent:
+                logger.warning(
+                    "%s starts from the beginning without on_reset, so any rows that its tables already have count"
+                    " twice: empty them in on_reset",
+                    self.description,
+                )
+            if not late:
+                return
+            passed = await find_passed(self._logs_by_name, checkpoints, self.handlers.sources, late)
+            with watchdog():
+                if refusal := await self.transactions.run(settle):
+                    raise refusal
+
+    async def load(self, only: str | None = None) -> dict[str, Checkpoint]:
+        checkpoints = await super().load(only)
         # Afterwards, so that no checkpoint has passed a source that is parked unnoticed.
-        self.parked.replace(await self.transactions.run(lambda own: self.statements.parked(self._sql(own))))
+        self.parked.replace(await self.transactions.run(lambda own: self.statements.parked(self._sql(own), only)), only)
         return checkpoints
 
+    async def poll(self, deadline: float, only: str | None = None) -> dict[str, Checkpoint]:
+        checkpoints = await super().poll(deadline, only)
+        for one in [] if self._parks else await self.statements.parked(self.polled(deadline), only):
+            if (stored := checkpoints.get(one.log)) and stored.position >= one.position:
+                checkpoints[one.log] = stored._replace(position=one.position - 1)
+        return checkpoints
+
+    async def has_started(self, deadline: float) -> bool:
+        stored = await self.statements.registration(self.polled(deadline))
+        if stored.generation == self.generation.number:
+            self.generation.merged(stored)
+        return stored.generation >= self.generation.number
+
+    def polled(self, deadline: float) -> Sql:
+        return lambda sql: self.transactions.poll(sql, deadline)
+
+    def held_at(self, log: str) -> int | None:
+        return None if self._parks else next((one.position for one in self.parked.pending(log)), None)
+
     async def apply(self, batch: Batch) -> int:
-        delays = list(_RETRY_DELAYS)
-        while True:
-            try:
-                return await self._apply_leading(batch.log, batch.events, partial(self._in_order, batch))
-            except _EventFailure as failure:
-                error, is_of_database = failure.error, failure.is_of_database
-            if batch.events[0].is_missing or deferral_in(error):
-                raise error
-            if not delays:
-                # Parking reorders sources, which a fault of the whole database must not do.
-                if not self._parks or is_of_database:
-                    raise error
-                position = await self._apply_leading(batch.log, [], partial(self._park, batch, error))
-                self._report_parked(batch.log.name, batch.events[0].source, error)
-                return position
-            await asyncio.sleep(delays.pop(0))
+        def may_park(event: Event, error: Exception) -> bool:
+            return self._parks and not event.is_missing and not deferral_in(error)
+
+        transact = partial(self._locked, batch.log, partial(self._in_order, batch))
+        return await self._attempts.commit_leading(batch.events, may_park, transact)
 
     async def _in_order(self, batch: Batch, step: _Step) -> int:
-        to = step.events[-1].position if len(step.events) < len(batch.events) else batch.to
-        # Otherwise the database has lost transactions, or another instance is ahead.
-        if not batch.after <= step.stored < to:
+        events = step.attempt.events
+        to = events[-1].position if len(events) < len(batch.events) else batch.to
+        # The database has lost transactions, or another instance is ahead, or has parked a source that must come first.
+        if not batch.after <= step.stored < to or (step.parked and not self._parks):
             return step.stored
-        for event in (one for one in step.events if one.position > step.stored):
+        for index, event in enumerate(events):
+            if event.position <= step.stored:
+                continue
+            error = step.attempt.failed.get(index)
             # An erasure must not wait for a fix, and may have removed the failing event.
             if is_urgent := event.type in (NOTICE, MISSING):
                 self.parked.retry_now(batch.log.name, event.source)
-            if is_urgent or event.source not in step.parked:
-                await step.handle(event)
+            if event.source in step.parked and (not is_urgent or error is not None):
+                continue
+            if error is None:
+                await step.handle(index)
+            elif len(step.parked) < _MAX_PARKED:
+                step.park(ParkedSource(batch.log.name, event.source, event.version, event.position, ""), error)
+            elif event.position - 1 > step.stored:
+                return event.position - 1
+            else:
+                raise FailedPreconditionError(f"{_MAX_PARKED} sources are parked already") from error
         return to
 
-    async def _park(self, batch: Batch, error: Exception, step: _Step) -> int:
-        event = batch.events[0]
-        if not batch.after <= step.stored < event.position:
-            return step.stored
-        if event.source not in step.parked:
-            if len(step.parked) >= _MAX_PARKED:
-                raise FailedPreconditionError(f"{_MAX_PARKED} sources are parked already") from error
-            why = _describe(error)
-            await self._store(step, ParkedSource(batch.log.name, event.source, event.version, event.position, why))
-        return event.position
-
     async def retry(self, logs: Callable[[str], AsyncLog | None]) -> bool:
-        if not (due := self.parked.due(logs)) or not (log := logs(due.log)):
+        if not self._parks or not (name := self.parked.due(logs)) or not (log := logs(name)):
             return False
         try:
-            await self._replay(log, due)
-        except Exception as failure:
-            error = failure.error if isinstance(failure, _EventFailure) else failure
-            self._report_parked(due.log, due.source, error)
-            if (failed := replace(due, error=_describe(error))) != due:
-                with contextlib.suppress(Exception):
-                    await self._apply_leading(log, [], partial(self._store_error, failed))
+            await self.resume(log)
+            if self.parked.pending(name):
+                return True
+        except Exception as error:
+            self._warn_of(f"cannot resume the parked sources of the log {name}, and keeps trying", error)
+        self.parked.end_round(name)
         return True
 
-    async def _replay(self, log: AsyncLog, due: ParkedSource) -> None:
-        """Applies the next events of a parked source, up to the checkpoint."""
-        tell_missing = self._options.on_missing is not None
-        request = pb.ReadRequest(from_version=due.version, limit=MAX_BATCH, tell_missing=tell_missing)
-        events = await (read := log._read(due.source, None, request, None)).all()
-        seen_up_to = events[-1].position if len(events) == MAX_BATCH else read.head or 0
+    async def resume(self, log: AsyncLog) -> None:
+        pages, merged = await read_parked(log, self.parked.pending(log.name), self._options.on_missing is not None)
+        for page in pages:
+            if page.gone and not self._parks:
+                raise page.gone
 
         async def work(step: _Step) -> int:
-            if not _is_at(step, due):
+            if not all(_is_at(step, page.parked) for page in pages):
                 return step.stored
-            passed = [event for event in step.events if event.position <= step.stored]
-            for event in passed:
-                await step.handle(event)
-            position = events[len(passed)].position if len(passed) < len(events) else seen_up_to + 1
-            if position > step.stored:
-                await self.statements.unpark(step.sql, step.parked.pop(due.source))
-            elif passed:
-                await self._store(step, replace(due, version=passed[-1].version + 1, position=position))
+            applied: Counter[object] = Counter()
+            errors: dict[object, Exception] = {page: page.gone for page in pages if page.gone}
+            for index, (event, page) in enumerate(merged[: len(step.attempt.events)]):
+                if event.position > step.stored or page in errors:
+                    continue
+                if index in step.attempt.failed:
+                    errors[page] = step.attempt.failed[index]
+                else:
+                    await step.handle(index)
+                    applied[page] += 1
+            for page in pages:
+                row = page.row_after(applied[page])
+                if page in errors:
+                    step.park(row, errors[page])
+                elif row.position > step.stored:
+                    del step.parked[row.source]
+                else:
+                    step.parked[row.source] = row
             return step.stored
 
-        await self._apply_leading(log, events, work)
+        events = [event for event, _ in merged]
+        await self._attempts.commit_leading(events, lambda *_: self._parks, partial(self._locked, log, work))
 
-    async def _store_error(self, failed: ParkedSource, step: _Step) -> int:
-        if _is_at(step, failed):
-            await self._store(step, failed)
-        return step.stored
-
-    async def _store(self, step: _Step, parked: ParkedSource) -> None:
-        await self.statements.park(step.sql, parked)
-        step.parked[parked.source] = parked
-
-    def _report_parked(self, log: str, source: str, error: Exception) -> None:
-        if self.parked.failed(log, source):
-            message = "%s has parked %s of the log %s, and retries it while other sources continue: %r"
-            logger.warning(message, self.description, source, log, error, exc_info=error)
-
-    async def _apply_leading(
-        self, log: AsyncLog, events: Sequence[Event], work: Callable[[_Step], Awaitable[int]]
-    ) -> int:
-        """Runs the work for as many of the leading events as succeed together.
-
-        Raises `_EventFailure` if the first event fails alone, in its handler or at the commit.
-        """
-        started: list[Event] = []
-        returned: list[Event] = []
-        parked: dict[str, ParkedSource] = {}
-        is_connected = False
+    async def _locked(self, log: AsyncLog, work: Callable[[_Step], Awaitable[int]], attempt: Attempt) -> int:
+        before: dict[str, ParkedSource] = {}
+        steps: list[_Step] = []
 
         async def check_generation(connection: Any) -> None:
-            self.generation.merged(await self.statements.lock(self._sql(connection)))
+            self._words = self.generation.merged(await self.statements.lock(self._sql(connection))).selection
 
         async def locked(connection: Any, stored: int) -> int:
-            async def handle(event: Event) -> None:
-                nonlocal is_connected
-                started.append(event)
-                try:
-                    await self._handle(event, connection, log.name)
-                except Exception as error:
-                    # The handler may have called another service.
-                    is_connected = is_network_fault(error) and await _is_usable(self._sql(connection))
-                    raise
-                returned.append(event)
+            async def handle(index: int) -> None:
+                async with attempt.tracking(index, sql):
+                    await self._handle(attempt.events[index], connection, log.name)
 
-            for one in await self.statements.parked(sql := self._sql(connection), log.name):
-                if one.position <= stored:
-                    parked[one.source] = one
-                else:  # An operator has deleted the checkpoint.
-                    await self.statements.unpark(sql, one)
-            position = await work(_Step(events, stored, parked, sql, handle))
-            if started:
+            sql = self._sql(connection)
+            before.update((one.source, one) for one in await self.statements.parked(sql, log.name))
+            # Otherwise an operator has deleted the checkpoint.
+            parked = {source: one for source, one in before.items() if one.position <= stored}
+            steps.append(step := _Step(attempt, stored, parked, handle))
+            position = await work(step)
+            if attempt.started:
                 await self._warn_if_ended(connection)
+            await self.statements.replace_parked(sql, before, parked)
             return position
 
-        try:
-            position = await self.checkpoints.advance(log.name, cast(UUID, log.identity), locked, check_generation)
-        except Exception as error:
-            self.transactions.raise_if_refused()
-            if not started:
-                raise
-            if len(events) == 1:
-                is_of_database = is_database_fault(error) or (is_network_fault(error) and not is_connected)
-                raise _EventFailure(error, is_of_database) from None
-            count = events.index(started[-1]) if len(returned) < len(started) else len(events) // 2
-        else:
-            self.parked.replace(parked.values(), log.name)
-            return position
-        return await self._apply_leading(log, events[: max(1, count)], work)
+        position = await self.checkpoints.advance(log.name, cast(UUID, log.identity), locked, check_generation)
+        [step] = steps
+        self.parked.replace(step.parked.values(), log.name)
+        for source, error in step.errors.items():
+            if source in before:
+                self.parked.drop_out(log.name, source)
+            if self.parked.is_first_failure(log.name, source):
+                problem = f"has parked {source} of the log {log.name}, and retries it while other sources continue"
+                self._warn_of(problem, error)
+        return position
+
+    def _warn_of(self, problem: str, error: Exception) -> None:
+        logger.warning("%s %s: %r", self.description, problem, error, exc_info=error)
 
     def _sql(self, connection: Any) -> Sql:
         return partial(self.transactions.rows, connection)
 
     def _call_for(self, event: Event) -> Call | None:
-        return self.handlers.call_for(event)
+        if (call := self.handlers.call_for(event)) or f"+{event.type}" not in self._words:
+            return call
+        if f"?{event.type}" in self._words:
+            raise newer_event(event, 1, "has a handler in another release: run that one, or raise the generation")
+        self._cluster.warn_once(
+            f"{self.description} ignores '{event.type}', which another release has handled:"
+            " raise its generation if the handler returns"
+        )
+        return None
 
-    async def _invoke(self, call: Callable[[Any], object], connection: Any) -> None:
+    async def _run_handler(self, call: Callable[[Any], object], connection: Any) -> None:
         await run_guarded(call, connection)
 
 
-async def _is_usable(sql: Sql) -> bool:
-    with contextlib.suppress(Exception):
-        await sql("SELECT 1")
-        return True
-    return False
-
-
 def _is_at(step: _Step, one: ParkedSource) -> bool:
-    """Otherwise another instance has retried the source meanwhile."""
+    """Otherwise another instance has resumed the source meanwhile."""
     return one.source in step.parked and step.parked[one.source].version == one.version
 
 

@@ -2,8 +2,10 @@
 
 import asyncio
 import contextlib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
+from typing import NoReturn
+from uuid import UUID
 
 from .._clock import monotonic
 from .._errors import (
@@ -13,6 +15,7 @@ from .._errors import (
     LogMovedError,
     LogNotFoundError,
     VarveError,
+    with_causes,
 )
 from .._log import AsyncLog
 from .._logs import AsyncLogs, LogInfo
@@ -23,7 +26,7 @@ from .._values import integer, text
 from .._waiting import Backoff, Wakeup
 from .._worker import Worker
 from .applier import MAX_BATCH, Applier, Batch
-from .checkpoints import Checkpoint
+from .checkpoints import UNKNOWN, Checkpoint, lag_of, usable_position
 from .health import ALL_LOGS, Health
 
 # How soon a database that has lost transactions is noticed.
@@ -50,7 +53,10 @@ class AsyncProjection(Worker):
         self._logs_by_name = logs
         self._prefix = None if prefix is None else text("log_prefix", prefix)
         self._logs: dict[str, LogInfo] = {}
-        self._stored: dict[str, Checkpoint] = {}
+        # None while they cannot be read.
+        self._stored: dict[str, Checkpoint] | None = None
+        # The logs whose checkpoints a caller needs to have read again.
+        self._stale: set[str] = set()
         # The logs that may have new events, in the order of their turns.
         self._due: dict[str, None] = {}
         self._batch_sizes: dict[str, int] = {}
@@ -67,9 +73,39 @@ class AsyncProjection(Worker):
 
     @property
     def lag(self) -> Mapping[str, int]:
-        """By log, how many positions its checkpoint is behind the last known head. Empty unless this object runs."""
+        """By log, how many positions the tables are behind the last known head.
+
+        It has entries only while this object runs, and shows the work of other instances within five seconds; see
+        `measure_lag`.
+        """
         logs = self._logs.copy() if self._is_running() else {}
-        return {name: max(0, info.head - self._applied(name)) for name, info in logs.items()}
+        return {name: lag_of(info.head, self._applied(name, info.identity)) for name, info in logs.items()}
+
+    async def measure_lag(self, *, timeout: float | None = None) -> Mapping[str, int]:
+        """Reads the lag from the cluster and the database, whether this object runs, has ended or has never run.
+
+        `timeout` is as in `wait_for`.
+        """
+        deadline = monotonic() + self._cluster.timeout(timeout)
+        heads = await self._heads(timeout)
+        # The run may have the only connection.
+        before = self._stored
+        with self._waiting() as changed:
+            while self._is_running() and before is not None and self._stored is before:
+                if (left := deadline - monotonic()) <= 0:
+                    self._time_out("cannot read its checkpoints in time", ALL_LOGS)
+                self._reread(ALL_LOGS)
+                await changed.wait(min(left, 1))
+        if self._is_running():
+            return {name: lag_of(head, self._applied(name, identity)) for name, head, identity in heads}
+        stored = await self._applier.poll(deadline) if await self._applier.has_started(deadline) else None
+        return {name: lag_of(head, usable_position(stored, name, identity)) for name, head, identity in heads}
+
+    async def _heads(self, timeout: float | None) -> list[tuple[str, int, UUID | None]]:
+        if self._prefix is None:
+            return [(self._log.name, await self._log.head(timeout=timeout), self._log.identity)]
+        logs = AsyncLogs(self._cluster).list(self._prefix, timeout=timeout)
+        return [(one.name, one.head, one.identity) async for one in logs if not one.moved_to]
 
     async def wait_for(self, position: int, *, log: str | None = None, timeout: float | None = None) -> None:
         """Waits until the events up to a `position` are applied. A projection of a prefix needs the `log`.
@@ -84,25 +120,44 @@ class AsyncProjection(Worker):
         integer("position", position)
         deadline = monotonic() + self._cluster.timeout(timeout)
         polls = Backoff(0.01, 0.2)
-        self._waiters.add(changed := Wakeup())
-        try:
-            while (
-                self._applied(name) if self._is_running() else await self._poll(name, position, deadline)
-            ) < position:
+        # Another instance may have emptied the tables since this checkpoint was read.
+        outdated = self._checkpoint(name) if self._is_running() and 0 < position <= self._applied(name) else None
+        if outdated:
+            self._reread(name)
+
+        def applied() -> int:
+            return UNKNOWN if outdated and self._checkpoint(name) is outdated else self._applied(name)
+
+        with self._waiting() as changed:
+            while (applied() if self._is_running() else await self._poll(name, position, deadline)) < position:
                 if (left := deadline - monotonic()) <= 0:
-                    message = f"{self._description} has not reached position {position} of the log {name}"
-                    failures = self.failures
-                    raise DeadlineExceededError(message) from failures.get(name, failures.get(ALL_LOGS))
+                    self._time_out(f"has not reached position {position} of the log {name}", name)
                 await changed.wait(min(left, 1 if self._is_running() else polls.next()))
-        finally:
-            self._waiters.remove(changed)
         if self._is_running() and (info := self._logs.get(name)):
             # The position may be one of the log that this one has replaced.
             self._logs_by_name(name)._state.learn(info.identity.bytes, info.head)
 
+    @contextlib.contextmanager
+    def _waiting(self) -> Iterator[Wakeup]:
+        self._waiters.add(changed := Wakeup())
+        try:
+            yield changed
+        finally:
+            self._waiters.remove(changed)
+
+    def _time_out(self, problem: str, log: str) -> NoReturn:
+        failures = self.failures
+        cause = failures.get(log, failures.get(ALL_LOGS))
+        why = "" if cause is None else f": {with_causes(cause)}"
+        raise DeadlineExceededError(f"{self._description} {problem}{why}") from cause
+
+    def _reread(self, log: str) -> None:
+        self._stale.add(log)
+        self._wakeup.set()
+
     async def _poll(self, log: str, wanted: int, deadline: float) -> int:
         try:
-            stored = await self._applier.checkpoints.poll(log, deadline)
+            stored = (await self._applier.poll(deadline, log)).get(log)
         except VarveError:
             raise
         except Exception as error:
@@ -121,9 +176,14 @@ class AsyncProjection(Worker):
                 logger.warning("%s cannot check whether the log %s was replaced: %s", self._description, log, error)
         return stored.require(log, handle.identity or stored.identity) if stored else 0
 
-    def _applied(self, log: str) -> int:
-        stored, info = self._stored.get(log), self._logs.get(log)
-        return max(0, stored.position) if stored and info and stored.identity == info.identity else 0
+    def _checkpoint(self, log: str) -> Checkpoint | None:
+        return (self._stored or {}).get(log)
+
+    def _applied(self, log: str, identity: UUID | None = None) -> int:
+        """The position up to which the tables are complete, apart from sources that may be parked."""
+        info, held_at = self._logs.get(log), self._applier.held_at(log)
+        position = usable_position(self._stored, log, identity or (info.identity if info else None))
+        return position if held_at is None else min(position, held_at - 1)
 
     def _covers(self, log: str) -> bool:
         return log == self._log.name if self._prefix is None else log.startswith(self._prefix)
@@ -142,13 +202,16 @@ class AsyncProjection(Worker):
                 self._applier.transactions.raise_if_refused()
                 if watch.done():
                     return watch.result()
-                if monotonic() >= reload_at and health.may_try(ALL_LOGS):
-                    if await self._reload(first=not reload_at):
+                needs_all = monotonic() >= reload_at or ALL_LOGS in health.retries or len(self._stale) > 1
+                wanted = ALL_LOGS if needs_all else next(iter(self._stale), None)
+                if wanted is not None and health.may_try(ALL_LOGS):
+                    self._stale.clear()
+                    if await self._reload(not reload_at, wanted) and wanted == ALL_LOGS:
                         reload_at = monotonic() + _RELOAD_INTERVAL
-                elif ALL_LOGS in health.retries or not await self._do_due_work():
+                    self._notify()
+                if not self._stopping and (ALL_LOGS in health.retries or not await self._do_due_work()):
                     await self._wakeup.wait(0.1 if health.retries else 1)
-                for waiter in self._waiters:
-                    waiter.set()
+                self._notify()
         except Exception as error:
             health.record(ALL_LOGS, error)
             raise
@@ -160,8 +223,12 @@ class AsyncProjection(Worker):
             watch.cancel()
             probe.cancel()
 
+    def _notify(self) -> None:
+        for waiter in self._waiters:
+            waiter.set()
+
     async def _do_due_work(self) -> bool:
-        """Retries one parked source, and gives one log its turn. Returns whether either was due."""
+        """Resumes some parked sources, and gives one log its turn. Returns whether either was due."""
         with self._health.watchdog(ALL_LOGS, "retrying a parked source", _STUCK_IN_LOG):
             retried = await self._applier.retry(
                 lambda name: self._pinned(self._logs[name]) if name in self._logs else None
@@ -186,27 +253,33 @@ class AsyncProjection(Worker):
                 self._due.update((name, None) for name in change.dropped if name in self._logs)
                 self._wakeup.set()
 
-    async def _reload(self, first: bool) -> bool:
+    async def _reload(self, first: bool, log: str) -> bool:
         watchdog = partial(self._health.watchdog, ALL_LOGS, "reading its checkpoints", "the database does not respond")
         try:
             if first:
                 await self._applier.open(watchdog)
             with watchdog():
-                self._stored = await self._applier.load()
+                loaded = await self._applier.load(log or None)
         except Exception as error:
             if isinstance(error, VarveError) and not isinstance(error, RETRIABLE):
                 raise
-            self._stored = {}
+            self._stored = None
             what = "its log" if isinstance(error, VarveError) else self._applier.tables
             self._health.failed(ALL_LOGS, f"cannot use {what}", error)
             return False
         self._health.succeeded(ALL_LOGS)
-        for info in self._logs.values():
-            self._check_due(info)
+        if log == ALL_LOGS:
+            self._stored = loaded
+        elif self._stored is not None and log in loaded:
+            self._stored.update(loaded)
+        elif self._stored is not None:
+            self._stored.pop(log, None)
+        for name in self._logs if log == ALL_LOGS else self._logs.keys() & {log}:
+            self._check_due(self._logs[name])
         return True
 
     def _check_due(self, info: LogInfo) -> None:
-        if info.moved_to or self._stored.get(info.name, (info.identity, 0)) != (info.identity, info.head):
+        if info.moved_to or self._applied(info.name, info.identity) != info.head:
             self._due[info.name] = None
 
     async def _take_turn(self, log: str) -> None:
@@ -217,7 +290,7 @@ class AsyncProjection(Worker):
                     self._due[log] = None
             self._health.succeeded(log)
         except asyncio.CancelledError:
-            # It may come from a handler, as does sys.exit() in the blocking client.
+            # In the blocking client, sys.exit() in a handler ends up here.
             logger.warning("%s has ended: it was cancelled or interrupted in the log %s", self._description, log)
             raise
         except Exception as error:
@@ -226,7 +299,8 @@ class AsyncProjection(Worker):
                 self._due[log] = None
                 # Single events, so that all before the failing one are applied.
                 self._batch_sizes[log] = 1
-                self._health.failed(log, f"has failed in the log {log} after position {self._applied(log)}", error)
+                applied = max(0, self._applied(log))
+                self._health.failed(log, f"has failed in the log {log} after position {applied}", error)
             elif self._prefix is None:
                 raise
             elif isinstance(error, LogMovedError):
@@ -234,10 +308,13 @@ class AsyncProjection(Worker):
 
     async def _apply_batch(self, info: LogInfo) -> bool:
         """Returns whether more events may be waiting."""
-        after = self._stored.get(info.name, Checkpoint(info.identity, 0)).require(info.name, info.identity)
+        after = (self._checkpoint(info.name) or Checkpoint(info.identity, 0)).require(info.name, info.identity)
         limit = self._batch_sizes.pop(info.name, MAX_BATCH)
         read = self._applier.read(log := self._pinned(info), after, limit)
         try:
+            if self._applier.held_at(info.name) is not None:
+                await self._applier.resume(log)
+                return True
             events = await read.all()
         except (LogNotFoundError, LogMovedError):
             del self._logs[info.name]
@@ -249,10 +326,11 @@ class AsyncProjection(Worker):
         if to <= after:
             return False
         position = await self._applier.apply(Batch(log, events, after, to))
-        self._stored[info.name] = Checkpoint(info.identity, position)
+        if self._stored is not None:
+            self._stored[info.name] = Checkpoint(info.identity, position)
         if 2 * limit < MAX_BATCH:
             self._batch_sizes[info.name] = 2 * limit
-        return position < head
+        return self._applied(info.name, info.identity) < head
 
     def _pinned(self, info: LogInfo) -> AsyncLog:
         """A handle with the identity that the watch has reported, which the client's own may not have."""

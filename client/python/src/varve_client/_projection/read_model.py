@@ -3,9 +3,9 @@
 import asyncio
 from collections.abc import Sequence
 
-from .._append.types import Appended
+from .._append.types import Appended, origin_of
 from .._clock import monotonic
-from .._errors import DeadlineExceededError, FailedPreconditionError, VarveError, invalid
+from .._errors import DeadlineExceededError, FailedPreconditionError, LogIdentityMismatchError, VarveError, invalid
 from .._waiting import Backoff
 from .health import ALL_LOGS
 from .parking_applier import ParkingApplier
@@ -41,6 +41,9 @@ class AsyncReadModel(AsyncProjection):
         name = self._log.name if log is None else log
         deadline = monotonic() + self._cluster.timeout(timeout)
         result = position if isinstance(position, Appended) else None
+        origin = origin_of(result)
+        if origin and origin.log != name:
+            raise invalid("position", f"is a result of the log {origin.log}, but this wait is for the log {name}")
         if position is None or isinstance(position, Appended):
             position = (result and result.last_position) or await self._logs_by_name(name).head(timeout=timeout)
         await self._wait_for_generation(deadline)
@@ -49,9 +52,10 @@ class AsyncReadModel(AsyncProjection):
         await self._wait_for_generation(deadline)
         if not result:
             return
-        poll = self._applier.transactions.poll
-        statements = self._applier.statements
-        parked = self.parked if self._is_running() else await statements.parked(lambda sql: poll(sql, deadline), name)
+        if origin and origin.identity and self._logs_by_name(name).identity not in (None, origin.identity):
+            raise LogIdentityMismatchError(f"the result is of another log named {name}, such as a replaced one")
+        applier = self._applier
+        parked = self.parked if self._is_running() else await applier.statements.parked(applier.polled(deadline), name)
         for one in parked:
             if one.log == name and one.source in result.versions and one.position <= position:
                 message = f"the append has committed, but {self._description} has parked {one.source}: {one.error}"
@@ -63,16 +67,12 @@ class AsyncReadModel(AsyncProjection):
         while not self._is_running():
             cause = self.failures.get(ALL_LOGS)
             try:
-                stored = await applier.statements.registration(lambda sql: applier.transactions.poll(sql, deadline))
+                if await applier.has_started(deadline):
+                    return
             except VarveError:
                 raise
             except Exception as error:  # The process that runs it may be about to create the tables.
                 cause = error
-            else:
-                if stored.generation == applier.generation.number:
-                    applier.generation.merged(stored)
-                if stored.generation >= applier.generation.number:
-                    return
             if monotonic() >= deadline:
                 message = f"generation {applier.generation.number} of {self._description} has not started"
                 raise DeadlineExceededError(f"{message}: no process runs it, or its run has failed") from cause

@@ -2,7 +2,7 @@
 
 import contextlib
 import re
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple, TypeAlias
@@ -52,8 +52,16 @@ class ParkedSource:
 class Registration(NamedTuple):
     #: 0 stands for none.
     generation: int
-    #: Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type.
+    #: Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type. `?`
+    #: marks a type that may get a handler later, because the instances that skip it then leave its events to others.
     selection: list[str]
+
+    def having(self, marks: str, names: Iterable[str]) -> list[str]:
+        """Those of the types that have all of these marks."""
+        return [name for name in names if all(mark + name in self.selection for mark in marks)]
+
+    def without(self, mark: str, names: Iterable[str]) -> "Registration":
+        return self._replace(selection=sorted(set(self.selection) - {mark + name for name in names}))
 
 
 class Tables:
@@ -117,7 +125,17 @@ class Tables:
             for log, source, version, position, error in rows
         ]
 
-    async def park(self, sql: Sql, one: ParkedSource) -> None:
+    async def replace_parked(
+        self, sql: Sql, before: Mapping[str, ParkedSource], after: Mapping[str, ParkedSource]
+    ) -> None:
+        """Stores how one log's parked sources have changed."""
+        for source in before.keys() - after.keys():
+            await self._unpark(sql, before[source])
+        for source, one in after.items():
+            if before.get(source) != one:
+                await self._park(sql, one)
+
+    async def _park(self, sql: Sql, one: ParkedSource) -> None:
         await sql(
             "INSERT INTO varve_parked_source (projection, log, source, first_version, first_position, error)"
             f" VALUES ({self._projection}, '{_escape(one.log)}', '{_escape(one.source)}', {one.version},"
@@ -126,7 +144,7 @@ class Tables:
             " error = excluded.error RETURNING 1"
         )
 
-    async def unpark(self, sql: Sql, one: ParkedSource) -> None:
+    async def _unpark(self, sql: Sql, one: ParkedSource) -> None:
         where = f"{self._own} AND log = '{_escape(one.log)}' AND source = '{_escape(one.source)}'"
         await sql(f"DELETE FROM varve_parked_source {where} RETURNING 1")
 

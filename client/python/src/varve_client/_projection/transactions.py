@@ -57,8 +57,6 @@ class Transactions:
         if not callable(begin):
             raise invalid("transaction", "must be a function that returns a context manager, such as pool.connection")
         self._begin, self._query, self._executor = begin, query or drivers.query_cursor, executor
-        #: Otherwise its library may hold back writes until the commit.
-        self.uses_cursors = query is None
         self._polls = 0
         self._poll_ended = Wakeup()
         self._is_postgres: bool | None = None
