@@ -254,6 +254,22 @@ def test_without_parking_sources_of_an_earlier_release_come_first_and_count_as_l
     assert (model.parked, amounts(shop)) == ([], [1, 2, 13, 3])
 
 
+def test_parked_source_whose_events_have_expired_needs_on_missing_and_holds_up_no_other(shop, trim):
+    for name, amount in [("ada", 13), ("bob", 13), ("ada", 1), ("bob", 2)]:
+        last = shop.deposit(name, amount)
+    with running(shop.define()) as model:
+        model.wait_for(last.last_position)
+    trim("account/ada", 1)
+    shop.refused.clear()
+    with running(shop.define()) as model:
+        eventually(lambda: [one.error[:23] for one in model.parked] == ["its events have expired"])
+    assert amounts(shop) == [13, 2]
+
+    model = shop.start(park=False, on_missing=lambda marker, connection: shop.insert(connection, marker.source, 0))
+    model.wait_for(last)
+    assert amounts(shop) == [13, 2, 0, 1]
+
+
 def test_lag_is_measured_in_objects_that_do_not_run(shop):
     with running(shop.define()) as model:
         model.wait_for(shop.deposit("ada", 1))

@@ -329,6 +329,25 @@ test('without parking, the sources that an earlier release has parked come first
   assert.deepEqual([model.parked, await amounts()], [[], [1, 2, 13, 3]]);
 });
 
+test('a parked source whose events have expired needs onMissing, and holds up no other', async (t) => {
+  const { client, pool, start, amounts } = await shop(t);
+  const last = await client.append(
+    [13, 13, 1, 2].map((amount, index) => Deposited(`account/${index % 2}`, { amount })),
+  );
+  const earlier = start();
+  await earlier.waitFor(last.lastPosition);
+  await earlier.stop();
+  await client.rules.trim('account/0', 1n);
+  await pool.query(ALLOW_13);
+  const fixed = start();
+  await until(() => fixed.parked.length === 1 && /^its events have expired/.test(fixed.parked[0]?.error ?? ''));
+  await fixed.stop();
+  assert.deepEqual(await amounts(), [13, 2]);
+
+  await start({ park: false, onMissing: ({ source }, sql) => insert(sql, source, 0) }).waitFor(last);
+  assert.deepEqual(await amounts(), [13, 2, 0, 1]);
+});
+
 test('lag is measured in objects that do not run', async (t) => {
   const { client, start, define, deposit } = await shop(t);
   const model = start();
