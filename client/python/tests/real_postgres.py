@@ -15,6 +15,8 @@ import django.db.transaction
 import psycopg
 import pytest
 import sqlalchemy.orm
+from alembic.autogenerate import compare_metadata
+from alembic.migration import MigrationContext
 from conftest import TIMEOUT, eventually, running
 
 from varve_client import CHECKPOINT_DDL, AsyncClient, DeadlineExceededError, InvalidArgumentError, NewEvent, event_type
@@ -317,6 +319,47 @@ def test_sqlalchemy_session_is_flushed_after_each_event_of_a_batch(client):
     with running(client.read_model("renaming", begin, [add_or_rename], sources="all", query=query)) as model:
         model.wait_for(last)
     assert owners() == ["renamed"]
+    names["engine"].dispose()
+
+
+def test_sqlalchemy_handlers_that_write_nothing_in_their_transaction_are_reported(client, caplog):
+    names = recipe("SQLAlchemy", client)
+
+    def unexecuted(event: Opened, recorded, session):
+        return sqlalchemy.insert(names["Owner"]).values(source=recorded.source)
+
+    def pooled(event: Opened, recorded, session):
+        with begin() as other:
+            names["add_owner"](event, recorded, other)
+
+    def query(session, sql):
+        return session.execute(sqlalchemy.text(sql)).all()
+
+    begin = sqlalchemy.orm.sessionmaker(names["engine"]).begin
+    last = client.append([opened(str(number)) for number in range(20)])
+    with running(names["owners"]) as model:
+        model.wait_for(last)
+    assert not caplog.messages
+    execute("DELETE FROM owner")
+    for handler, report in [(unexecuted, "has not executed"), (pooled, "writes nothing on its connection")]:
+        with running(client.read_model(handler.__name__, begin, [handler], sources="all", query=query)):
+            eventually(lambda report=report: report in caplog.text)
+    names["engine"].dispose()
+
+
+def test_alembic_keeps_the_checkpoint_tables(client):
+    def dropped(**options):
+        with names["engine"].connect() as connection:
+            changes = compare_metadata(MigrationContext.configure(connection, opts=options), names["Owner"].metadata)
+        return {change[1].name for change in changes if change[0] == "remove_table"}
+
+    names = recipe("SQLAlchemy", client)
+    with running(names["owners"]) as model:
+        model.wait_for(client.append(opened("a")))
+    execute("CREATE TABLE IF NOT EXISTS obsolete (id int)")
+
+    kept = dropped() - dropped(include_name=recipe("Alembic")["include_name"])
+    assert kept == {"varve_log_checkpoint", "varve_read_model", "varve_parked_source"}
     names["engine"].dispose()
 
 

@@ -143,7 +143,7 @@ class TypeScriptPageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nodes", "projections", "read-models", "shares", "indexes"})
+  @ValueSource(strings = {"nodes", "projections", "read-models", "builders", "shares", "indexes"})
   void integrationSuitePassesAgainstRealNodes(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();

@@ -13,6 +13,7 @@ public final class TypeScriptPackage {
       List.of(
           HOME + "/src",
           HOME + "/test",
+          "docs/typescript-databases.md",
           "proto/buf.yaml",
           "proto/src/main/protobuf",
           "eslint.config.mjs");
