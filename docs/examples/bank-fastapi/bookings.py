@@ -29,6 +29,7 @@ def define_bookings(varve: Client) -> ReadModel:
         transaction,
         [book],
         sources=["account/"],
+        park=False,
         on_reset=lambda connection: connection.execute("DELETE FROM booking"),
     )
 

@@ -1,3 +1,4 @@
+import logging
 import os
 import signal
 import threading
@@ -5,9 +6,9 @@ import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from fastapi import FastAPI, Request
+from fastapi import FastAPI, Request, Response
 from fastapi.responses import JSONResponse
-from varve_client import Client, Consumer, ReadModel, Rejection
+from varve_client import Appended, Client, Consumer, ReadModel, Rejection
 
 from account import BALANCE, Deposit, Transfer, Withdraw
 from bookings import define_bookings, totals
@@ -43,24 +44,34 @@ def explain(request: Request, rejection: Rejection) -> JSONResponse:
     return JSONResponse({"rejected": str(rejection)}, status_code=409)
 
 
+def answer(result: Appended | None) -> Response:
+    try:
+        bookings.wait_for(result)
+    except Exception:
+        # The command has committed, so the caller must not repeat it.
+        logging.exception("the bookings are behind")
+        return Response(status_code=202)
+    return Response(status_code=204)
+
+
 @app.post("/deposits", status_code=204)
-def deposit(command: Deposit) -> None:
-    bookings.wait_for(varve.decide(command.decide))
+def deposit(command: Deposit) -> Response:
+    return answer(varve.decide(command.decide))
 
 
 @app.post("/withdrawals", status_code=204)
-def withdraw(command: Withdraw) -> None:
-    bookings.wait_for(varve.decide(command.decide))
+def withdraw(command: Withdraw) -> Response:
+    return answer(varve.decide(command.decide))
 
 
 @app.post("/transfers", status_code=204)
-def transfer(command: Transfer) -> None:
-    bookings.wait_for(varve.decide(command.decide))
+def transfer(command: Transfer) -> Response:
+    return answer(varve.decide(command.decide))
 
 
 @app.post("/vouchers", status_code=204)
-def redeem(command: Redeem) -> None:
-    bookings.wait_for(varve.decide(command.decide))
+def redeem(command: Redeem) -> Response:
+    return answer(varve.decide(command.decide))
 
 
 @app.get("/accounts/{name}")

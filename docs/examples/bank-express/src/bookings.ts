@@ -12,6 +12,7 @@ export async function defineBookings(varve: VarveClient, database: PGlite) {
     transaction: (work: (sql: Transaction) => Promise<void>) => database.transaction(work),
     sources: ['account/'],
     events: accountEvents,
+    park: false,
     on: {
       MoneyDeposited: ({ source, data }, sql) => book(sql, source, data.amount),
       MoneyWithdrawn: ({ source, data }, sql) => book(sql, source, -data.amount),

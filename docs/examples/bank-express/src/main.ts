@@ -21,8 +21,14 @@ const app = express().use(express.json());
 function post<T>(path: string, body: z.ZodType<T>, command: (body: T) => Command) {
   app.post(path, async (request, response) => {
     const result = await varve.decide(command(body.parse(request.body)));
-    await bookings.waitFor(result);
-    response.sendStatus(204);
+    try {
+      await bookings.waitFor(result);
+      response.sendStatus(204);
+    } catch (error) {
+      // The command has committed, so the caller must not repeat it.
+      console.warn(error);
+      response.sendStatus(202);
+    }
   });
 }
 

@@ -22,6 +22,7 @@ final class BankServer implements AutoCloseable {
   private final Path output;
   private final List<String> environment;
   private final Process process;
+  private boolean allowsWarnings;
 
   BankServer(Path project, String target, String log) throws IOException {
     this.project = project;
@@ -85,13 +86,22 @@ final class BankServer implements AutoCloseable {
     return words.toArray(String[]::new);
   }
 
-  /** Expects a graceful stop, and no warning of the client. */
+  BankServer allowingWarnings() {
+    allowsWarnings = true;
+    return this;
+  }
+
+  /** Expects a graceful stop, and by default no warning of the client. */
   @Override
   public void close() {
     try {
       process.destroy();
       assertThat(process.onExit()).succeedsWithin(Eventually.TIMEOUT);
-      assertThat(output).content().doesNotContain("VarveError", "Traceback", "read model", "group");
+      if (!allowsWarnings) {
+        assertThat(output)
+            .content()
+            .doesNotContain("VarveError", "Traceback", "read model", "group");
+      }
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();

@@ -3,6 +3,7 @@ package bank;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bank.AccountEvent.MoneyDeposited;
+import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.CommandResult;
@@ -68,6 +69,22 @@ class ThreeBanksTest {
       replace(fastApi.resolve("account.py"), "balance + event.amount", "balance + len(event.code)");
       assertThat(bank.tryToRun(".venv/bin/python -m mypy account.py").output())
           .contains("has no attribute \"code\"", "Found 1 error");
+    }
+  }
+
+  @Test
+  void committedCommandIsAcceptedWhileTheTableIsBehind(EmbeddedVarve node) throws Exception {
+    String deposit = "{\"account\":\"account/ada\",\"amount\":100}";
+    for (Path project : List.of(express, fastApi)) {
+      VarveClient log = node.client().log(project.getFileName().toString());
+      try (BankServer bank =
+          new BankServer(project, node.target(), log.logName()).allowingWarnings().awaitReady()) {
+        assertThat(bank.post("deposits", deposit)).isEqualTo("204");
+        log.append(NewEvent.builder("account/eve", "OfANewerRelease").build());
+
+        assertThat(bank.post("deposits", deposit)).endsWith("202");
+        assertThat(Commands.of(log).load(Account.FOLD, ADA).balance()).isGreaterThanOrEqualTo(200);
+      }
     }
   }
 
