@@ -87,6 +87,11 @@ public final class BackupWriter {
     }
   }
 
+  /** Returns the names of the chunks that this writer has uploaded, or tried to. */
+  public Set<String> uploads() {
+    return Set.copyOf(uploads);
+  }
+
   /**
    * Deletes the chunks that this writer has uploaded and that no backup references.
    *

@@ -38,13 +38,19 @@ public final class Deletion {
    *     are unknown; backups may have been deleted, but no chunks
    */
   public static Optional<Deleted> run(BackupTarget target, Choice choice) throws IOException {
-    return run(target, choice, InstantSource.system());
+    return run(target, choice, Set.of(), InstantSource.system());
   }
 
-  static Optional<Deleted> run(BackupTarget target, Choice choice, InstantSource clock)
+  /**
+   * @param spared files that stay even if no backup references them
+   */
+  static Optional<Deleted> run(
+      BackupTarget target, Choice choice, Set<String> spared, InstantSource clock)
       throws IOException {
     try (DeletionGuard guard = new DeletionGuard(target, clock)) {
-      return guard.acquire() ? Optional.of(delete(target, choice, guard)) : Optional.empty();
+      return guard.acquire()
+          ? Optional.of(delete(target, choice, spared, guard))
+          : Optional.empty();
     }
   }
 
@@ -61,12 +67,13 @@ public final class Deletion {
     }
   }
 
-  private static Deleted delete(BackupTarget target, Choice choice, DeletionGuard guard)
+  private static Deleted delete(
+      BackupTarget target, Choice choice, Set<String> spared, DeletionGuard guard)
       throws IOException {
     List<String> chosen = choice.of(new Backups(target));
     target.delete(chosen.stream().map(Backups::manifest).toList());
     try {
-      return new Deleted(chosen, deleteUnusedFiles(target, guard, file -> true));
+      return new Deleted(chosen, deleteUnusedFiles(target, guard, file -> !spared.contains(file)));
     } catch (IOException e) {
       if (chosen.isEmpty()) {
         throw e;

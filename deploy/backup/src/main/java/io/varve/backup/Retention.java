@@ -3,6 +3,7 @@ package io.varve.backup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,17 @@ public record Retention(int newest, Optional<Duration> age) {
    * @throws BrokenBackupException if a manifest is invalid
    */
   public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made) throws IOException {
-    return Deletion.run(target, backups -> old(backups, new HeldChunks(target), made));
+    return apply(target, made, Set.of());
+  }
+
+  /** Like {@link #apply(BackupTarget, Backup)}, but keeps the files that a retry will need. */
+  public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made, Set<String> spared)
+      throws IOException {
+    return Deletion.run(
+        target,
+        backups -> old(backups, new HeldChunks(target), made),
+        spared,
+        InstantSource.system());
   }
 
   private List<String> old(Backups backups, HeldChunks held, Backup made) throws IOException {

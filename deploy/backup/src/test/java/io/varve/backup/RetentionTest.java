@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -261,7 +262,8 @@ class RetentionTest {
     InstantSource pausesAfterFirst =
         () -> Files.exists(first) ? BEGIN : BEGIN.plus(Duration.ofHours(1));
 
-    assertThatThrownBy(() -> Deletion.run(target, all -> List.of(backup.name()), pausesAfterFirst))
+    assertThatThrownBy(
+            () -> Deletion.run(target, all -> List.of(backup.name()), Set.of(), pausesAfterFirst))
         .hasMessageContaining("may lack " + chunks.get(0).name());
 
     assertThat(target.list("files")).isNotEmpty().hasSize(chunks.size() - 1);

@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -158,13 +159,16 @@ public final class BackupCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
     try (BackupTarget target = at.open(console)) {
-      try {
-        return backUp(client, target, output);
-      } catch (TargetFullException full) {
-        if (!makeSpace(target, full, output)) {
-          throw full;
+      BackupWriter writer = new BackupWriter(target, new Version().getVersion()[0]);
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return backUp(client, target, writer, output);
+        } catch (TargetFullException full) {
+          if (attempt > 1 || !makeSpace(target, writer.uploads(), full, output)) {
+            discard(writer, output);
+            throw full;
+          }
         }
-        return backUp(client, target, output);
       }
     } catch (IOException e) {
       throw at.failed(e);
@@ -173,9 +177,11 @@ public final class BackupCommand extends ClientCommand {
 
   /**
    * Prunes as if the log's latest backup had just been taken, so that failing backups never age out
-   * the existing ones. Returns whether that freed any space.
+   * the existing ones. Keeps the uploads so far, for the retry. Returns whether that freed any
+   * space.
    */
-  private boolean makeSpace(BackupTarget target, TargetFullException full, Output output)
+  private boolean makeSpace(
+      BackupTarget target, Set<String> uploads, TargetFullException full, Output output)
       throws IOException {
     if (latest.isEmpty() || (keep == null && keepDays == null)) {
       return false;
@@ -188,7 +194,7 @@ public final class BackupCommand extends ClientCommand {
       output.remark("varve: nothing was pruned, because " + broken.getMessage());
       return false;
     }
-    Optional<Deletion.Deleted> freed = deleteOld(target, latest.get(), output);
+    Optional<Deletion.Deleted> freed = deleteOld(target, latest.get(), uploads, output);
     freed.ifPresent(some -> output.remark("varve: " + describe(some)));
     return freed.filter(some -> some.bytes() > 0 || !some.backups().isEmpty()).isPresent();
   }
@@ -221,7 +227,8 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  private ExitCode backUp(VarveClient client, BackupTarget target, Output output)
+  private ExitCode backUp(
+      VarveClient client, BackupTarget target, BackupWriter writer, Output output)
       throws IOException, InterruptedException {
     // List first, so that an unusable target fails before it puts load on the cluster.
     BackupCatalog before =
@@ -245,11 +252,11 @@ public final class BackupCommand extends ClientCommand {
             output.remark(
                 "varve: waiting for a deletion in the target; if it was killed, for up to ten minutes"));
     if (data == null) {
-      return backUpAnyNode(client, target, before, output);
+      return backUpAnyNode(client, target, writer, before, output);
     }
     Instant taken = Instant.now();
     try (CopiedStore store = stopped(data)) {
-      return back(store, target, before, taken, output);
+      return back(store, target, writer, before, taken, output);
     }
   }
 
@@ -262,7 +269,11 @@ public final class BackupCommand extends ClientCommand {
   }
 
   private ExitCode backUpAnyNode(
-      VarveClient client, BackupTarget target, BackupCatalog before, Output output)
+      VarveClient client,
+      BackupTarget target,
+      BackupWriter writer,
+      BackupCatalog before,
+      Output output)
       throws IOException, InterruptedException {
     String last = before.lastWritten().map(Backup::node).orElse("");
     Iterator<String> untried =
@@ -270,7 +281,7 @@ public final class BackupCommand extends ClientCommand {
     while (true) {
       Instant taken = Instant.now();
       try (CopiedStore store = running(client, untried)) {
-        return back(store, target, before, taken, output);
+        return back(store, target, writer, before, taken, output);
       } catch (BrokenBackupException.DamagedCopy e) {
         if (local || !untried.hasNext()) {
           throw e;
@@ -304,21 +315,21 @@ public final class BackupCommand extends ClientCommand {
   }
 
   private ExitCode back(
-      CopiedStore store, BackupTarget target, BackupCatalog before, Instant taken, Output output)
+      CopiedStore store,
+      BackupTarget target,
+      BackupWriter writer,
+      BackupCatalog before,
+      Instant taken,
+      Output output)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
     boolean whole = copy.getLacks().isEmpty();
     latest = whole ? before.latestOf(copy) : Optional.empty();
     long bytes = copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
     ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
-    BackupWriter writer = new BackupWriter(target, new Version().getVersion()[0]);
     BackupWriter.Written written;
     try {
       written = writer.write(store, before, taken, progress.ofBytes(bytes));
-    } catch (TargetFullException full) {
-      progress.clear();
-      discard(writer, output);
-      throw full;
     } finally {
       progress.clear();
     }
@@ -330,7 +341,7 @@ public final class BackupCommand extends ClientCommand {
     }
     try {
       if (whole) {
-        deleteOld(target, written.backup(), output);
+        deleteOld(target, written.backup(), Set.of(), output);
       }
     } finally {
       report(written, copy.getLacks(), pruned, progress.seconds(), output);
@@ -391,14 +402,14 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  private Optional<Deletion.Deleted> deleteOld(BackupTarget target, Backup backup, Output output)
-      throws IOException {
+  private Optional<Deletion.Deleted> deleteOld(
+      BackupTarget target, Backup backup, Set<String> spared, Output output) throws IOException {
     if (keep == null && keepDays == null) {
       return Optional.empty();
     }
     Retention retention =
         new Retention(keep == null ? 1 : keep, Optional.ofNullable(keepDays).map(Duration::ofDays));
-    Optional<Deletion.Deleted> deleted = retention.apply(target, backup);
+    Optional<Deletion.Deleted> deleted = retention.apply(target, backup, spared);
     deleted.ifPresent(some -> pruned.addAll(some.backups()));
     if (deleted.isEmpty()) {
       output.remark("varve: nothing was deleted, since " + ANOTHER_BACKUP);

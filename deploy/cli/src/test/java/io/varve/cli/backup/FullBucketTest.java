@@ -105,6 +105,19 @@ class FullBucketTest {
   }
 
   @Test
+  void pruningKeepsTheUploadsForTheRetry() {
+    leaveSpaceForOneFile();
+
+    Cli.Result retried = cli.run("backup", TARGET, "--keep=2");
+
+    assertThat(retried.exit()).isZero();
+    assertThat(retried.err())
+        .contains("deleted files that no backup needs; 32")
+        .doesNotContain("that it had uploaded");
+    cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @Test
   void failedBackupDeletesOnlyItsOwnFiles() {
     Set<String> files = leaveSpaceForOneFile();
 
