@@ -15,6 +15,9 @@ public final class GatewayHeap {
 
   private static final long BYTES_PER_STREAM = 20 << 10;
 
+  /** As received, as parsed JSON, as events, and as the message to the cluster. */
+  private static final int COPIES_OF_A_BODY = 4;
+
   private GatewayHeap() {}
 
   static long defaultBufferBytes(MemoryBudget memory) {
@@ -43,7 +46,7 @@ public final class GatewayHeap {
             "limits.heldBodyBytes",
             config.limits().heldBodyBytes(),
             defaultHeldBodyBytes(memory),
-            1,
+            COPIES_OF_A_BODY,
             limits::heldBodyBytes)
         .claim(
             "limits.heldPageBytes",

@@ -19,7 +19,7 @@ class GatewayHeapTest {
 
   @TempDir Path directory;
 
-  /** Returns the sum of the byte limits in effect. */
+  /** Returns the heap that the byte limits in effect can take. */
   private long fittedBytes(long heap, String settings) throws IOException {
     Path file = directory.resolve("gateway.yaml");
     Files.writeString(file, "targets: 'h:1'\nidentity: {mode: open}\n" + settings);
@@ -29,15 +29,15 @@ class GatewayHeapTest {
             GatewayConfigFile.load(file, GatewayConfigFile.overrides(), memory), memory);
     return fitted.streams().ringBytes()
         + fitted.streams().bufferBytes()
-        + fitted.limits().heldBodyBytes()
+        + 4 * fitted.limits().heldBodyBytes()
         + fitted.limits().heldPageBytes();
   }
 
   @Test
   void defaultsAndSizesThatFitAreUnchanged() throws IOException {
     try (LogCapture log = LogCapture.ofCurrentThread()) {
-      assertThat(fittedBytes(256 * MIB, "")).isEqualTo(112 * MIB);
-      assertThat(fittedBytes(8 * GIB, LARGE)).isEqualTo(4 * GIB);
+      assertThat(fittedBytes(256 * MIB, "")).isEqualTo(208 * MIB);
+      assertThat(fittedBytes(16 * GIB, LARGE)).isEqualTo(7 * GIB);
       assertThat(log.lines()).isEmpty();
     }
   }
@@ -45,7 +45,7 @@ class GatewayHeapTest {
   @Test
   void sizesBeyondTheHeapAreReducedWithAWarningEach() throws IOException {
     try (LogCapture log = LogCapture.ofCurrentThread()) {
-      assertThat(fittedBytes(GIB, LARGE)).isBetween(500 * MIB, 520 * MIB);
+      assertThat(fittedBytes(2 * GIB, LARGE)).isBetween(1_160 * MIB, 1_180 * MIB);
       assertThat(log.lines()).hasSize(4).allMatch(line -> line.contains("reduced from 1024 to"));
     }
   }
