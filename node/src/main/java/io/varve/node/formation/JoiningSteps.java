@@ -87,7 +87,7 @@ public final class JoiningSteps {
     progress.become(
         before,
         new NodeIdentity(config.nodeId(), clusterId, Stage.JOINING, List.of(), Optional.empty()));
-    LOG.info("cluster {} has reset this node's membership; it joins as a listener", clusterId);
+    LOG.info("cluster {} has admitted this node; it joins as a listener", clusterId);
     return true;
   }
 

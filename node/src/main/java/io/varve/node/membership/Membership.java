@@ -184,12 +184,8 @@ public final class Membership implements MembershipChanges {
       throw refused(id + " stays a listener until it is promoted: varve cluster promote " + id);
     }
     if (appliedIndex < now.index()) {
-      throw refused(
-          id
-              + " has applied "
-              + appliedIndex
-              + ", less than the index at which it became a listener, "
-              + now.index());
+      // It has not yet applied the entry that made it a listener.
+      throw refused(IN_PROGRESS);
     }
     change(now, now.withVoter(id));
     LOG.info("{} was promoted to voter", id);

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import com.google.common.base.Throwables;
+import io.grpc.Status;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,8 @@ final class ConnectionFailures extends TurboFilter {
   private static boolean isConnectionFailure(Throwable cause) {
     return cause instanceof IOException
         || cause instanceof GeneralSecurityException
+        // The node refuses a message that is still arriving.
+        || Status.fromThrowable(cause).getCode() == Status.Code.RESOURCE_EXHAUSTED
         || cause.getClass().getName().contains(".Http2Exception");
   }
 }

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.read.ListAppender;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.io.IOException;
 import java.util.List;
@@ -75,6 +76,15 @@ class NetworkLinesTest {
         .containsExactly(
             "[INFO] Transport failed: " + Http2Exception.class.getName() + ": HTTP/1.x",
             "[WARN] accept failed: java.io.IOException: no descriptors");
+  }
+
+  @Test
+  void loadSheddingIsOneLine() {
+    context
+        .getLogger(HANDLER)
+        .warn("Exception processing message", Status.RESOURCE_EXHAUSTED.asRuntimeException());
+
+    assertThat(lines()).singleElement().asString().endsWith("RESOURCE_EXHAUSTED");
   }
 
   @Test
