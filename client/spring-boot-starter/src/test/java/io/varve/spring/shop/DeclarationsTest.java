@@ -171,21 +171,17 @@ class DeclarationsTest extends ShopTest {
     void sold(SaleEvent.Sold sold) {}
   }
 
-  static class OtherCases {
-    @GroupHandler("receipts")
-    void other(SaleEvent event) {}
-  }
-
   @Test
-  void groupDefersTypesWithoutHandlerAndMetricsReachMicrometer() {
+  void groupDefersUnknownTypesAndMetricsReachMicrometer() {
     ApplicationContextRunner application =
         jdbc(JdbcTotals.class, Receipts.class)
             .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
             .withPropertyValues(
                 "varve.groups.receipts.defer-unknown-types=true",
-                "varve.groups.receipts.filter.source-prefixes=customer/");
+                "varve.groups.receipts.filter.source-prefixes=customer/,guest/");
     sell("ada", 1);
     commands.run(new Append("ada", new SaleEvent.Viewed()));
+    log.append(NewEvent.builder("guest/bob", "Rated").build());
     application.run(
         context -> {
           MeterRegistry meters = context.getBean(MeterRegistry.class);
@@ -209,7 +205,7 @@ class DeclarationsTest extends ShopTest {
           assertThat(meters.get("varve.projection.partitions").gauge().value()).isEqualTo(1);
         });
     application
-        .withUserConfiguration(OtherCases.class)
+        .withBean(EventTypes.class, () -> EventTypes.of(SaleEvent.class).ignoring("Rated"))
         .run(context -> AwaitGroup.done(log, "receipts"));
   }
 }

@@ -133,6 +133,29 @@ class RebuildTest extends ShopTest {
                 assertThat(context).getFailure().hasStackTraceContaining("was replaced by 2"));
   }
 
+  @ReadModel(name = "totals", sources = "customer/", park = false)
+  static class Ordered extends JdbcTotals {
+    Ordered(JdbcTemplate sql) {
+      super(sql);
+    }
+  }
+
+  @Test
+  void failingEventOfAnOrderedReadModelTurnsHealthDownAndStopsARebuild() {
+    jdbc(Ordered.class)
+        .run(
+            context -> {
+              sell("bad", -1);
+              sell("ada", 1);
+
+              Eventually.holds(() -> health(context).startsWith("DOWN"));
+              assertThat(health(context)).contains("blockedReadModels={totals=", "a negative sale");
+              assertThat(rows(context, "customer")).isEmpty();
+              assertThatThrownBy(() -> context.getBean(ReadModels.class).reset(Ordered.class))
+                  .hasMessageContaining("has stopped at an event");
+            });
+  }
+
   @ReadModel(name = "wider", sources = "customer/")
   static class Narrow {
     @On
