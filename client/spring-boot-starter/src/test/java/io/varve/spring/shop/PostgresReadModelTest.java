@@ -155,6 +155,7 @@ class PostgresReadModelTest extends ShopTest {
             "varve.target=" + varve.target(),
             "varve.log=" + name,
             "spring.datasource.url=" + database.getJdbcUrl(),
+            "spring.flyway.enabled=false",
             "spring.jpa.hibernate.ddl-auto=update",
             // An instance that waits for a lease to expire makes the test time out.
             "varve.read-models.totals.lease=1h",
