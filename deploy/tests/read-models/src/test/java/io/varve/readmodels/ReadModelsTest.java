@@ -60,7 +60,7 @@ class ReadModelsTest {
   @ParameterizedTest
   @MethodSource("clients")
   void seededBugIsDetected(Client client) {
-    assertThatThrownBy(() -> play(client, true, 1, Collections.nCopies(4, Step.ROLLBACK)))
+    assertThatThrownBy(() -> play(client, true, 1, List.of(Step.RESTORE)))
         .hasMessageContaining("wrong tables");
   }
 
