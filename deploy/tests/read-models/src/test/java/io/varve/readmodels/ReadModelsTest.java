@@ -60,8 +60,10 @@ class ReadModelsTest {
   @ParameterizedTest
   @MethodSource("clients")
   void seededBugIsDetected(Client client) {
-    assertThatThrownBy(() -> play(client, true, 1, List.of(Step.RESTORE)))
-        .hasMessageContaining("wrong tables");
+    // With this seed, these steps rebuild in place, which the bug breaks.
+    List<Step> steps =
+        client.isJava() ? List.of(Step.RESTORE) : Collections.nCopies(4, Step.ROLLBACK);
+    assertThatThrownBy(() -> play(client, true, 1, steps)).hasMessageContaining("wrong tables");
   }
 
   /** Neighbouring seeds of {@link Random} begin with similar numbers. */
