@@ -31,6 +31,13 @@ public @interface ReadModel {
   String[] sources();
 
   /**
+   * The prefix of the logs that it reads, such as {@code tenant-}; empty for one log. Its methods
+   * then take the log's name as their last parameter, and it needs an {@link OnReset} that deletes
+   * the rows of one log. Fixed for a generation.
+   */
+  String logs() default "";
+
+  /**
    * Raise this to rebuild the tables from the first event: in place with {@link OnReset}, or beside
    * the old ones with {@link OnSwitchOver}. At least 1.
    */

@@ -3,12 +3,14 @@ package io.varve.spring;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
+import io.varve.client.readmodels.ReadModel.Builder;
 import io.varve.client.readmodels.ReadModelRunner;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.Warnings;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,6 +58,10 @@ final class ReadModelBean {
     this.onErased = sole(ofErasures, "@On methods for ErasureNotice");
     this.onReset = sole(methods(OnReset.class), "@OnReset methods");
     this.onSwitchOver = sole(methods(OnSwitchOver.class), "@OnSwitchOver methods");
+    if (hasPrefix() && onReset.isEmpty()) {
+      throw refused(
+          "runs on several logs, and needs an @OnReset method that deletes the rows of one");
+    }
     if (switchOver().filter(own -> own.generation() > declared.generation()).isPresent()) {
       throw refused("has an @OnSwitchOver for a later generation than its own: raise that too");
     }
@@ -94,8 +100,24 @@ final class ReadModelBean {
         .toList();
   }
 
-  private static void checkSignature(Method method, Class<? extends Annotation> role) {
+  private boolean hasPrefix() {
+    return !declared.logs().isEmpty();
+  }
+
+  private void checkSignature(Method method, Class<? extends Annotation> role) {
     Class<?>[] takes = method.getParameterTypes();
+    if (hasPrefix()) {
+      if (role == OnSwitchOver.class) {
+        throw BeanMethod.refused(method, role, "several logs are rebuilt only in place");
+      }
+      if (takes.length == 0 || takes[takes.length - 1] != String.class) {
+        throw BeanMethod.refused(
+            method,
+            role,
+            "its read model runs on several logs, so it must take the log's name as a last String parameter");
+      }
+      takes = Arrays.copyOf(takes, takes.length - 1);
+    }
     boolean fits =
         role == On.class
             ? (takes.length == 1 || (takes.length == 2 && takes[1] == Event.class))
@@ -153,6 +175,9 @@ final class ReadModelBean {
   /** Creates a runner, whose handlers run in Spring's transactions. */
   ReadModelRunner runner(
       VarveClient client, SpringTransactions transactions, ReadModelProperties options) {
+    if (hasPrefix() && options.log() != null) {
+      throw refused("runs on several logs: remove its property 'log'");
+    }
     try {
       var builder =
           io.varve.client.readmodels.ReadModel.builder(declared.name(), transactions.store())
@@ -163,18 +188,17 @@ final class ReadModelBean {
               .skipExpired(declared.skipExpired())
               .codec(beans.getBean(EventCodec.class))
               .ignoring(declared.ignoredTypes())
-              .onErased((notice, unused) -> erase(notice))
               .resetAtStartup(startsOver(transactions) || options.resetAtStartup())
               .waitAtStartup(options.waitAtStartup())
               .awaitTimeout(options.awaitTimeout())
               .lease(options.lease())
               .batchEvents(options.batchEvents())
               .handlerTimeout(options.handlerTimeout());
-      for (BeanMethod handler : handlers) {
-        builder.on(
-            handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
+      if (hasPrefix()) {
+        addMethodsOfLogs(builder.logs(declared.logs()));
+      } else {
+        addMethods(builder);
       }
-      onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
       switchOver()
           .ifPresent(
               own ->
@@ -189,6 +213,33 @@ final class ReadModelBean {
     }
   }
 
+  private void addMethods(Builder builder) {
+    for (BeanMethod handler : handlers) {
+      builder.on(
+          handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
+    }
+    builder.onErased((notice, unused) -> erase(notice, ""));
+    onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
+  }
+
+  private void addMethodsOfLogs(Builder builder) {
+    for (BeanMethod handler : handlers) {
+      builder.on(
+          handler.firstParameter(),
+          (event, recorded, log, unused) -> call(handler, event, recorded, log));
+    }
+    builder.onErased((notice, log, unused) -> erase(notice, log));
+    builder.onReset((log, unused) -> onReset.orElseThrow().call(log));
+  }
+
+  private void call(BeanMethod handler, Object event, Event recorded, String log) throws Exception {
+    if (hasPrefix() && handler.method().getParameterCount() == 2) {
+      handler.call(event, log);
+    } else {
+      handler.call(event, recorded, log);
+    }
+  }
+
   /** Whether Hibernate has recreated the tables, and they can be filled again. */
   private boolean startsOver(SpringTransactions transactions) {
     if (transactions.hasRecreatedSchema() && onReset.isEmpty()) {
@@ -200,9 +251,9 @@ final class ReadModelBean {
     return transactions.hasRecreatedSchema() && onReset.isPresent();
   }
 
-  private void erase(ErasureNotice notice) throws Exception {
+  private void erase(ErasureNotice notice, String log) throws Exception {
     if (onErased.isPresent()) {
-      onErased.get().call(notice, notice.event());
+      call(onErased.get(), notice, notice.event(), log);
     } else {
       Warnings.warn(
           LOG,

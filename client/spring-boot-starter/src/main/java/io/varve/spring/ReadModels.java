@@ -4,6 +4,7 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.UnavailableException;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.projections.Applied;
+import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionRunner;
 
@@ -24,7 +25,7 @@ public interface ReadModels {
    * the request's connection to the pool, and detaches its entities so that queries load them
    * again.
    *
-   * @param result of a command in the read model's log
+   * @throws IllegalArgumentException if the command ran in a log that the read model does not read
    * @throws io.varve.client.commands.RejectedException if the command was rejected
    * @throws io.varve.client.ConflictException if the command has conflicted
    * @throws DeadlineExceededException after {@code varve.read-models.NAME.await-timeout}; the
@@ -39,6 +40,18 @@ public interface ReadModels {
    * sources instead of throwing.
    */
   Applied await(Class<?> readModel, long position);
+
+  /** Like {@link #await(Class, long)}, for one of {@linkplain ReadModel#logs several logs}. */
+  default Applied await(Class<?> readModel, String log, long position) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support several logs");
+  }
+
+  /** Like {@link #runner}, for a read model over {@linkplain ReadModel#logs several logs}. */
+  default LogsRunner<?> logsRunner(Class<?> readModel) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support several logs");
+  }
 
   /**
    * Returns a read model's runner, for its parked sources and metrics. Do not close or keep it.

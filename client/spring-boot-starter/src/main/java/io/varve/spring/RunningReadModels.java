@@ -3,6 +3,7 @@ package io.varve.spring;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.projections.Applied;
+import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.readmodels.ReadModelRunner;
 import io.varve.client.text.WarningPerClass;
@@ -192,6 +193,11 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     return beforeWaiting(readModel).await(position);
   }
 
+  @Override
+  public Applied await(Class<?> readModel, String log, long position) {
+    return beforeWaiting(readModel).await(log, position);
+  }
+
   private ReadModelRunner beforeWaiting(Class<?> readModel) {
     Running found = find(readModel);
     found.transactions.releaseBeforeWaiting().ifPresent(problem -> holding.warn(caller(), problem));
@@ -212,6 +218,11 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
   @Override
   public ProjectionRunner<?> runner(Class<?> readModel) {
     return find(readModel).runner.projectionRunner();
+  }
+
+  @Override
+  public LogsRunner<?> logsRunner(Class<?> readModel) {
+    return find(readModel).runner.logsRunner();
   }
 
   @Override

@@ -87,7 +87,7 @@ final class AsyncCommandExecution {
                             () -> decisions.decide(it.model, it.command, position, it.attempts))))
         .thenCompose(
             decided ->
-                CommandAppend.settled(decided)
+                CommandAppend.settled(decided, client.logName())
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> appendOrRepeat(it, decided)));
   }
@@ -119,7 +119,8 @@ final class AsyncCommandExecution {
       Decided decided, AppendRequest request, int attempt) {
     return client
         .appendAsync(request)
-        .thenApply(answer -> CommandAppend.result(decided, request, answer, attempt));
+        .thenApply(
+            answer -> CommandAppend.result(decided, request, answer, attempt, client.logName()));
   }
 
   private CompletableFuture<CommandResult> committedOr(
@@ -128,7 +129,7 @@ final class AsyncCommandExecution {
         .getAppendAsync(appendId)
         .thenCompose(
             found ->
-                CommandAppend.committed(found)
+                CommandAppend.committed(found, client.logName())
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(otherwise));
   }

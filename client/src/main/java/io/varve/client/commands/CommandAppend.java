@@ -21,7 +21,7 @@ final class CommandAppend {
   private CommandAppend() {}
 
   /** The result, if nothing needs to be appended. */
-  static Optional<CommandResult> settled(Decided decided) {
+  static Optional<CommandResult> settled(Decided decided, String log) {
     if (decided.rejection().isPresent()) {
       return Optional.of(new CommandResult.Rejected(decided.rejection().get()));
     }
@@ -30,7 +30,13 @@ final class CommandAppend {
             && decided.unit().shares().isEmpty()
         ? Optional.of(
             new CommandResult.Appended(
-                List.of(), Optional.empty(), 0, 0, Map.of(), Optional.empty(), false))
+                List.of(),
+                Optional.empty(),
+                0,
+                0,
+                new VersionsInLog(log, Map.of()),
+                Optional.empty(),
+                false))
         : Optional.empty();
   }
 
@@ -69,14 +75,14 @@ final class CommandAppend {
   }
 
   static CommandResult result(
-      Decided decided, AppendRequest request, AppendResult answer, int attempt) {
+      Decided decided, AppendRequest request, AppendResult answer, int attempt, String log) {
     if (answer instanceof AppendResult.Conflict conflict) {
       return new CommandResult.ConcurrencyViolation(
           request.conditions(), conflict.failed(), attempt);
     }
     AppendResult.Appended appended = (AppendResult.Appended) answer;
     decided.unit().committed(appended);
-    return appended(appended, request.conditions(), decided.unit().firstSource());
+    return appended(appended, request.conditions(), decided.unit().firstSource(), log);
   }
 
   /**
@@ -97,7 +103,7 @@ final class CommandAppend {
   }
 
   /** The result of an append that committed before, if it did. */
-  static Optional<CommandResult> committed(AppendLookup found) {
+  static Optional<CommandResult> committed(AppendLookup found, String log) {
     return found
         .appended()
         .map(
@@ -105,17 +111,21 @@ final class CommandAppend {
                 appended(
                     appended,
                     List.of(),
-                    appended.versions().keySet().stream().findFirst().map(EventSourceId::of)));
+                    appended.versions().keySet().stream().findFirst().map(EventSourceId::of),
+                    log));
   }
 
   private static CommandResult appended(
-      AppendResult.Appended appended, List<Condition> checks, Optional<EventSourceId> source) {
+      AppendResult.Appended appended,
+      List<Condition> checks,
+      Optional<EventSourceId> source,
+      String log) {
     return new CommandResult.Appended(
         checks,
         source,
         appended.firstPosition(),
         appended.lastPosition(),
-        appended.versions(),
+        new VersionsInLog(log, appended.versions()),
         Optional.of(appended.recorded()),
         appended.replayed() || appended.doneBefore());
   }

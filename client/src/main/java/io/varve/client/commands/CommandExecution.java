@@ -63,14 +63,16 @@ final class CommandExecution {
     while (true) {
       OptionalLong position = boundary.get(model, attempts.isRepeated());
       Decided decided = decisions.decide(model, command, position, attempts);
-      Optional<CommandResult> settled = CommandAppend.settled(decided);
+      Optional<CommandResult> settled = CommandAppend.settled(decided, client.logName());
       if (settled.isPresent()) {
         return settled.get();
       }
       CommandResult result;
       try {
         AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
-        result = CommandAppend.result(decided, request, client.append(request), attempts.number());
+        result =
+            CommandAppend.result(
+                decided, request, client.append(request), attempts.number(), client.logName());
       } catch (RuntimeException failure) {
         if (attempts.afterFailure(failure, decided.unit().states()) == Attempts.Next.RUN_NOW) {
           continue;
@@ -88,6 +90,6 @@ final class CommandExecution {
   }
 
   private Optional<CommandResult> committed(AppendId appendId) {
-    return CommandAppend.committed(client.getAppend(appendId));
+    return CommandAppend.committed(client.getAppend(appendId), client.logName());
   }
 }

@@ -85,8 +85,18 @@ public sealed interface CommandResult {
     public Appended {
       checks = List.copyOf(checks);
       Objects.requireNonNull(eventSourceId, "eventSourceId");
-      versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+      if (!(versions instanceof VersionsInLog)) {
+        versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+      }
       Objects.requireNonNull(recorded, "recorded");
+    }
+
+    /**
+     * Returns the name of the log that the command ran in. It is empty for a result that the
+     * application has created, and takes no part in {@code equals}.
+     */
+    public Optional<String> log() {
+      return versions instanceof VersionsInLog own ? Optional.of(own.log) : Optional.empty();
     }
   }
 

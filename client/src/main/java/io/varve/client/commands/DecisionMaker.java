@@ -64,7 +64,7 @@ final class DecisionMaker {
             UnitOfWork unit = new UnitOfWork(client, position, model, attempts, settings.loaders);
             try {
               Decided decided = run(unit, model, command, position);
-              if (CommandAppend.settled(decided).isEmpty()
+              if (CommandAppend.settled(decided, client.logName()).isEmpty()
                   || !attempts.repeatsUnproven(unit.states())) {
                 return decided;
               }

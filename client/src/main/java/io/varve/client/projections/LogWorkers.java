@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,19 +36,25 @@ final class LogWorkers<T> {
   private final String prefix;
   private final String name;
   private final Function<String, Projection<T>> projections;
+  private final Consumer<String> prepare;
   private final LogWatch watch;
   private final Map<String, LogTurn<T>> turns = new ConcurrentHashMap<>();
   private final OnDemandRead headsRead;
   private final OnDemandRead checkpointsRead;
 
   LogWorkers(
-      VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
+      VarveClient client,
+      String prefix,
+      Function<String, Projection<T>> projections,
+      Consumer<String> prepare,
+      Clock clock) {
     this.client = client;
     this.scheduler = new LogScheduler(id, clock);
     this.supervisor = new Supervisor(clock);
     this.prefix = prefix;
     this.name = "varve-logs-" + prefix;
     this.projections = projections;
+    this.prepare = prepare;
     this.watch = client.logs().watch(prefix);
     this.headsRead = new OnDemandRead(clock, () -> scheduler.listed(client.logs().list(prefix)));
     this.checkpointsRead =
@@ -218,6 +225,11 @@ final class LogWorkers<T> {
   private void open(String log, LogProjection<T> opened) {
     Projection<T> projection = opened.projection();
     UUID identity = client.log(log).head().logIdentity();
+    try {
+      prepare.accept(log);
+    } catch (RuntimeException e) {
+      throw Causes.isTransient(e) ? new CheckpointStoreException(e.toString(), e) : e;
+    }
     try {
       opened
           .database()

@@ -1,5 +1,7 @@
 package io.varve.client.readmodels;
 
+import io.varve.client.ErasureNotice;
+import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.projections.ErasureHandler;
 import io.varve.client.projections.JdbcCheckpointStore;
@@ -12,9 +14,11 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
@@ -25,7 +29,35 @@ import org.slf4j.LoggerFactory;
  * an unknown type is left to a newer release. Immutable; thread-safe if its handlers are.
  */
 public final class ReadModel {
+  /**
+   * The handler of an event in a read model over {@linkplain Builder#logs several logs}.
+   *
+   * @param <E> the event's class
+   */
+  @FunctionalInterface
+  public interface HandlerInLog<E> {
+    /** Applies an event of the named log, on the connection of its checkpoint's transaction. */
+    void handle(E event, Event recorded, String log, Connection sql) throws Exception;
+  }
+
+  /** The handler of erasures in a read model over {@linkplain Builder#logs several logs}. */
+  @FunctionalInterface
+  public interface ErasureInLog {
+    /** Deletes the copies of events that were erased in the named log. */
+    void onErased(ErasureNotice notice, String log, Connection sql) throws Exception;
+  }
+
+  /** The reset of a read model over {@linkplain Builder#logs several logs}. */
+  @FunctionalInterface
+  public interface ResetOfLog {
+    /** Deletes the rows of the named log, and no others. */
+    void reset(String log, Connection sql) throws Exception;
+  }
+
+  /** Over a prefix, this never runs. Its rows hold the generation, and mark an unfinished one. */
   final Projection<Connection> projection;
+
+  final Optional<String> prefix;
   final JdbcCheckpointStore store;
   final Optional<TransactionalWork<? super Connection>> onReset;
   final Optional<TransactionalWork<? super Connection>> onSwitchOver;
@@ -41,10 +73,20 @@ public final class ReadModel {
   final boolean waitsAtStartup;
   final Duration awaitTimeout;
 
-  private ReadModel(Builder builder, Projection<Connection> projection) {
-    this.projection = projection;
+  private final String name;
+  private final ProjectionTemplate template;
+  private final Optional<ResetOfLog> resetOfLog;
+  private final Map<String, ReadModel> ofLogs = new ConcurrentHashMap<>();
+
+  private ReadModel(Builder builder, ProjectionTemplate template) {
+    this.name = builder.name;
+    this.template = template;
+    this.projection = template.create(name, "");
+    this.prefix = builder.prefix;
     this.store = builder.store;
-    this.onReset = builder.onReset;
+    this.resetOfLog = builder.onReset;
+    // Over a prefix, each log's rows are emptied with that log's checkpoint.
+    this.onReset = prefix.isPresent() ? Optional.of(sql -> {}) : resetOf("");
     this.onSwitchOver = builder.onSwitchOver;
     this.hasOwnTables = builder.ownTablesSince == projection.generation();
     this.resetsBeforeSwitchOver = builder.resetsBeforeSwitchOver;
@@ -54,6 +96,39 @@ public final class ReadModel {
     this.resetsAtStartup = builder.resetsAtStartup;
     this.waitsAtStartup = builder.waitsAtStartup;
     this.awaitTimeout = builder.awaitTimeout;
+  }
+
+  private ReadModel(ReadModel all, String log) {
+    this.name = all.name;
+    this.template = all.template;
+    this.projection = template.create(all.nameIn(log), log);
+    this.prefix = Optional.empty();
+    this.store = all.store;
+    this.resetOfLog = all.resetOfLog;
+    this.onReset = resetOf(log);
+    this.onSwitchOver = Optional.empty();
+    this.hasOwnTables = false;
+    this.resetsBeforeSwitchOver = false;
+    this.parks = all.parks;
+    this.skipsExpired = all.skipsExpired;
+    this.rebuildForLog = all.rebuildForLog;
+    this.resetsAtStartup = all.resetsAtStartup;
+    this.waitsAtStartup = all.waitsAtStartup;
+    this.awaitTimeout = all.awaitTimeout;
+  }
+
+  private Optional<TransactionalWork<? super Connection>> resetOf(String log) {
+    return resetOfLog.map(reset -> (TransactionalWork<Connection>) sql -> reset.reset(log, sql));
+  }
+
+  /** The part of this read model that applies a log's events. */
+  ReadModel of(String log) {
+    return prefix.isEmpty() ? this : ofLogs.computeIfAbsent(log, any -> new ReadModel(this, log));
+  }
+
+  /** The name of a log's checkpoint. */
+  String nameIn(String log) {
+    return name + "." + log;
   }
 
   /**
@@ -72,9 +147,9 @@ public final class ReadModel {
     return new Builder(name, store);
   }
 
-  /** Returns the name of its checkpoint. */
+  /** Returns its name. */
   public String name() {
-    return projection.name();
+    return name;
   }
 
   @Override
@@ -89,13 +164,18 @@ public final class ReadModel {
   public static final class Builder {
     private final String name;
     private final JdbcCheckpointStore store;
-    private final Projection.Builder<Connection> projection;
+    private final List<Consumer<Projection.Builder<Connection>>> settings = new ArrayList<>();
     private final List<Class<?>> classes = new ArrayList<>();
     private final List<String> ignored = new ArrayList<>();
-    private final List<Consumer<TypedHandlers.Builder<Connection>>> handlers = new ArrayList<>();
+    private final List<ProjectionTemplate.Handler<?>> handlers = new ArrayList<>();
+    private Optional<String> prefix = Optional.empty();
+    private boolean anyHandlerTakesLog;
+    private boolean anyHandlerLacksLog;
+    private int partitions = 1;
+    private Optional<ErasureInLog> onErased = Optional.empty();
     private EventCodec codec = EventCodec.json(EventTypes.none());
     private boolean hasSources;
-    private Optional<TransactionalWork<? super Connection>> onReset = Optional.empty();
+    private Optional<ResetOfLog> onReset = Optional.empty();
     private Optional<TransactionalWork<? super Connection>> onSwitchOver = Optional.empty();
     private int ownTablesSince;
     private boolean resetsBeforeSwitchOver;
@@ -109,7 +189,25 @@ public final class ReadModel {
     private Builder(String name, JdbcCheckpointStore store) {
       this.name = name;
       this.store = store;
-      this.projection = Projection.builder(name, store).partitions(1);
+      set(projection -> {});
+    }
+
+    /** Adds a setting of the projection, which checks it at once. */
+    private Builder set(Consumer<Projection.Builder<Connection>> setting) {
+      setting.accept(Projection.builder(name, store));
+      settings.add(setting);
+      return this;
+    }
+
+    /**
+     * Runs it on every current or future log whose name has a prefix, instead of the client's log.
+     * Each log has its own checkpoint, named {@code NAME.LOG}, and the instances share the logs.
+     * All handlers must take the log's name, and {@link #onReset(ResetOfLog)} is required. Fixed
+     * for a generation.
+     */
+    public Builder logs(String prefix) {
+      this.prefix = Optional.of(prefix);
+      return this;
     }
 
     /**
@@ -117,9 +215,9 @@ public final class ReadModel {
      * all sources. Required, and fixed for a generation.
      */
     public Builder sources(String... prefixes) {
-      projection.filter(new Filter(List.of(), Optional.of(List.of()), List.of(prefixes)));
+      Filter filter = new Filter(List.of(), Optional.of(List.of()), List.of(prefixes));
       hasSources = true;
-      return this;
+      return set(projection -> projection.filter(filter));
     }
 
     /**
@@ -130,7 +228,20 @@ public final class ReadModel {
     public <E> Builder on(
         Class<E> type, TypedHandlers.InTransaction<? super E, ? super Connection> handler) {
       Objects.requireNonNull(handler, "handler");
-      handlers.add(typed -> typed.on(type, handler));
+      anyHandlerLacksLog = true;
+      return add(type, (event, recorded, log, sql) -> handler.handle(event, recorded, sql));
+    }
+
+    /**
+     * Like {@link #on(Class, TypedHandlers.InTransaction)}, over {@linkplain #logs several logs}.
+     */
+    public <E> Builder on(Class<E> type, HandlerInLog<? super E> handler) {
+      anyHandlerTakesLog = true;
+      return add(type, Objects.requireNonNull(handler, "handler"));
+    }
+
+    private <E> Builder add(Class<E> type, HandlerInLog<? super E> handler) {
+      handlers.add(new ProjectionTemplate.Handler<>(type, handler));
       return events(type);
     }
 
@@ -156,7 +267,16 @@ public final class ReadModel {
 
     /** Sets the handler that deletes the copies of erased events. Default: a warning. */
     public Builder onErased(ErasureHandler<? super Connection> handler) {
-      projection.onErased(handler);
+      Objects.requireNonNull(handler, "handler");
+      anyHandlerLacksLog = true;
+      this.onErased = Optional.of((notice, log, sql) -> handler.onErased(notice, sql));
+      return this;
+    }
+
+    /** Like {@link #onErased(ErasureHandler)}, over {@linkplain #logs several logs}. */
+    public Builder onErased(ErasureInLog handler) {
+      anyHandlerTakesLog = true;
+      this.onErased = Optional.of(handler);
       return this;
     }
 
@@ -166,6 +286,18 @@ public final class ReadModel {
      * Without it, the first start warns, and the others are refused.
      */
     public Builder onReset(TransactionalWork<? super Connection> empty) {
+      Objects.requireNonNull(empty, "empty");
+      anyHandlerLacksLog = true;
+      this.onReset = Optional.of((log, sql) -> empty.run(sql));
+      return this;
+    }
+
+    /**
+     * Like {@link #onReset(TransactionalWork)}, over {@linkplain #logs several logs}. It runs for
+     * each log on its own, also for a new one, while the others keep their rows.
+     */
+    public Builder onReset(ResetOfLog empty) {
+      anyHandlerTakesLog = true;
       this.onReset = Optional.of(empty);
       return this;
     }
@@ -183,8 +315,7 @@ public final class ReadModel {
 
     /** Sets the generation; at least 1, default 1. Raise it to rebuild the tables. */
     public Builder generation(int generation) {
-      projection.generation(generation);
-      return this;
+      return set(projection -> projection.generation(generation));
     }
 
     /**
@@ -219,7 +350,8 @@ public final class ReadModel {
      * generation. With more than one, only the events of a source stay in order.
      */
     public Builder partitions(int partitions) {
-      projection.partitions(partitions);
+      Projection.builder(name, store).partitions(partitions);
+      this.partitions = partitions;
       return this;
     }
 
@@ -263,20 +395,17 @@ public final class ReadModel {
 
     /** See {@link Projection.Builder#lease}. */
     public Builder lease(Duration lease) {
-      projection.lease(lease);
-      return this;
+      return set(projection -> projection.lease(lease));
     }
 
     /** See {@link Projection.Builder#batchEvents}. */
     public Builder batchEvents(int batchEvents) {
-      projection.batchEvents(batchEvents);
-      return this;
+      return set(projection -> projection.batchEvents(batchEvents));
     }
 
     /** See {@link Projection.Builder#handlerTimeout}. */
     public Builder handlerTimeout(Duration handlerTimeout) {
-      projection.handlerTimeout(handlerTimeout);
-      return this;
+      return set(projection -> projection.handlerTimeout(handlerTimeout));
     }
 
     /**
@@ -293,35 +422,62 @@ public final class ReadModel {
       require(
           !resetsBeforeSwitchOver || (onReset.isPresent() && onSwitchOver.isPresent()),
           "resets before its switch-over, and so needs both onReset and onSwitchOver");
-      Projection.Builder<Connection> settings =
-          projection.handler(typedHandlers()).build().toBuilder();
-      if (!parks) {
-        settings.maxParkedSources(0);
+      if (prefix.isPresent()) {
+        checkPrefix();
+      } else {
+        require(!anyHandlerTakesLog, "has a handler that takes a log's name, but no logs(…)");
       }
-      if (skipsExpired) {
-        settings.onMissing(
-            gap ->
-                LoggerFactory.getLogger(ReadModel.class)
-                    .info(
-                        "Read model {} skips expired events up to position {}",
-                        name,
-                        gap.position()));
-      }
-      Projection<Connection> built = settings.build();
+      ReadModel built =
+          new ReadModel(
+              this,
+              new ProjectionTemplate(
+                  store, allSettings(), fullCodec(), List.copyOf(handlers), onErased));
       require(
-          ownTablesSince <= built.generation(),
+          ownTablesSince <= built.projection.generation(),
           "has an onSwitchOver for a later generation than its own: raise that too");
-      return new ReadModel(this, built);
+      return built;
     }
 
-    private TypedHandlers<Connection> typedHandlers() {
+    private void checkPrefix() {
+      require(
+          !anyHandlerLacksLog,
+          "runs on several logs, whose sources may have the same names: let each handler take the log's name");
+      require(
+          onReset.isPresent(),
+          "runs on several logs, and needs an onReset that deletes the rows of one");
+      require(
+          onSwitchOver.isEmpty(),
+          "runs on several logs, which it rebuilds only in place: remove onSwitchOver");
+      require(
+          partitions == 1, "runs on several logs, which its instances share: remove partitions");
+    }
+
+    private List<Consumer<Projection.Builder<Connection>>> allSettings() {
+      List<Consumer<Projection.Builder<Connection>>> all = new ArrayList<>(settings);
+      if (prefix.isEmpty()) {
+        int fixed = partitions;
+        all.add(projection -> projection.partitions(fixed));
+      }
+      if (!parks) {
+        all.add(projection -> projection.maxParkedSources(0));
+      }
+      if (skipsExpired) {
+        all.add(projection -> projection.onMissing(this::logGap));
+      }
+      return all;
+    }
+
+    private void logGap(Event gap) {
+      LoggerFactory.getLogger(ReadModel.class)
+          .info("Read model {} skips expired events up to position {}", name, gap.position());
+    }
+
+    private EventCodec fullCodec() {
       EventTypes types = codec.types().ignoring(ignored.toArray(String[]::new));
       for (Class<?> type : classes) {
         types = types.with(type);
       }
-      var typed = TypedHandlers.<Connection>builder(codec.withTypes(types)).deferUnknownTypes();
-      handlers.forEach(handler -> handler.accept(typed));
-      return typed.build();
+      return codec.withTypes(types);
     }
 
     private void require(boolean holds, String otherwise) {

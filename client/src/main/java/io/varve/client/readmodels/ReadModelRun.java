@@ -29,21 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One start of a read model: it catches up, goes live, and serves waits. Thread-safe. */
-final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Connection>> {
+final class ReadModelRun implements BackgroundRunner.Task<Projector> {
   private static final Logger LOG = LoggerFactory.getLogger(ReadModel.class);
 
   /** Startup stops waiting for complete tables that have not advanced for this long. */
   private static final Duration STALL = Duration.ofSeconds(10);
 
-  /** The old generation is paused for at most this long. */
-  private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
-
   private static final long RETRY_MILLIS = 500;
 
   private final VarveClient client;
+  private final ReadModel model;
   private final Projection<Connection> projection;
   private final Rebuilds rebuilds;
-  private final BackgroundRunner<ProjectionRunner<Connection>> background;
+  private final BackgroundRunner<Projector> background;
   private final StoredProgress stored;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private final CompletableFuture<Void> live = new CompletableFuture<>();
@@ -55,6 +53,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
 
   ReadModelRun(VarveClient client, ReadModel model, Rebuilds rebuilds) {
     this.client = client;
+    this.model = model;
     this.projection = model.projection;
     this.rebuilds = rebuilds;
     this.background = new BackgroundRunner<>("read model " + projection.name(), this);
@@ -89,10 +88,12 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   }
 
   @Override
-  public ProjectionRunner<Connection> start() {
+  public Projector start() {
     rebuilds.begin(
         Objects.requireNonNullElseGet(checked.getAndSet(null), () -> rebuilds.plan(false)));
-    return ProjectionRunner.start(client, projection);
+    return model.prefix.isPresent()
+        ? new PrefixProjector(client, model, rebuilds)
+        : new LogProjector(client, ProjectionRunner.start(client, projection), rebuilds);
   }
 
   @Override
@@ -101,12 +102,12 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   }
 
   @Override
-  public void close(ProjectionRunner<Connection> runner) {
+  public void close(Projector runner) {
     runner.close();
   }
 
   @Override
-  public void attend(ProjectionRunner<Connection> runner) throws Exception {
+  public void attend(Projector runner) throws Exception {
     try {
       while (!runner.done().isDone() && !tryToGoLive(runner)) {
         Thread.sleep(RETRY_MILLIS);
@@ -131,9 +132,12 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
     }
   }
 
-  private boolean tryToGoLive(ProjectionRunner<Connection> runner) throws Exception {
+  private boolean tryToGoLive(Projector runner) throws Exception {
     try {
-      var unused = runner.await(client.head().position()).get();
+      if (!runner.catchUp()) {
+        // Unless the tables are incomplete, a startup stops waiting for that log.
+        return live.isDone() && !rebuilds.isUnfinished();
+      }
       List<ParkedSource> parked = runner.parked();
       if (!runner.isLive()) {
         if (!parked.isEmpty()) {
@@ -144,7 +148,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
         if (!maySwitchOver) {
           return false;
         }
-        runner.switchOver(SWITCH_TIMEOUT, rebuilds::pointViews);
+        runner.switchOver();
         LOG.info("Read model {} is live", projection);
       } else if (!parked.isEmpty()) {
         LOG.warn("Read model {} is incomplete, because it has {}", projection, describe(parked));
@@ -184,7 +188,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
 
   /** Blocks until it has caught up and, if that is allowed, is live. Throws if it fails first. */
   void awaitStartup() {
-    Optional<ProjectionRunner<Connection>> runner = started();
+    Optional<Projector> runner = started();
     if (runner.isEmpty()) {
       if (rebuilds.isUnfinished()) {
         throw new UnavailableException(
@@ -195,7 +199,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
       }
       return;
     }
-    long before = stored.position();
+    long before = runner.get().progress();
     long checkedNanos = System.nanoTime();
     while (!completes(maySwitchOver ? live : caughtUp)) {
       boolean isUnfinished = rebuilds.isUnfinished();
@@ -203,7 +207,7 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
         requireNotHeldUp(runner.get());
       }
       if (System.nanoTime() - checkedNanos >= STALL.toNanos()) {
-        long now = stored.position();
+        long now = runner.get().progress();
         if (now <= before && !isUnfinished) {
           LOG.warn(
               "Read model {} is not advancing from position {}; startup continues",
@@ -220,13 +224,8 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   }
 
   /** Only another release would end the wait for a rebuild that has stopped at an event. */
-  private void requireNotHeldUp(ProjectionRunner<Connection> runner) {
-    Optional<Throwable> why =
-        runner
-            .blockedBy()
-            .or(
-                () ->
-                    Optional.ofNullable(ProjectionRunner.deferrals(client).get(projection.name())));
+  private void requireNotHeldUp(Projector runner) {
+    Optional<Throwable> why = runner.blockedBy().or(runner::deferral).or(runner::failedLog);
     if (why.isPresent()) {
       throw new ProjectionException(
           "the rebuild of the read model %s has stopped at an event: %s. Deploy a fix; the rebuild then continues"
@@ -261,12 +260,12 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   }
 
   /** Returns the projection's runner, once it has reached the cluster. */
-  ProjectionRunner<Connection> runner(Duration timeout) {
+  Projector runner(Duration timeout) {
     return background
         .await(failure == null ? timeout : Duration.ZERO)
         .orElseThrow(
             () ->
-                failure()
+                Optional.ofNullable(failure)
                     .<RuntimeException>map(this::failed)
                     .orElseGet(
                         () ->
@@ -276,26 +275,26 @@ final class ReadModelRun implements BackgroundRunner.Task<ProjectionRunner<Conne
   }
 
   /** Waits for a position, also of a generation or run that has replaced this one. */
-  Applied await(long position, Duration timeout) {
+  Applied await(String log, long position, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    ProjectionRunner<Connection> runner = runner(timeout);
+    Projector runner = runner(timeout);
     try {
-      return runner.await(position, timeout);
+      return runner.await(log, position, timeout);
     } catch (ProjectionException ended) {
       if (Thread.currentThread().isInterrupted() || !(background.isClosed() || isReplaced())) {
         throw ended;
       }
-      return stored.awaitLive(position, deadline);
+      return new StoredProgress(model.of(log).projection).awaitLive(position, deadline);
     }
   }
 
   /** Empty until it has reached the cluster. */
-  Optional<ProjectionRunner<Connection>> started() {
+  Optional<Projector> started() {
     return background.current();
   }
 
   /** Why it has failed, unless a newer generation has replaced it. */
   Optional<Throwable> failure() {
-    return Optional.ofNullable(failure);
+    return Optional.ofNullable(failure).or(() -> started().flatMap(Projector::failedLog));
   }
 }

@@ -6,6 +6,7 @@ import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.projections.Applied;
+import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
@@ -40,8 +41,15 @@ public final class ReadModelRunner implements AutoCloseable {
    * Creates a runner for {@link #startTogether}, without starting it.
    *
    * @param client of the read model's log; owned by the caller, and closed after the runner
+   * @throws IllegalArgumentException for a read model over several logs, if the client has several
+   *     clusters
    */
   public ReadModelRunner(VarveClient client, ReadModel model) {
+    if (model.prefix.isPresent() && client.clusters().size() > 1) {
+      throw new IllegalArgumentException(
+          "the read model %s would miss the logs of the client's other clusters: start a LogsRunner for each cluster"
+              .formatted(model));
+    }
     this.client = Objects.requireNonNull(client, "client");
     this.model = model;
     this.rebuilds = new Rebuilds(client, model);
@@ -161,7 +169,7 @@ public final class ReadModelRunner implements AutoCloseable {
    * the command has appended nothing, waits for the log's head, since an earlier attempt may have.
    * Hold no connection of the database meanwhile.
    *
-   * @param result of a command in the read model's log
+   * @throws IllegalArgumentException if the command ran in a log that the read model does not read
    * @throws io.varve.client.commands.RejectedException if the command was rejected
    * @throws io.varve.client.ConflictException if the command has conflicted
    * @throws DeadlineExceededException after the read model's timeout; the command has committed
@@ -169,23 +177,42 @@ public final class ReadModelRunner implements AutoCloseable {
    */
   public void await(CommandResult result) {
     long position = result.position();
-    Applied applied = await(position > 0 ? position : client.head().position());
-    if (result instanceof CommandResult.Appended appended) {
-      refuseParked(applied, appended.versions().keySet(), "the command has committed, but ");
-    }
+    CommandResult.Appended appended = (CommandResult.Appended) result;
+    String log = appended.log().orElse(client.logName());
+    requireReads(log);
+    Applied applied = await(log, position > 0 ? position : clientOf(log).head().position());
+    refuseParked(applied, appended.versions().keySet(), "the command has committed, but ");
+  }
+
+  private VarveClient clientOf(String log) {
+    return model.prefix.isPresent() ? client.log(log) : client;
   }
 
   /**
-   * Like {@link #await(CommandResult)}, for all events up to a position. A read model that parks
-   * reports the sources whose events are missing, instead of throwing.
+   * Like {@link #await(CommandResult)}, for all events of the client's log up to a position. A read
+   * model that parks reports the sources whose events are missing, instead of throwing.
    */
   public Applied await(long position) {
-    Applied applied = running().await(position, model.awaitTimeout);
+    return await(client.logName(), position);
+  }
+
+  /** Like {@link #await(long)}, for one of {@linkplain ReadModel.Builder#logs several logs}. */
+  public Applied await(String log, long position) {
+    requireReads(log);
+    Applied applied = running().await(log, position, model.awaitTimeout);
     if (!model.parks) {
       // An earlier release may have parked them.
       refuseParked(applied, applied.parked(), "");
     }
     return applied;
+  }
+
+  private void requireReads(String log) {
+    if (!model.prefix.map(log::startsWith).orElseGet(() -> log.equals(client.logName()))) {
+      throw new IllegalArgumentException(
+          "the read model %s reads '%s', so it cannot wait for a position of the log '%s'"
+              .formatted(model, model.prefix.map(one -> one + "*").orElse(client.logName()), log));
+    }
   }
 
   private void refuseParked(Applied applied, Set<String> sources, String prefix) {
@@ -200,7 +227,8 @@ public final class ReadModelRunner implements AutoCloseable {
 
   /**
    * Returns why it has ended, for health checks. It is empty while it runs, after {@link #close},
-   * and after a newer generation has replaced it.
+   * and after a newer generation has replaced it. Over several logs, it is also the failure of one
+   * log, while the others continue.
    */
   public Optional<Throwable> failure() {
     return current().flatMap(ReadModelRun::failure);
@@ -211,21 +239,35 @@ public final class ReadModelRunner implements AutoCloseable {
    * ReadModel.Builder#park park}. The event is retried, and this is empty once it has passed.
    */
   public Optional<Throwable> blockedBy() {
-    return current().flatMap(ReadModelRun::started).flatMap(ProjectionRunner::blockedBy);
+    return current().flatMap(ReadModelRun::started).flatMap(Projector::blockedBy);
   }
 
   /** Returns a snapshot of its metrics; empty until it has reached the cluster, and once closed. */
   public Optional<ProjectionMetrics> metrics() {
-    return current().flatMap(ReadModelRun::started).map(ProjectionRunner::metrics);
+    return current().flatMap(ReadModelRun::started).map(Projector::metrics);
   }
 
   /**
    * Returns the runner of its projection, for parked sources. Do not close or keep it.
    *
    * @throws UnavailableException if it has not reached the cluster within the read model's timeout
+   * @throws IllegalStateException if the read model runs on several logs
    */
   public ProjectionRunner<Connection> projectionRunner() {
-    return running().runner(model.awaitTimeout);
+    if (running().runner(model.awaitTimeout) instanceof LogProjector one) {
+      return one.runner();
+    }
+    throw new IllegalStateException(
+        "the read model " + model + " runs on several logs: use logsRunner");
+  }
+
+  /** Like {@link #projectionRunner}, for a read model over several logs. */
+  public LogsRunner<Connection> logsRunner() {
+    if (running().runner(model.awaitTimeout) instanceof PrefixProjector all) {
+      return all.runner();
+    }
+    throw new IllegalStateException(
+        "the read model " + model + " runs on one log, and has no LogsRunner");
   }
 
   /**

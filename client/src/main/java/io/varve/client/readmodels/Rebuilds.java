@@ -1,6 +1,9 @@
 package io.varve.client.readmodels;
 
 import io.varve.client.EventsGoneException;
+import io.varve.client.LogDescription;
+import io.varve.client.LogMovedException;
+import io.varve.client.LogNotFoundException;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.CheckpointStoreException;
 import io.varve.client.projections.JdbcRebuild;
@@ -9,9 +12,12 @@ import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.projections.TransactionalWork;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.Warnings;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +47,37 @@ final class Rebuilds {
   private final VarveClient client;
   private final ReadModel model;
   private final JdbcRebuild stored;
+  private final String name;
   private final int generation;
 
   Rebuilds(VarveClient client, ReadModel model) {
     this.client = client;
     this.model = model;
     this.stored = new JdbcRebuild(model.projection);
+    this.name = model.projection.name();
     this.generation = model.projection.generation();
+  }
+
+  /** The rebuilds of one log of the prefix. */
+  Rebuilds of(String log) {
+    return new Rebuilds(client.log(log), model.of(log));
+  }
+
+  /** The logs with the prefix that this cluster serves. */
+  List<LogDescription> logs() {
+    return client.logs().list(model.prefix.orElseThrow()).stream()
+        .filter(log -> log.movedTo().isEmpty())
+        .toList();
+  }
+
+  private void forEach(List<LogDescription> logs, Consumer<Rebuilds> action) {
+    for (LogDescription log : logs) {
+      try {
+        action.accept(of(log.name()));
+      } catch (LogNotFoundException | LogMovedException left) {
+        LOG.debug("The log {} has left the cluster", log.name(), left);
+      }
+    }
   }
 
   /** Looks first, because the application may lack the privilege to create tables. */
@@ -68,7 +98,7 @@ final class Rebuilds {
 
   /** Returns 0 before the first start under this name. */
   int liveGeneration() {
-    return model.store.liveGeneration(model.name()).orElse(0);
+    return model.store.liveGeneration(name).orElse(0);
   }
 
   boolean replacesOlderGeneration() {
@@ -91,6 +121,9 @@ final class Rebuilds {
    * @param reset whether to empty the tables of a live generation too
    */
   Plan plan(boolean reset) {
+    if (model.prefix.isPresent()) {
+      return planPrefix(reset, model.prefix.get());
+    }
     UUID log = client.head().logIdentity();
     // In this order, since another instance may begin meanwhile.
     int live = liveGeneration();
@@ -103,6 +136,37 @@ final class Rebuilds {
       checkReplay();
     }
     return plan;
+  }
+
+  /** One log that cannot be rebuilt refuses the release, while the previous one still works. */
+  private Plan planPrefix(boolean reset, String prefix) {
+    List<LogDescription> logs = logs();
+    UUID identity = UUID.nameUUIDFromBytes(prefix.getBytes(StandardCharsets.UTF_8));
+    int live = liveGeneration();
+    if (live > generation) {
+      throw new ProjectionException(
+          "the read model %s was replaced by generation %s: to roll back, raise its generation above that"
+              .formatted(model, live));
+    }
+    if (!reset && !identity.equals(stored.generations().getOrDefault(generation, identity))) {
+      throw new ProjectionException(
+          "the read model %s was built from other logs than '%s*': raise its generation"
+              .formatted(model, prefix));
+    }
+    if (live == generation && !reset) {
+      return new Plan(Kind.NONE, identity);
+    }
+    forEach(logs, log -> log.plan(reset));
+    return new Plan(reset ? Kind.AGAIN : Kind.IN_PLACE, identity);
+  }
+
+  /** Empties the rows of one log of a prefix, whose own rows mark the rebuild as unfinished. */
+  void beginIfDue(boolean reset) {
+    Plan plan = plan(reset);
+    if (plan.kind != Kind.NONE) {
+      begin(plan);
+      finish();
+    }
   }
 
   private Kind kind(boolean reset, UUID log, int live, Map<Integer, UUID> generations) {
@@ -118,8 +182,8 @@ final class Rebuilds {
     if (own != null && !own.equals(log)) {
       if (model.rebuildForLog.filter(log::equals).isEmpty()) {
         throw new ProjectionException(
-            "the read model '%s' was built from another log. If its log was restored or replaced, empty and rebuild its tables with rebuildForLog(%s), or in Spring with varve.read-models.%1$s.rebuild-for-log=%2$s"
-                .formatted(model.name(), log));
+            "the read model '%s' was built from another log. If its log was restored or replaced, empty and rebuild its tables with rebuildForLog(%s), or in Spring with varve.read-models.%s.rebuild-for-log=%2$s, or raise its generation"
+                .formatted(name, log, model.name()));
       }
       requireOnReset("cannot be rebuilt for another log");
       return Kind.IN_PLACE;
@@ -171,7 +235,7 @@ final class Rebuilds {
     if (model.onReset.isEmpty()) {
       throw new IllegalStateException(
           "the read model '%s' %s, because nothing empties its tables: add onReset, or in Spring an @OnReset method"
-              .formatted(model.name(), otherwise));
+              .formatted(name, otherwise));
     }
   }
 
@@ -182,12 +246,12 @@ final class Rebuilds {
     } catch (NewerEventException e) {
       throw new ProjectionException(
           "the read model '%s' was not emptied, because its rebuild would stop: %s. To skip the type, list it in ignoring(…), or in Spring in ignoredTypes"
-              .formatted(model.name(), e.getMessage()),
+              .formatted(name, e.getMessage()),
           e);
     } catch (EventsGoneException e) {
       throw new ProjectionException(
           "the read model '%s' was not emptied, because some of its events may have expired. To rebuild it without them, set skipExpired"
-              .formatted(model.name()),
+              .formatted(name),
           e);
     }
   }
@@ -208,6 +272,9 @@ final class Rebuilds {
       }
     } catch (Exception e) {
       throw new ProjectionException("cannot reset the read model " + model + ": " + e, e);
+    }
+    if (plan.kind == Kind.AGAIN && model.prefix.isPresent()) {
+      forEach(logs(), log -> log.beginIfDue(true));
     }
   }
 

@@ -80,6 +80,43 @@ class ReadModelsDocTest extends ReadModelTestBase {
   }
 
   @Test
+  void keepsOneTableForAllTenants() {
+    execute("CREATE TABLE booking (tenant VARCHAR(100), account VARCHAR(100), cents BIGINT)");
+
+    // snippet: read-model-tenants
+    ReadModel bookings =
+        ReadModel.builder("bookings", dataSource)
+            .logs("tenant-")
+            .sources("account/")
+            .park(false)
+            .on(
+                AmountBooked.class,
+                (booked, event, log, sql) ->
+                    update(
+                        sql,
+                        "INSERT INTO booking VALUES (?, ?, ?)",
+                        log,
+                        event.source(),
+                        booked.cents()))
+            .onErased(
+                (notice, log, sql) ->
+                    update(
+                        sql,
+                        "DELETE FROM booking WHERE tenant = ? AND account = ?",
+                        log,
+                        notice.source()))
+            .onReset((log, sql) -> update(sql, "DELETE FROM booking WHERE tenant = ?", log))
+            .build();
+    // end
+
+    ReadModelRunner runner = closeLater(ReadModelRunner.start(client, bookings));
+    client.logs().create("tenant-acme");
+    Commands commands = Commands.of(client.log("tenant-acme"));
+    assertThat(book(commands, runner, new Book(EventSourceId.of("account/ada"), 5))).isEqualTo(200);
+    assertThat(number("SELECT cents FROM booking WHERE tenant = 'tenant-acme'")).isEqualTo(5);
+  }
+
+  @Test
   void keepsTableThroughACommandAndAnErasure() {
     execute("CREATE TABLE booking (account VARCHAR(100), cents BIGINT)");
 

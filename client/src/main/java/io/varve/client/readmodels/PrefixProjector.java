@@ -1,0 +1,151 @@
+package io.varve.client.readmodels;
+
+import io.varve.client.LogDescription;
+import io.varve.client.VarveClient;
+import io.varve.client.projections.Applied;
+import io.varve.client.projections.LogsRunner;
+import io.varve.client.projections.ParkedSource;
+import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionMetrics;
+import io.varve.client.projections.ProjectionRunner;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Applies the events of all logs with a prefix. Each log's rows are emptied when that is due. */
+final class PrefixProjector implements Projector {
+  private static final int LOGS_AT_A_TIME = 8;
+  private static final Duration UNLIMITED = Duration.ofDays(365);
+
+  private final VarveClient client;
+  private final ReadModel model;
+  private final List<LogDescription> atStart;
+  private final LogsRunner<Connection> runner;
+
+  PrefixProjector(VarveClient client, ReadModel model, Rebuilds rebuilds) {
+    this.client = client;
+    this.model = model;
+    this.atStart = rebuilds.logs();
+    this.runner =
+        LogsRunner.start(
+            client,
+            model.prefix.orElseThrow(),
+            log -> model.of(log).projection,
+            LOGS_AT_A_TIME,
+            log -> rebuilds.of(log).beginIfDue(false));
+  }
+
+  LogsRunner<Connection> runner() {
+    return runner;
+  }
+
+  @Override
+  public CompletableFuture<Void> done() {
+    return runner.done();
+  }
+
+  @Override
+  public boolean catchUp() throws InterruptedException {
+    try {
+      runner.awaitAll(UNLIMITED);
+      return true;
+    } catch (ProjectionException e) {
+      // Then the cause is not one tenant's, but a restore or a changed definition.
+      Map<String, Throwable> failed = failures();
+      if (!atStart.isEmpty()
+          && atStart.stream().allMatch(log -> failed.containsKey(model.nameIn(log.name())))) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Later events do not count, since busy logs would hide one that stands still. */
+  @Override
+  public long progress() {
+    return atStart.stream()
+        .mapToLong(
+            log ->
+                Math.min(
+                    log.head(), new StoredProgress(model.of(log.name()).projection).position()))
+        .sum();
+  }
+
+  @Override
+  public Applied await(String log, long position, Duration timeout) {
+    // Only the future has the parked sources, and only the blocking call explains a timeout.
+    CompletableFuture<Applied> applied = runner.await(log, position);
+    try {
+      runner.await(log, position, timeout);
+      return applied.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProjectionException("interrupted while waiting for position " + position, e);
+    } finally {
+      applied.cancel(false);
+    }
+  }
+
+  @Override
+  public List<ParkedSource> parked() {
+    return runner.parked().values().stream().flatMap(List::stream).toList();
+  }
+
+  @Override
+  public boolean isLive() {
+    return true;
+  }
+
+  @Override
+  public void switchOver() {}
+
+  @Override
+  public Optional<Throwable> blockedBy() {
+    return runner.blockedBy().entrySet().stream()
+        .findFirst()
+        .map(one -> inLog(one.getKey(), one.getValue()));
+  }
+
+  @Override
+  public Optional<Throwable> deferral() {
+    return firstOwn(ProjectionRunner.deferrals(client));
+  }
+
+  @Override
+  public Optional<Throwable> failedLog() {
+    return firstOwn(failures());
+  }
+
+  private Map<String, Throwable> failures() {
+    Map<String, Throwable> all = new TreeMap<>(ProjectionRunner.failures(client));
+    all.putAll(ProjectionRunner.failedRebuilds(client));
+    return all;
+  }
+
+  private Optional<Throwable> firstOwn(Map<String, Throwable> byProjection) {
+    String own = model.nameIn(model.prefix.orElseThrow());
+    int logStart = model.nameIn("").length();
+    return byProjection.entrySet().stream()
+        .filter(one -> one.getKey().startsWith(own))
+        .findFirst()
+        .map(one -> inLog(one.getKey().substring(logStart), one.getValue()));
+  }
+
+  private static Throwable inLog(String log, Throwable cause) {
+    return new ProjectionException("in the log " + log + ": " + cause, cause);
+  }
+
+  @Override
+  public ProjectionMetrics metrics() {
+    return runner.metrics();
+  }
+
+  @Override
+  public void close() {
+    runner.close();
+  }
+}
