@@ -1,6 +1,9 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.internal.projections.failures.HandlerFailure;
+import io.varve.client.internal.projections.time.Clock;
+import io.varve.client.internal.projections.time.StopSignal;
 import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.projections.CheckpointCommit.Extend;
 import io.varve.client.projections.CheckpointCommit.Park;

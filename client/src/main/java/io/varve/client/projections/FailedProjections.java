@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import io.varve.client.VarveClient;
 import io.varve.client.internal.DefaultVarveClient;
+import io.varve.client.internal.projections.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

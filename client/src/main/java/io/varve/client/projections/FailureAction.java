@@ -1,15 +1,7 @@
 package io.varve.client.projections;
 
-import io.varve.client.ClientClosedException;
-import io.varve.client.EventsGoneException;
-import io.varve.client.InvalidArgumentException;
-import io.varve.client.LogIdentityMismatchException;
-import io.varve.client.LogMovedException;
-import io.varve.client.LogNotFoundException;
-import io.varve.client.OutOfRangeException;
-import io.varve.client.PermissionDeniedException;
-import io.varve.client.UnauthenticatedException;
-import io.varve.client.UnimplementedException;
+import io.varve.client.internal.projections.failures.Causes;
+import io.varve.client.internal.projections.failures.HandlerFailure;
 
 /** What a partition does after a failure. */
 enum FailureAction {
@@ -68,17 +60,6 @@ enum FailureAction {
 
   /** Classifies a log or store failure: {@link #RETRY} from the checkpoint, or {@link #STOP}. */
   static FailureAction ofLogOrStore(RuntimeException failure) {
-    boolean permanent =
-        failure instanceof LogIdentityMismatchException
-            || failure instanceof OutOfRangeException
-            || failure instanceof EventsGoneException
-            || failure instanceof InvalidArgumentException
-            || failure instanceof LogNotFoundException
-            || failure instanceof LogMovedException
-            || failure instanceof PermissionDeniedException
-            || failure instanceof UnauthenticatedException
-            || failure instanceof UnimplementedException
-            || failure instanceof ClientClosedException;
-    return permanent ? STOP : RETRY;
+    return Causes.isPermanent(failure) ? STOP : RETRY;
   }
 }

@@ -2,6 +2,10 @@ package io.varve.client.projections;
 
 import io.varve.client.Event;
 import io.varve.client.Tracing;
+import io.varve.client.internal.projections.failures.Causes;
+import io.varve.client.internal.projections.failures.HandlerFailure;
+import io.varve.client.internal.projections.time.Clock;
+import io.varve.client.internal.projections.time.StopSignal;
 import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.serialization.NewerEventException;
 import java.time.Duration;

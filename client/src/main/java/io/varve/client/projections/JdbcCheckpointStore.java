@@ -1,5 +1,8 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.failures.HandlerFailure;
+import io.varve.client.internal.projections.time.Clock;
+import io.varve.client.internal.projections.time.ConnectionWaits;
 import io.varve.client.projections.CheckpointCommit.Change;
 import java.sql.Connection;
 import java.sql.Savepoint;

@@ -6,6 +6,7 @@ import static io.varve.client.internal.JdbcStatements.update;
 import static io.varve.client.projections.JdbcTables.OF_GENERATION;
 import static io.varve.client.projections.JdbcTables.inLists;
 
+import io.varve.client.internal.projections.time.Clock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import static io.varve.client.internal.JdbcStatements.query;
 
+import io.varve.client.internal.projections.failures.Causes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;

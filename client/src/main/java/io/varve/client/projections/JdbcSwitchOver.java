@@ -4,6 +4,7 @@ import static io.varve.client.internal.JdbcStatements.query;
 import static io.varve.client.internal.JdbcStatements.update;
 import static io.varve.client.projections.JdbcTables.inLists;
 
+import io.varve.client.internal.projections.time.Clock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import static io.varve.client.internal.JdbcStatements.number;
 import static io.varve.client.internal.JdbcStatements.update;
 
+import io.varve.client.internal.projections.failures.Causes;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;

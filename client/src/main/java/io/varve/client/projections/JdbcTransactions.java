@@ -2,6 +2,8 @@ package io.varve.client.projections;
 
 import static io.varve.client.internal.JdbcStatements.update;
 
+import io.varve.client.internal.projections.failures.Causes;
+import io.varve.client.internal.projections.time.ConnectionWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;

@@ -1,5 +1,7 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.time.Clock;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

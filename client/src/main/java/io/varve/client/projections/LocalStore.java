@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.LocalProjection.Generation;
 import io.varve.client.projections.LocalProjection.Partition;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package io.varve.client.projections;
 
 import io.varve.client.LogDescription;
+import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.LocalProgress.Local;
 import java.util.HashMap;
 import java.util.HashSet;

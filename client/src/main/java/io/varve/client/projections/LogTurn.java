@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.LocalProgress.Local;
 import java.time.Duration;
 import java.util.Optional;

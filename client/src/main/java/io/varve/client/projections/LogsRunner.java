@@ -3,6 +3,8 @@ package io.varve.client.projections;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.LogDescription;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

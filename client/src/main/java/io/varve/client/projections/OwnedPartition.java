@@ -1,6 +1,8 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.text.Printable;
 import io.varve.client.text.Warnings;

@@ -2,6 +2,9 @@ package io.varve.client.projections;
 
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveException;
+import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.failures.Causes;
+import io.varve.client.internal.projections.time.StopSignal;
 import io.varve.client.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.leases.Leases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

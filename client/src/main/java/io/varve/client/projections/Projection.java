@@ -8,6 +8,7 @@ import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
+import io.varve.client.internal.projections.selection.Bookkeeping;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.WarningPerClass;
 import io.varve.client.text.Warnings;

@@ -7,6 +7,10 @@ import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.leases.LeaseLog;
+import io.varve.client.internal.projections.leases.Leases;
+import io.varve.client.internal.projections.leases.RunnerOrigin;
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.ExitWarning;
 import io.varve.client.text.Warnings;
@@ -143,15 +147,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private Leases newLeases() {
-    String id = UUID.randomUUID().toString();
     LeaseLog log =
         new LeaseLog(
             client,
-            projection,
-            id,
+            Projection.RESERVED_PREFIX + projection.name() + "/" + projection.generation() + "/",
+            projection.lease(),
             () -> RunnerOrigin.inThisProcess(storeIdentity),
             startHead.position());
-    return new Leases(log, projection, id, workers, clock);
+    return new Leases(log, projection.partitions(), workers, clock);
   }
 
   private void open() {

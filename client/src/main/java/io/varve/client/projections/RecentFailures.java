@@ -1,5 +1,7 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.failures.HandlerFailure;
+import io.varve.client.internal.projections.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

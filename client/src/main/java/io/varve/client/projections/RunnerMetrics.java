@@ -4,6 +4,7 @@ import io.varve.client.Head;
 import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.time.OnDemandRead;
 import io.varve.client.projections.LocalProgress.Local;
 import java.util.List;
 import java.util.Map;

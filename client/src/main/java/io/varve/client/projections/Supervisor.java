@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -2,6 +2,8 @@ package io.varve.client.projections;
 
 import io.varve.client.LogDescription;
 import io.varve.client.RetryPolicy;
+import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.LocalProgress.Local;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.time.Clock;
 
 /**
  * What a runner gives its workers.

@@ -16,6 +16,7 @@ import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.UnimplementedException;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.projections.failures.HandlerFailure;
 import io.varve.client.json.EventJson;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;

@@ -6,6 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.varve.client.Head;
 import io.varve.client.LogDescription;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;

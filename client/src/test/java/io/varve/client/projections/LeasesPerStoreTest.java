@@ -3,6 +3,8 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.ReadConsistency;
+import io.varve.client.internal.projections.leases.LeaseLog;
+import io.varve.client.internal.projections.leases.RunnerOrigin;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -98,6 +100,7 @@ class LeasesPerStoreTest extends ProjectionTestBase {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-version")
             .start();
     ended.waitFor();
+    String prefix = Projection.RESERVED_PREFIX + projection + "/";
     List<RunnerOrigin> holders =
         List.of(
             new RunnerOrigin(here.store(), here.host(), ended.pid(), here.started()),
@@ -106,12 +109,12 @@ class LeasesPerStoreTest extends ProjectionTestBase {
             here);
     for (int partition = 0; partition < PARTITIONS; partition++) {
       RunnerOrigin holder = holders.get(partition);
-      LeaseLog log = new LeaseLog(client, projection, "runner-" + partition, () -> holder, 0);
+      LeaseLog log = new LeaseLog(client, prefix, projection.lease(), () -> holder, 0);
       assertThat(log.append(partition, LeaseLog.TAKEN, 0).get()).isPresent();
       var unused = log.appendHeartbeat().get();
     }
 
-    LeaseLog before = new LeaseLog(client, projection, "earlier", () -> here, 0);
+    LeaseLog before = new LeaseLog(client, prefix, projection.lease(), () -> here, 0);
     assertThat(before.read(0, ReadConsistency.linearizable()).get().released()).isFalse();
     var restarted = start(projection);
     // Its share beside the two runners that may be alive.

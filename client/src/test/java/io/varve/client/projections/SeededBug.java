@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.NewEvent;
+import io.varve.client.internal.projections.leases.LeaseLog;
 import java.time.Duration;
 
 /**

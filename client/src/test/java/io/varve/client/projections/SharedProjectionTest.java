@@ -8,6 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.SchemaMode;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.leases.LeaseLog;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
 import java.sql.Connection;

@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,7 +100,7 @@ final class SimulatedScheduler {
     }
 
     @Override
-    boolean await(Object monitor, long nanos, BooleanSupplier condition) {
+    public boolean await(Object monitor, long nanos, BooleanSupplier condition) {
       if (nanos > 0 && !condition.getAsBoolean()) {
         long deadline = now + Math.min(nanos, FOREVER);
         waiters.add(new Waiter(Thread.currentThread(), this, monitor, deadline, condition));
@@ -110,24 +111,24 @@ final class SimulatedScheduler {
     }
 
     @Override
-    long nanoTime() {
+    public long nanoTime() {
       return origin + now;
     }
 
     @Override
-    void sleep(long nanos) {
+    public void sleep(long nanos) {
       await(nanos, () -> false);
     }
 
     @Override
-    <V> V get(Future<V> future, long nanos)
+    public <V> V get(Future<V> future, long nanos)
         throws InterruptedException, ExecutionException, TimeoutException {
       await(nanos, future::isDone);
       return super.get(future, 0);
     }
 
     @Override
-    Thread newThread(String name, Runnable task) {
+    public Thread newThread(String name, Runnable task) {
       Object monitor = new Object();
       Thread thread =
           super.newThread(
@@ -148,12 +149,12 @@ final class SimulatedScheduler {
     }
 
     @Override
-    boolean join(Thread thread, long nanos) {
+    public boolean join(Thread thread, long nanos) {
       return await(nanos, () -> !threads.contains(thread));
     }
 
     @Override
-    Random random() {
+    public Random random() {
       return random;
     }
   }

@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.leases;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
@@ -12,6 +12,7 @@ import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -22,11 +23,11 @@ import java.util.function.Supplier;
  * <p>Runners of several checkpoint stores may use the same sources. Each store has a lease of its
  * own there, under its key, and disregards the events of the others.
  */
-final class LeaseLog {
+public final class LeaseLog {
 
-  static final String TAKEN = "LeaseTaken";
-  static final String RENEWED = "LeaseRenewed";
-  static final String RELEASED = "LeaseReleased";
+  public static final String TAKEN = "LeaseTaken";
+  public static final String RENEWED = "LeaseRenewed";
+  public static final String RELEASED = "LeaseReleased";
   static final String RUNNING = "RunnerRunning";
 
   /** Appends that lose a race with another store's runner are repeated this often. */
@@ -40,7 +41,7 @@ final class LeaseLog {
    * @param released whether the lease was released, or its process has ended
    * @param lease how long the lease lasts without renewal
    */
-  record State(long version, String runner, boolean released, Duration lease) {
+  public record State(long version, String runner, boolean released, Duration lease) {
     static State never() {
       return new State(0, "", true, Duration.ZERO);
     }
@@ -55,10 +56,11 @@ final class LeaseLog {
 
   private record Newest(State state, long sourceVersion) {}
 
+  final String runner = UUID.randomUUID().toString();
+  final Duration lease;
+
   private final VarveClient client;
   private final String prefix;
-  private final String runner;
-  private final Duration lease;
   private final Duration deadline;
   private final Supplier<RunnerOrigin> origin;
   private final long startPosition;
@@ -66,27 +68,26 @@ final class LeaseLog {
   /**
    * Creates one runner's view.
    *
+   * @param prefix of the sources that hold the leases and heartbeats
    * @param startPosition the log's head when the runner started
    */
-  LeaseLog(
+  public LeaseLog(
       VarveClient client,
-      Projection<?> projection,
-      String runner,
+      String prefix,
+      Duration lease,
       Supplier<RunnerOrigin> origin,
       long startPosition) {
     this.origin = origin;
     this.startPosition = startPosition;
     this.client = client;
-    this.prefix =
-        Projection.RESERVED_PREFIX + projection.name() + "/" + projection.generation() + "/";
-    this.runner = runner;
-    this.lease = projection.lease();
+    this.prefix = prefix;
+    this.lease = lease;
     // Time out after a third of the lease, which leaves time to retry a renewal.
     this.deadline = lease.dividedBy(3);
   }
 
   /** The source of a partition's lease. */
-  String source(int partition) {
+  public String source(int partition) {
     return prefix + "lease/" + partition;
   }
 
@@ -95,7 +96,7 @@ final class LeaseLog {
   }
 
   /** Reads the newest state of a lease. The result may be stale. */
-  CompletableFuture<State> read(int partition, ReadConsistency consistency) {
+  public CompletableFuture<State> read(int partition, ReadConsistency consistency) {
     return newest(partition, consistency).thenApply(Newest::state);
   }
 
@@ -167,7 +168,7 @@ final class LeaseLog {
    *
    * @return the new version; empty if another write to this store's lease came first
    */
-  CompletableFuture<Optional<Long>> append(int partition, String type, long version) {
+  public CompletableFuture<Optional<Long>> append(int partition, String type, long version) {
     return append(partition, type, version, version, 1);
   }
 
@@ -203,7 +204,7 @@ final class LeaseLog {
   }
 
   /** Appends this runner's heartbeat. */
-  CompletableFuture<?> appendHeartbeat() {
+  public CompletableFuture<?> appendHeartbeat() {
     return client.appendAsync(
         AppendRequest.builder()
             .event(event(runners(), RUNNING).key(runner).build())

@@ -1,24 +1,24 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.time;
 
 import java.time.Duration;
 
 /** A stop flag that also wakes a pausing thread. Thread-safe. */
-final class StopSignal {
+public final class StopSignal {
 
   private final Clock clock;
   private volatile boolean requested;
 
-  StopSignal(Clock clock) {
+  public StopSignal(Clock clock) {
     this.clock = clock;
   }
 
   /** Sets the flag permanently. */
-  synchronized void request() {
+  public synchronized void request() {
     requested = true;
     notifyAll();
   }
 
-  boolean isRequested() {
+  public boolean isRequested() {
     return requested;
   }
 
@@ -26,7 +26,7 @@ final class StopSignal {
    * Sleeps until the time elapses or the flag is set. An interrupt ends only the pause, because a
    * handler may have left it behind.
    */
-  synchronized void pause(Duration time) {
+  public synchronized void pause(Duration time) {
     try {
       clock.await(this, Thread.interrupted() ? 0 : time.toNanos(), this::isRequested);
     } catch (InterruptedException e) {

@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.selection;
 
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The system sources whose events, stubs and notices a projection receives only on request. */
-enum Bookkeeping {
+public enum Bookkeeping {
   TIMERS(SystemSource.TIMERS),
   SHARES(SystemSource.SHARES),
   WITHDRAWALS(SystemSource.WITHDRAWALS),
@@ -25,7 +25,7 @@ enum Bookkeeping {
   }
 
   /** Whether a source holds such records, and the filter names neither it nor their types. */
-  static boolean isUnrequested(String source, Filter filter) {
+  public static boolean isUnrequested(String source, Filter filter) {
     return SystemSource.isReserved(source)
         && ALL.stream().anyMatch(kind -> source.startsWith(kind.prefix) && !kind.hasTypeIn(filter))
         && Stream.concat(

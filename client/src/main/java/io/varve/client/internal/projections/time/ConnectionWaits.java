@@ -1,10 +1,10 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.time;
 
 import java.time.Duration;
 import java.util.OptionalLong;
 
 /** Records when a store had to wait for a database connection. Thread-safe. */
-final class ConnectionWaits {
+public final class ConnectionWaits {
   /** Connecting takes less. */
   private static final long MIN_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -14,11 +14,11 @@ final class ConnectionWaits {
   private long lastEnd = lastStart;
 
   /** Begins a wait, which continues through failed attempts until {@link #obtained}. */
-  synchronized void requested() {
+  public synchronized void requested() {
     waitingSince = OptionalLong.of(waitingSince.orElse(System.nanoTime()));
   }
 
-  synchronized void obtained() {
+  public synchronized void obtained() {
     long now = System.nanoTime();
     if (now - waitingSince.orElse(now) >= MIN_NANOS) {
       lastStart = waitingSince.getAsLong();
@@ -28,7 +28,7 @@ final class ConnectionWaits {
   }
 
   /** How much of the period that ends now was spent in the current and the last long wait. */
-  synchronized Duration within(Duration period) {
+  public synchronized Duration within(Duration period) {
     long now = System.nanoTime();
     long from = now - period.toNanos();
     return Duration.ofNanos(

@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.failures;
 
 /**
  * An event that a partition can neither apply nor park.
@@ -6,8 +6,8 @@ package io.varve.client.projections;
  * @param cause the handler's latest failure, or the limit that keeps the event from being parked
  * @param sinceNanos when the event first blocked the partition
  */
-record Blockage(long position, Throwable cause, long sinceNanos) {
-  boolean isAfter(long reached) {
+public record Blockage(long position, Throwable cause, long sinceNanos) {
+  public boolean isAfter(long reached) {
     return position > reached;
   }
 }

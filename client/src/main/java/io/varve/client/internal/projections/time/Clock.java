@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.time;
 
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
@@ -9,15 +9,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /** A runner's time, waits, threads and jitter, which a simulation overrides. Thread-safe. */
-class Clock {
-  static final Clock SYSTEM = new Clock();
+public class Clock {
+  public static final Clock SYSTEM = new Clock();
 
-  long nanoTime() {
+  public long nanoTime() {
     return System.nanoTime();
   }
 
   /** Waits on a monitor that the caller holds; returns false if the time elapses first. */
-  boolean await(Object monitor, long nanos, BooleanSupplier condition) throws InterruptedException {
+  public boolean await(Object monitor, long nanos, BooleanSupplier condition)
+      throws InterruptedException {
     long end = nanoTime() + nanos;
     for (long left = nanos; !condition.getAsBoolean(); left = end - nanoTime()) {
       if (left <= 0) {
@@ -28,30 +29,30 @@ class Clock {
     return true;
   }
 
-  void sleep(long nanos) throws InterruptedException {
+  public void sleep(long nanos) throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(nanos);
   }
 
-  <V> V get(Future<V> future, long nanos)
+  public <V> V get(Future<V> future, long nanos)
       throws InterruptedException, ExecutionException, TimeoutException {
     return future.get(nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Returns a daemon thread that has not started. */
-  Thread newThread(String name, Runnable task) {
+  public Thread newThread(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
     return thread;
   }
 
   /** Returns whether the thread has ended in time. */
-  boolean join(Thread thread, long nanos) throws InterruptedException {
+  public boolean join(Thread thread, long nanos) throws InterruptedException {
     TimeUnit.NANOSECONDS.timedJoin(thread, nanos);
     return !thread.isAlive();
   }
 
   /** Returns a generator for the calling thread only. */
-  Random random() {
+  public Random random() {
     return ThreadLocalRandom.current();
   }
 }

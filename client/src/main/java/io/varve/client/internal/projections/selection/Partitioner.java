@@ -1,14 +1,14 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.selection;
 
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 /** Maps a source to its partition. The mapping must never change or differ between processes. */
-final class Partitioner {
+public final class Partitioner {
 
   private Partitioner() {}
 
-  static int partition(String source, int partitions) {
+  public static int partition(String source, int partitions) {
     if (partitions == 1) {
       return 0;
     }

@@ -1,5 +1,15 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.failures;
 
+import io.varve.client.ClientClosedException;
+import io.varve.client.EventsGoneException;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.LogIdentityMismatchException;
+import io.varve.client.LogMovedException;
+import io.varve.client.LogNotFoundException;
+import io.varve.client.OutOfRangeException;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.UnauthenticatedException;
+import io.varve.client.UnimplementedException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
@@ -12,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Classifies a failure by its cause chain. */
-final class Causes {
+public final class Causes {
 
   /** A cause chain may be cyclic. */
   private static final int MAX_DEPTH = 100;
@@ -29,12 +39,26 @@ final class Causes {
   private Causes() {}
 
   /** Returns the first throwable of the given type in the chain, starting with the failure. */
-  static <E> Optional<E> find(Throwable failure, Class<E> type) {
+  public static <E> Optional<E> find(Throwable failure, Class<E> type) {
     return chain(failure).filter(type::isInstance).map(type::cast).findFirst();
   }
 
+  /** Whether the log has refused a call that no retry can change. */
+  public static boolean isPermanent(RuntimeException failure) {
+    return failure instanceof LogIdentityMismatchException
+        || failure instanceof OutOfRangeException
+        || failure instanceof EventsGoneException
+        || failure instanceof InvalidArgumentException
+        || failure instanceof LogNotFoundException
+        || failure instanceof LogMovedException
+        || failure instanceof PermissionDeniedException
+        || failure instanceof UnauthenticatedException
+        || failure instanceof UnimplementedException
+        || failure instanceof ClientClosedException;
+  }
+
   /** Whether the database was unavailable or busy, so that a retry may succeed. */
-  static boolean isTransient(Throwable failure) {
+  public static boolean isTransient(Throwable failure) {
     return chain(failure)
         .anyMatch(
             cause ->
@@ -45,13 +69,13 @@ final class Causes {
   }
 
   /** Whether a statement timed out. */
-  static boolean isTimeout(Throwable failure) {
+  public static boolean isTimeout(Throwable failure) {
     return chain(failure)
         .anyMatch(cause -> cause instanceof SQLTimeoutException || state(cause).equals("57014"));
   }
 
   /** Whether the database returned a non-transient error or a statement timeout. */
-  static boolean isRefusal(Throwable failure) {
+  public static boolean isRefusal(Throwable failure) {
     return chain(failure).anyMatch(cause -> !state(cause).isEmpty())
         && (isTimeout(failure) || !isTransient(failure));
   }

@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.time;
 
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * to poll it. At most one read runs at a time, so a hanging node or database uses one thread.
  * Thread-safe.
  */
-final class OnDemandRead {
+public final class OnDemandRead {
   private static final Logger LOG = LoggerFactory.getLogger(OnDemandRead.class);
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
   private static final Duration MAX_WAIT = Duration.ofMillis(250);
@@ -27,7 +27,7 @@ final class OnDemandRead {
   private Attempt latest;
 
   /** The read stores its result itself. If it fails, the earlier result stays. */
-  OnDemandRead(Clock clock, Runnable read) {
+  public OnDemandRead(Clock clock, Runnable read) {
     this.clock = clock;
     this.read = read;
     this.latest =
@@ -35,7 +35,7 @@ final class OnDemandRead {
   }
 
   /** Starts the reads that are due, and waits briefly for their results. */
-  static void refresh(OnDemandRead... reads) {
+  public static void refresh(OnDemandRead... reads) {
     List.of(reads).forEach(OnDemandRead::startIfDue);
     List.of(reads).forEach(OnDemandRead::await);
   }

@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.leases;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,11 +10,11 @@ import java.lang.management.ManagementFactory;
  * The checkpoint store and the process of a runner, which its leases and heartbeats carry as
  * metadata. Events of runners before 0.8 have neither.
  *
- * @param store the store's {@linkplain CheckpointStore#identity identity}; empty if unknown
+ * @param store the store's identity; empty if unknown
  * @param host a hash of the host's name
  * @param started when the process started, in milliseconds since the epoch
  */
-record RunnerOrigin(String store, String host, long pid, long started) {
+public record RunnerOrigin(String store, String host, long pid, long started) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final RunnerOrigin UNKNOWN = new RunnerOrigin("", "", 0, 0);
   private static final RunnerOrigin THIS_PROCESS =
@@ -25,11 +25,11 @@ record RunnerOrigin(String store, String host, long pid, long started) {
           ProcessHandle.current().pid(),
           ManagementFactory.getRuntimeMXBean().getStartTime());
 
-  static RunnerOrigin inThisProcess(String store) {
+  public static RunnerOrigin inThisProcess(String store) {
     return new RunnerOrigin(store, THIS_PROCESS.host, THIS_PROCESS.pid, THIS_PROCESS.started);
   }
 
-  static RunnerOrigin of(Event event) {
+  public static RunnerOrigin of(Event event) {
     try {
       JsonNode fields = JSON.readTree(event.metadata().toUtf8());
       return new RunnerOrigin(

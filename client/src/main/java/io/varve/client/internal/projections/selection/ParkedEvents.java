@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.selection;
 
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads parked events from the log; the store holds only their position range. */
-final class ParkedEvents {
+public final class ParkedEvents {
 
   /** How many events are read at a time. */
-  static final int SLICE = 100;
+  public static final int SLICE = 100;
 
   private ParkedEvents() {}
 
@@ -23,12 +23,12 @@ final class ParkedEvents {
    *
    * @param position the position that the serving node must have reached
    */
-  static List<Event> read(
+  public static List<Event> read(
       VarveClient client, Optional<Filter> filter, String source, long from, long position) {
     return read(client, filter, source, from, position, SLICE);
   }
 
-  static List<Event> read(
+  public static List<Event> read(
       VarveClient client,
       Optional<Filter> filter,
       String source,

@@ -1,30 +1,30 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.failures;
 
 import io.varve.client.serialization.NewerEventException;
 import java.util.Objects;
 import java.util.Optional;
 
 /** A handler could not apply an event, or the database refused to commit what it had done. */
-final class HandlerFailure extends Exception {
+public final class HandlerFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
   /** Index value for a rejected commit of several events, any of which may be the cause. */
-  static final int ANY_EVENT = -1;
+  public static final int ANY_EVENT = -1;
 
   private final int index;
 
-  HandlerFailure(int index, Throwable cause) {
+  public HandlerFailure(int index, Throwable cause) {
     super(null, cause);
     this.index = index;
   }
 
   /** What the handler or the database threw. */
-  Throwable reason() {
+  public Throwable reason() {
     return Objects.requireNonNull(getCause());
   }
 
   /** The failed event's index in the batch, or {@link #ANY_EVENT}. */
-  int index() {
+  public int index() {
     return index;
   }
 
@@ -32,12 +32,12 @@ final class HandlerFailure extends Exception {
    * Returns the cause if a newer application version wrote the event. Retrying is useless then, and
    * parking would need manual action for an event that the newer version applies by itself.
    */
-  Optional<NewerEventException> newerEvent() {
+  public Optional<NewerEventException> newerEvent() {
     return Causes.find(this, NewerEventException.class).filter(newer -> !newer.fromDevice());
   }
 
   /** Whether a device or a gateway's user wrote a type or generation that is unknown here. */
-  boolean isUnknownFromDevice() {
+  public boolean isUnknownFromDevice() {
     return Causes.find(this, NewerEventException.class)
         .filter(NewerEventException::fromDevice)
         .isPresent();
@@ -47,7 +47,7 @@ final class HandlerFailure extends Exception {
    * Whether the connection rather than the event seems at fault. Timeouts do not qualify, because
    * the same statement may time out every time.
    */
-  boolean isTransient() {
+  public boolean isTransient() {
     return Causes.isTransient(this) && !Causes.isTimeout(this);
   }
 }

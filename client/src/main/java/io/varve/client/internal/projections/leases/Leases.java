@@ -1,6 +1,8 @@
-package io.varve.client.projections;
+package io.varve.client.internal.projections.leases;
 
 import io.varve.client.ReadConsistency;
+import io.varve.client.internal.projections.failures.Causes;
+import io.varve.client.internal.projections.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,12 +34,12 @@ import org.slf4j.LoggerFactory;
  * of the time. The fencing token in the checkpoint's transaction is what prevents an event from
  * being applied twice.
  */
-final class Leases {
+public final class Leases {
 
   private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
 
   /** Starts and stops the workers of leased partitions. */
-  interface Holder {
+  public interface Holder {
     /** Called when a lease is acquired, with a token greater than any before. */
     void acquired(int partition, long token);
 
@@ -71,24 +73,24 @@ final class Leases {
   private long heartbeatNanos;
   private boolean heartbeatSent;
 
-  Leases(LeaseLog log, Projection<?> projection, String runner, Holder holder, Clock clock) {
+  public Leases(LeaseLog log, int partitions, Holder holder, Clock clock) {
     this.log = log;
     this.holder = holder;
     this.clock = clock;
-    this.runner = runner;
-    this.partitions = projection.partitions();
-    this.leaseNanos = projection.lease().toNanos();
+    this.runner = log.runner;
+    this.partitions = partitions;
+    this.leaseNanos = log.lease.toNanos();
   }
 
   /** The interval between ticks. */
-  Duration interval() {
+  public Duration interval() {
     long sixth = leaseNanos / 6;
     return Duration.ofNanos(
         Math.max(TimeUnit.MILLISECONDS.toNanos(20), Math.min(sixth, 1_000_000_000L)));
   }
 
   /** Renews held leases, releases those above the fair share, and takes free ones. */
-  void tick() throws InterruptedException {
+  public void tick() throws InterruptedException {
     Optional<CompletableFuture<?>> heartbeat = sendHeartbeat();
     renew();
     if (heartbeat.isPresent()) {
@@ -101,7 +103,7 @@ final class Leases {
   }
 
   /** Releases the leases whose workers have stopped. */
-  void close() throws InterruptedException {
+  public void close() throws InterruptedException {
     List<CompletableFuture<?>> last = new ArrayList<>();
     held.forEach(
         (partition, lease) -> {
@@ -118,7 +120,7 @@ final class Leases {
   }
 
   /** Forgets a lease that this runner no longer holds. */
-  void lost(int partition) {
+  public void lost(int partition) {
     held.remove(partition);
     seen.remove(partition);
   }
@@ -311,8 +313,7 @@ final class Leases {
       failing.remove(what);
       return Optional.ofNullable(value);
     } catch (ExecutionException | CompletionException | TimeoutException e) {
-      if (e.getCause() instanceof RuntimeException cause
-          && FailureAction.ofLogOrStore(cause) == FailureAction.STOP) {
+      if (e.getCause() instanceof RuntimeException cause && Causes.isPermanent(cause)) {
         throw cause;
       }
       if (failing.add(what)) {
