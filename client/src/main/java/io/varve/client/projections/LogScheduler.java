@@ -75,12 +75,7 @@ final class LogScheduler {
 
   /** Stops scheduling a log. */
   void failed(String name, RuntimeException why) {
-    change(
-        name,
-        log -> {
-          log.failure = why;
-          log.blockage = Optional.empty();
-        });
+    change(name, log -> log.fail(why));
   }
 
   /** Schedules a log even though its head has not moved. */

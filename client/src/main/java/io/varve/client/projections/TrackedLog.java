@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.LogDescription;
+import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.internal.projections.failures.Blockage;
 import io.varve.client.internal.projections.time.Clock;
@@ -51,8 +52,7 @@ final class TrackedLog {
   void watched(LogDescription log) {
     head = log.head();
     if (!log.identity().equals(identity)) {
-      // A position in the log that this one replaces would hide the lag.
-      state = new Local(0, List.of(), Optional.empty(), clock.nanoTime());
+      forgetPosition();
     }
     if (!log.identity().equals(identity) || inOtherCluster != log.movedTo().isPresent()) {
       identity = log.identity();
@@ -61,6 +61,20 @@ final class TrackedLog {
       opened = Optional.empty();
       blockage = Optional.empty();
     }
+  }
+
+  void fail(RuntimeException why) {
+    failure = why;
+    blockage = Optional.empty();
+    if (why instanceof LogIdentityMismatchException) {
+      forgetPosition();
+    }
+  }
+
+  /** A position in a log that has been replaced would hide the lag, and confirm waits. */
+  private void forgetPosition() {
+    state = new Local(0, List.of(), Optional.empty(), clock.nanoTime());
+    opened = Optional.empty();
   }
 
   void update(Local now) {

@@ -12,11 +12,17 @@ import java.util.List;
 enum Client {
   SPRING,
   JAVA,
+  /** Plain Java, over a prefix that selects the shop's log. */
+  JAVA_PREFIX,
   TYPESCRIPT,
   PYTHON;
 
-  /** Whether startup waits, a view can be switched, and a restore needs no new generation. */
+  /** Whether startup waits, and a restore needs no new generation. */
   boolean isJava() {
+    return switchesViews() || this == JAVA_PREFIX;
+  }
+
+  boolean switchesViews() {
     return this == SPRING || this == JAVA;
   }
 
@@ -25,6 +31,7 @@ enum Client {
     return switch (this) {
       case SPRING -> java(SpringService.class.getName());
       case JAVA -> java(JavaService.class.getName());
+      case JAVA_PREFIX -> java(JavaService.class.getName(), "def");
       case PYTHON -> PythonPackage.DEBIAN.command("tests/model_service.py");
       case TYPESCRIPT -> {
         Path service = builds.resolve("client/typescript/target/test/model-service.js");

@@ -182,7 +182,7 @@ final class History {
   private Release nextRelease() {
     Release before = release;
     int number = ++lastNumber;
-    switch (random.nextInt(client.isJava() ? 3 : 2)) {
+    switch (random.nextInt(client.switchesViews() ? 3 : 2)) {
       case 0 -> {
         undo = Optional.of(() -> release.inPlace(++lastNumber));
         return release.inPlace(number);

@@ -1,6 +1,7 @@
 package io.varve.readmodels;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
 import io.varve.client.readmodels.ReadModel;
@@ -11,12 +12,34 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
-/** The service in plain Java. */
+/** The service in plain Java. An argument is the prefix of its logs. */
 record JavaService(VarveClient client, ReadModelRunner runner) implements Service {
   private record Handlers(int tables) {
-    void apply(Connection sql, Event event, String type, String product, long amount)
+    void apply(Connection sql, Event event, Object data) throws SQLException {
+      if (data instanceof Priced priced) {
+        apply(sql, event, "Priced", "", priced.amount());
+      } else if (data instanceof Ordered order) {
+        apply(sql, event, "Ordered", order.product(), order.amount());
+      } else {
+        apply(sql, event, "Refunded", "", ((Refunded) data).amount());
+      }
+    }
+
+    void erase(Connection sql, ErasureNotice notice) throws SQLException {
+      apply(sql, notice.event(), "Erased", "", 0);
+    }
+
+    void empty(Connection sql) throws SQLException {
+      call(sql, "CALL empty(?)", tables);
+    }
+
+    private void apply(Connection sql, Event event, String type, String product, long amount)
         throws SQLException {
       call(
           sql,
@@ -40,10 +63,10 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
   }
 
   public static void main(String[] arguments) throws Exception {
-    Service.serve(JavaService::start);
+    Service.serve(release -> start(release, Stream.of(arguments).findFirst()));
   }
 
-  private static Service start(Release release) {
+  private static Service start(Release release, Optional<String> prefix) {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(Service.jdbcUrl());
     Handlers shop = new Handlers(release.tables());
@@ -54,20 +77,21 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
             .generation(release.generation())
             .park(false)
             .skipExpired(release.skipExpired())
-            .awaitTimeout(Duration.ofSeconds(1))
-            .on(
-                Priced.class,
-                (priced, event, sql) -> shop.apply(sql, event, "Priced", "", priced.amount()))
-            .on(
-                Ordered.class,
-                (order, event, sql) ->
-                    shop.apply(sql, event, "Ordered", order.product(), order.amount()))
-            .onErased((notice, sql) -> shop.apply(sql, notice.event(), "Erased", "", 0))
-            .onReset(sql -> call(sql, "CALL empty(?)", release.tables()));
+            .awaitTimeout(Duration.ofSeconds(1));
+    List<Class<?>> handled = new ArrayList<>(List.of(Priced.class, Ordered.class));
     if (release.refunds() == Release.Refunds.HANDLED) {
-      model.on(
-          Refunded.class,
-          (refund, event, sql) -> shop.apply(sql, event, "Refunded", "", refund.amount()));
+      handled.add(Refunded.class);
+    }
+    if (prefix.isPresent()) {
+      handled.forEach(
+          type -> model.on(type, (data, event, log, sql) -> shop.apply(sql, event, data)));
+      model
+          .logs(prefix.get())
+          .onErased((notice, log, sql) -> shop.erase(sql, notice))
+          .onReset((log, sql) -> shop.empty(sql));
+    } else {
+      handled.forEach(type -> model.on(type, (data, event, sql) -> shop.apply(sql, event, data)));
+      model.onErased((notice, sql) -> shop.erase(sql, notice)).onReset(shop::empty);
     }
     if (release.switchOverAt() > 0) {
       model
