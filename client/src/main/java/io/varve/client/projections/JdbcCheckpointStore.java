@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -117,6 +118,12 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
               JdbcGenerations.updateSelection(connection, projection, generation, update);
               return true;
             });
+  }
+
+  Set<String> selections(String prefix, int generation) {
+    return tables.ensureSelections()
+        ? transactions.run(connection -> JdbcGenerations.selections(connection, prefix, generation))
+        : Set.of();
   }
 
   @Override

@@ -7,8 +7,10 @@ import static io.varve.client.projections.JdbcTables.OF_GENERATIONS;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -97,6 +99,19 @@ final class JdbcGenerations {
           projection,
           generation);
     }
+  }
+
+  /** The selections of a generation in all projections whose names have a prefix. */
+  static Set<String> selections(Connection connection, String prefix, int generation)
+      throws SQLException {
+    return new HashSet<>(
+        query(
+            connection,
+            row -> row.getString(1),
+            "SELECT selection FROM varve_generation WHERE generation = ? AND SUBSTR(projection, 1, ?) = ? AND selection IS NOT NULL",
+            generation,
+            prefix.length(),
+            prefix));
   }
 
   /** Deletes all rows of a generation; throws if it is live. A prefix's pattern covers its logs. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcRebuild {
   private final Projection<Connection> projection;
+  private final JdbcCheckpointStore store;
   private final JdbcTransactions transactions;
   private final String name;
   private final int generation;
@@ -35,6 +36,7 @@ public final class JdbcRebuild {
       throw new IllegalArgumentException(projection + " needs a JdbcCheckpointStore");
     }
     this.projection = projection;
+    this.store = store;
     this.transactions = store.transactions();
     this.name = projection.name();
     this.generation = projection.generation();
@@ -50,6 +52,16 @@ public final class JdbcRebuild {
     return !transactions
         .run(connection -> logsBetween(connection, -generation, -generation))
         .isEmpty();
+  }
+
+  /**
+   * Checks that this projection needs no rebuild to continue all projections of its generation
+   * whose names have a prefix, such as those of a {@link LogsRunner}. Changes nothing.
+   *
+   * @throws ProjectionException if any of them has selected other events
+   */
+  public void checkSelection(String namePrefix) {
+    EventSelection.check(projection, store.selections(namePrefix, generation));
   }
 
   /** Stores that this generation has caught up. */

@@ -54,7 +54,7 @@ final class PrefixProjector implements Projector {
       runner.awaitAll(UNLIMITED);
       return true;
     } catch (ProjectionException e) {
-      // Then the cause is not one tenant's, but a restore or a changed definition.
+      // Then the cause is not one tenant's, but a restore of the cluster.
       Map<String, Throwable> failed = failures();
       if (!atStart.isEmpty()
           && atStart.stream().allMatch(log -> failed.containsKey(model.nameIn(log.name())))) {

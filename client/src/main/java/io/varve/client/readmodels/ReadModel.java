@@ -1,11 +1,14 @@
 package io.varve.client.readmodels;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.projections.ErasureHandler;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
+import io.varve.client.projections.ProjectionPartition;
 import io.varve.client.projections.TransactionalWork;
 import io.varve.client.projections.TypedHandlers;
 import io.varve.client.serialization.EventCodec;
@@ -53,6 +56,9 @@ public final class ReadModel {
     /** Deletes the rows of the named log, and no others. */
     void reset(String log, Connection sql) throws Exception;
   }
+
+  /** A checkpoint's name that is too long keeps this many characters, and ends in a hash. */
+  private static final int KEPT_OF_NAME = 63;
 
   /** Over a prefix, this never runs. Its rows hold the generation, and mark an unfinished one. */
   final Projection<Connection> projection;
@@ -128,7 +134,10 @@ public final class ReadModel {
 
   /** The name of a log's checkpoint. */
   String nameIn(String log) {
-    return name + "." + log;
+    String whole = name + "." + log;
+    return whole.length() <= ProjectionPartition.MAX_NAME_LENGTH
+        ? whole
+        : whole.substring(0, KEPT_OF_NAME) + "-" + UUID.nameUUIDFromBytes(log.getBytes(UTF_8));
   }
 
   /**
@@ -423,7 +432,7 @@ public final class ReadModel {
           !resetsBeforeSwitchOver || (onReset.isPresent() && onSwitchOver.isPresent()),
           "resets before its switch-over, and so needs both onReset and onSwitchOver");
       if (prefix.isPresent()) {
-        checkPrefix();
+        checkPrefix(prefix.get());
       } else {
         require(!anyHandlerTakesLog, "has a handler that takes a log's name, but no logs(…)");
       }
@@ -438,7 +447,10 @@ public final class ReadModel {
       return built;
     }
 
-    private void checkPrefix() {
+    private void checkPrefix(String logs) {
+      require(
+          name.length() + logs.length() < KEPT_OF_NAME,
+          "needs a shorter name: with the prefix of its logs, it may have 62 characters");
       require(
           !anyHandlerLacksLog,
           "runs on several logs, whose sources may have the same names: let each handler take the log's name");

@@ -14,6 +14,7 @@ import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.readmodels.Rebuilds.Plan;
 import io.varve.client.retry.BackgroundRunner;
+import io.varve.client.serialization.NewerEventException;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -281,10 +282,13 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
     try {
       return runner.await(log, position, timeout);
     } catch (ProjectionException ended) {
-      if (Thread.currentThread().isInterrupted() || !(background.isClosed() || isReplaced())) {
+      // A log of a prefix ends at an event that it leaves to a newer release.
+      boolean isLeftToOthers =
+          ended.getCause() instanceof NewerEventException || background.isClosed() || isReplaced();
+      if (Thread.currentThread().isInterrupted() || !isLeftToOthers) {
         throw ended;
       }
-      return new StoredProgress(model.of(log).projection).awaitLive(position, deadline);
+      return new StoredProgress(model.of(log).projection).awaitLive(position, deadline, ended);
     }
   }
 

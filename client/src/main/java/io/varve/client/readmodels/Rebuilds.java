@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -34,13 +35,15 @@ final class Rebuilds {
     BESIDE_LIVE,
     IN_PLACE,
     /** In place, although the generation is live. */
-    AGAIN
+    AGAIN,
+    /** Only the log of a prefix that has been replaced. */
+    REPLACED_LOG
   }
 
   /** A rebuild that has been checked, for the log with this identity. */
   record Plan(Kind kind, UUID log) {
     boolean takesLiveTables() {
-      return kind == Kind.IN_PLACE || kind == Kind.AGAIN;
+      return kind != Kind.NONE && kind != Kind.BESIDE_LIVE;
     }
   }
 
@@ -124,18 +127,21 @@ final class Rebuilds {
     if (model.prefix.isPresent()) {
       return planPrefix(reset, model.prefix.get());
     }
-    UUID log = client.head().logIdentity();
-    // In this order, since another instance may begin meanwhile.
-    int live = liveGeneration();
-    Map<Integer, UUID> generations = stored.generations();
-    Kind kind = kind(reset, log, live, generations);
-    Plan plan = new Plan(kind, log);
+    Plan plan = decide(reset);
     // The generation that is reset has passed all events, so only expiry could stop its replay.
-    boolean isSafe = kind == Kind.AGAIN && model.skipsExpired;
+    boolean isSafe = plan.kind == Kind.AGAIN && model.skipsExpired;
     if (plan.takesLiveTables() && model.onReset.isPresent() && !isSafe) {
       checkReplay();
     }
     return plan;
+  }
+
+  private Plan decide(boolean reset) {
+    UUID log = client.head().logIdentity();
+    // In this order, since another instance may begin meanwhile.
+    int live = liveGeneration();
+    Map<Integer, UUID> generations = stored.generations();
+    return new Plan(kind(reset, log, live, generations), log);
   }
 
   /** One log that cannot be rebuilt refuses the release, while the previous one still works. */
@@ -148,21 +154,31 @@ final class Rebuilds {
           "the read model %s was replaced by generation %s: to roll back, raise its generation above that"
               .formatted(model, live));
     }
-    if (!reset && !identity.equals(stored.generations().getOrDefault(generation, identity))) {
-      throw new ProjectionException(
-          "the read model %s was built from other logs than '%s*': raise its generation"
-              .formatted(model, prefix));
+    if (!reset) {
+      if (!identity.equals(stored.generations().getOrDefault(generation, identity))) {
+        throw new ProjectionException(
+            "the read model %s was built from other logs than '%s*': raise its generation"
+                .formatted(model, prefix));
+      }
+      stored.checkSelection(model.nameIn(prefix));
     }
     if (live == generation && !reset) {
-      return new Plan(Kind.NONE, identity);
+      boolean isDue =
+          logs.stream()
+              .filter(log -> model.rebuildForLog.equals(Optional.of(log.identity())))
+              .anyMatch(log -> of(log.name()).plan(false).takesLiveTables());
+      return new Plan(isDue ? Kind.REPLACED_LOG : Kind.NONE, identity);
     }
     forEach(logs, log -> log.plan(reset));
     return new Plan(reset ? Kind.AGAIN : Kind.IN_PLACE, identity);
   }
 
-  /** Empties the rows of one log of a prefix, whose own rows mark the rebuild as unfinished. */
+  /**
+   * Empties the rows of one log. The prefix's plan has checked the replay, unless the log is new,
+   * and only the prefix is marked as unfinished.
+   */
   void beginIfDue(boolean reset) {
-    Plan plan = plan(reset);
+    Plan plan = decide(reset);
     if (plan.kind != Kind.NONE) {
       begin(plan);
       finish();
@@ -268,7 +284,7 @@ final class Rebuilds {
         case NONE -> {}
         case BESIDE_LIVE -> stored.beginBesideLive(plan.log, this::empty);
         case IN_PLACE -> stored.beginInPlace(plan.log, inPlace);
-        case AGAIN -> stored.beginAgain(plan.log, inPlace);
+        case AGAIN, REPLACED_LOG -> stored.beginAgain(plan.log, inPlace);
       }
     } catch (Exception e) {
       throw new ProjectionException("cannot reset the read model " + model + ": " + e, e);

@@ -28,7 +28,7 @@ record StoredProgress(Projection<?> projection) {
   }
 
   /** Polls until the live generation has reached a position. The deadline is a {@code nanoTime}. */
-  Applied awaitLive(long position, long deadline) {
+  Applied awaitLive(long position, long deadline, ProjectionException ended) {
     while (true) {
       List<Checkpoint> all = checkpoints(liveGeneration());
       if (!all.isEmpty() && all.stream().allMatch(one -> one.position() >= position)) {
@@ -42,9 +42,9 @@ record StoredProgress(Projection<?> projection) {
       }
       if (System.nanoTime() - deadline >= 0) {
         throw new DeadlineExceededException(
-            "the read model '%s' was reset or replaced, and its live generation has not reached position %s in time"
+            "the read model '%s' was reset or replaced, or waits for a newer release, and has not reached position %s in time"
                 .formatted(projection.name(), position),
-            null);
+            ended);
       }
       try {
         Thread.sleep(POLL_MILLIS);

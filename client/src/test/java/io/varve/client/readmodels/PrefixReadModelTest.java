@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.Erasures;
+import io.varve.client.NewEvent;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -13,6 +14,7 @@ import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
@@ -29,6 +31,9 @@ import org.junit.jupiter.api.Test;
 class PrefixReadModelTest extends ReadModelTestBase {
   @EventType("Booked")
   record Booked(long cents) {}
+
+  @EventType("Refunded")
+  record Refunded(long cents) {}
 
   @Command
   record Book(long cents) {
@@ -172,6 +177,10 @@ class PrefixReadModelTest extends ReadModelTestBase {
     runner.await(book("bob", 100));
 
     runner.close();
+    failingAmount = 5;
+    assertThatThrownBy(() -> start(model(1).rebuildForLog(identity)))
+        .hasMessageContaining("has stopped at an event");
+    failingAmount = 0;
     start(model(1).rebuildForLog(identity));
     assertThat(total()).isEqualTo(175);
     assertThat(resets).containsExactly("ada");
@@ -179,14 +188,59 @@ class PrefixReadModelTest extends ReadModelTestBase {
 
   @Test
   void changedDefinitionNeedsANewGeneration() {
-    start(model(1)).close();
+    refund("ada");
+    start(model(1).events(Refunded.class)).close();
+    // It has no checkpoint, and would accept any definition.
+    client.logs().create(prefix + "cy");
 
+    assertThatThrownBy(() -> start(withRefunds())).hasMessageContaining("without a handler");
     assertThatThrownBy(() -> start(model(1).logs(prefix + "a")))
         .hasMessageContaining("raise its generation");
     assertThatThrownBy(() -> start(model(1).sources("other/")))
         .isInstanceOf(ProjectionException.class)
         .hasMessageContaining("generation");
     assertThat(total()).isEqualTo(75);
+  }
+
+  private ReadModel.Builder withRefunds() {
+    return model(1)
+        .on(
+            Refunded.class,
+            (refund, event, log, sql) ->
+                update(sql, "INSERT INTO booking VALUES (?, ?)", log, -refund.cents()));
+  }
+
+  private long refund(String tenant) {
+    NewEvent refund = NewEvent.builder("account/1", "Refunded").data("{\"cents\":1}").build();
+    return client.log(prefix + tenant).append(refund).orThrow().lastPosition();
+  }
+
+  @Test
+  void newLogThatBeginsWithAnUnknownTypeIsLeftToANewerRelease() {
+    start(model(1)).close();
+    client.logs().create(prefix + "cy");
+    long position = refund("cy");
+
+    ReadModelRunner old = start(model(1).waitAtStartup(false));
+    Eventually.holds("a deferral", () -> !ProjectionRunner.deferrals(client).isEmpty());
+    assertThat(old.failure()).isEmpty();
+
+    start(withRefunds());
+    old.await(prefix + "cy", position);
+    assertThat(total()).isEqualTo(74);
+    Eventually.holds("the end of the lag", () -> old.metrics().orElseThrow().lag() == 0);
+  }
+
+  @Test
+  void logsWithTheLongestNamesHaveTheirOwnCheckpoints() {
+    String common = "x".repeat(127 - prefix.length());
+    execute("ALTER TABLE booking ALTER tenant VARCHAR(128)");
+    signUp(common + "a", 100);
+    signUp(common + "b", 2_000);
+
+    start(model(1));
+
+    assertThat(total()).isEqualTo(2_175);
   }
 
   @Test
