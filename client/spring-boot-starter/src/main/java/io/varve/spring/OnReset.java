@@ -10,8 +10,7 @@ import java.lang.annotation.Target;
  * Marks the method of a {@link ReadModel} that empties its tables. It takes no parameters, and runs
  * in the transaction that empties the checkpoint: at the read model's first start, for a
  * {@linkplain ReadModel#generation new generation} without an {@link OnSwitchOver}, and for {@link
- * ReadModels#reset}. Over {@linkplain ReadModel#logs several logs}, it takes a log's name, and
- * deletes only that log's rows.
+ * ReadModels#reset}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

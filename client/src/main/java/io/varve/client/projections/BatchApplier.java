@@ -1,7 +1,9 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.VarveClient;
 import io.varve.client.internal.projections.failures.HandlerFailure;
+import io.varve.client.internal.projections.selection.StoredEvents;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.internal.projections.time.StopSignal;
 import io.varve.client.projections.CheckpointCommit.Change;
@@ -42,6 +44,10 @@ final class BatchApplier<T> {
   private final Counters counters;
   private final StopSignal stop;
   private final Clock clock;
+  private final VarveClient client;
+
+  /** Whether the batch has waited at a blockage, so that its events may have been erased since. */
+  private boolean isStale;
 
   BatchApplier(
       WorkerContext<T> context,
@@ -51,6 +57,7 @@ final class BatchApplier<T> {
       SkippedTypes skippedTypes,
       StopSignal stop) {
     this.clock = context.clock();
+    this.client = context.client();
     this.projection = context.projection();
     this.partition = partition;
     this.parkedActions = parkedActions;
@@ -62,19 +69,22 @@ final class BatchApplier<T> {
   }
 
   /**
-   * Applies or parks all events of a batch, or only a prefix if the worker is stopped.
+   * Applies or parks all events of a batch, or only a prefix if the worker is stopped or was
+   * blocked.
    *
+   * @return whether the feed's next batch may follow; if not, its events must be read again
    * @throws io.varve.client.serialization.NewerEventException if an event was written by a newer
    *     application version and cannot be read; the preceding events are applied
    */
-  void apply(PartitionFeed.Batch batch) throws Exception {
+  boolean apply(PartitionFeed.Batch batch) throws Exception {
+    isStale = false;
     List<Event> events = batch.events();
     int from = 0;
     boolean singly = false;
     while (from < events.size()) {
       int end = fitting(singly ? events.subList(0, from + 1) : events, from);
-      if (stop.isRequested()) {
-        return;
+      if (stop.isRequested() || isStale) {
+        return false;
       }
       long to = end == events.size() ? batch.upTo() : events.get(end - 1).position();
       HandlerFailure failure = tryCommit(events, from, end, to, true);
@@ -98,13 +108,14 @@ final class BatchApplier<T> {
       }
       if (failed == HandlerFailure.ANY_EVENT) {
         singly = true;
-      } else if (retryOrPark(events, failed, failure)) {
+      } else if (retryOrPark(events, failed, failure) && !isStale) {
         from = failed + 1;
       } else {
-        return;
+        return false;
       }
     }
     partition.reached(Math.max(partition.position(), batch.upTo()));
+    return true;
   }
 
   /**
@@ -133,6 +144,7 @@ final class BatchApplier<T> {
       if (end > from || stop.isRequested()) {
         return end;
       }
+      isStale = true;
       partition.blockAt(events.get(from), tooManyParked(events.get(from).source()));
       stop.pause(PartitionFeed.POLL);
       parkedActions.performWhileBlocked();
@@ -196,7 +208,7 @@ final class BatchApplier<T> {
     return null;
   }
 
-  /** Returns true once the event is applied or parked, false if the worker was stopped. */
+  /** Returns true once the event is applied or parked, false if it is gone or the worker stops. */
   private boolean retryOrPark(List<Event> events, int index, HandlerFailure first)
       throws Exception {
     Event event = events.get(index);
@@ -225,6 +237,7 @@ final class BatchApplier<T> {
       // A policy can allow minutes of retries, but a single failure is not worth an alert.
       if (action == FailureAction.WAIT
           || (tries > 1 && !capacity && projection.blocksAtParkingLimit())) {
+        isStale = true;
         partition.blockAt(event, failure.reason());
         parkedActions.performWhileBlocked();
       } else {
@@ -238,7 +251,8 @@ final class BatchApplier<T> {
             Printable.line(failure.reason().toString()));
       }
       stop.pause(hurry ? Duration.ZERO : backoff.nextSpaced());
-      if (stop.isRequested()) {
+      if (stop.isRequested()
+          || (isStale && StoredEvents.isGone(client, projection.filter(), event.position()))) {
         return false;
       }
       counters.retried.increment();

@@ -156,7 +156,7 @@ final class PartitionWorker<T> {
     storeErrors = 0;
   }
 
-  /** Claims the partition and consumes one subscription until stopped. */
+  /** Claims the partition and follows the log until stopped. */
   private void session() throws Exception {
     claimed = false;
     claim();
@@ -167,20 +167,27 @@ final class PartitionWorker<T> {
       return;
     }
     parkedActions.wake();
+    while (!stop.isRequested()) {
+      follow();
+    }
+    partition.storePosition();
+  }
+
+  /** Consumes one subscription, until stopped or after a blockage. */
+  private void follow() throws Exception {
     try (PartitionFeed feed =
         new PartitionFeed(context, partition.number(), partition.position(), stop)) {
       while (!stop.isRequested()) {
         partition.verifyIfDue();
         parkedActions.perform();
         Optional<PartitionFeed.Batch> batch = feed.next(partition.position());
-        if (batch.isPresent()) {
-          applier.apply(batch.get());
-        } else {
+        if (batch.isEmpty()) {
           idle(feed);
+        } else if (!applier.apply(batch.get())) {
+          return;
         }
       }
     }
-    partition.storePosition();
   }
 
   private void claim() {

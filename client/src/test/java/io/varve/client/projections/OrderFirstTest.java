@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.Erasures;
 import io.varve.client.RetryPolicy;
 import io.varve.testing.Eventually;
 import io.varve.testing.logging.LogCapture;
@@ -69,6 +70,32 @@ class OrderFirstTest extends ProjectionTestBase {
       assertThat(applied).isEqualTo(logPositions());
       assertThat(log.lines(OwnedPartition.class)).hasSize(1);
     }
+  }
+
+  @Test
+  void erasingTheFailingEventEndsTheBlockage() {
+    long last = append("bad", "b");
+    var runner = start(projection().maxParkedSources(0).build());
+    Eventually.holds(() -> runner.blockedBy().isPresent());
+
+    client.erasures().erase(new Erasures.Selection.Source(name + "/bad"), "request");
+
+    runner.await(last, TIMEOUT);
+    assertThat(applied).containsExactly(last);
+    assertThat(runner.blockedBy()).isEmpty();
+  }
+
+  @Test
+  void eventThatIsErasedDuringABlockageIsNotApplied() {
+    long last = append("bad", "erased", "b");
+    var runner = start(projection().maxParkedSources(0).build());
+    Eventually.holds(() -> runner.blockedBy().isPresent());
+
+    client.erasures().erase(new Erasures.Selection.Source(name + "/erased"), "request");
+    broken.set(false);
+
+    runner.await(last, TIMEOUT);
+    assertThat(applied).containsExactly(last - 2, last);
   }
 
   @Test

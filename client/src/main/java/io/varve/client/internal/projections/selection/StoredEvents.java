@@ -1,0 +1,43 @@
+package io.varve.client.internal.projections.selection;
+
+import io.varve.client.EventStream;
+import io.varve.client.Filter;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/** Checks whether an event that holds up a projection still exists. */
+public final class StoredEvents {
+  private StoredEvents() {}
+
+  /** Whether the event at a position, which the filter selected, was erased or has expired. */
+  public static boolean isGone(VarveClient client, Optional<Filter> filter, long position) {
+    ReadOptions.Builder options =
+        ReadOptions.builder()
+            .fromPosition(position)
+            .limit(1)
+            .tellMissing()
+            .tellErasures()
+            .consistency(ReadConsistency.atLeast(position));
+    filter.ifPresent(options::filter);
+    try (EventStream events = client.read(options.build())) {
+      return events.stream()
+          .noneMatch(
+              event -> event.position() == position && !event.isErased() && !event.isMissing());
+    }
+  }
+
+  /** Like {@link #isGone}, but false if the log cannot be read, for callers that ask repeatedly. */
+  public static boolean isKnownToBeGone(
+      VarveClient client, Optional<Filter> filter, long position) {
+    try {
+      return isGone(client, filter, position);
+    } catch (VarveException e) {
+      LoggerFactory.getLogger(StoredEvents.class).debug("cannot read position {}", position, e);
+      return false;
+    }
+  }
+}
