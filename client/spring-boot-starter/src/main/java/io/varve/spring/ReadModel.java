@@ -31,9 +31,8 @@ public @interface ReadModel {
   String[] sources();
 
   /**
-   * The prefix of the logs that it reads, such as {@code tenant-}; empty for one log. Its methods
-   * then take the log's name as their last parameter, and it needs an {@link OnReset} that deletes
-   * the rows of one log. Fixed for a generation.
+   * The prefix of the logs that it reads, such as {@code tenant-}; empty for one log. Its {@link
+   * On} methods then take the log's name as their last parameter. Fixed for a generation.
    */
   String logs() default "";
 
@@ -45,7 +44,8 @@ public @interface ReadModel {
 
   /**
    * How many threads, in all instances, apply events: 1 to 64, fixed for a generation. With more
-   * than one, only the events of a source stay in order, and the bean must be thread-safe.
+   * than one, only the events of a source stay in order, and the bean must be thread-safe. Over
+   * several {@link #logs}, more than one is the number that each instance applies concurrently.
    */
   int partitions() default 1;
 

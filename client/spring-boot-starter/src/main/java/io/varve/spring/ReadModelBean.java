@@ -58,10 +58,6 @@ final class ReadModelBean {
     this.onErased = sole(ofErasures, "@On methods for ErasureNotice");
     this.onReset = sole(methods(OnReset.class), "@OnReset methods");
     this.onSwitchOver = sole(methods(OnSwitchOver.class), "@OnSwitchOver methods");
-    if (hasPrefix() && onReset.isEmpty()) {
-      throw refused(
-          "runs on several logs, and needs an @OnReset method that deletes the rows of one");
-    }
     if (switchOver().filter(own -> own.generation() > declared.generation()).isPresent()) {
       throw refused("has an @OnSwitchOver for a later generation than its own: raise that too");
     }
@@ -106,10 +102,7 @@ final class ReadModelBean {
 
   private void checkSignature(Method method, Class<? extends Annotation> role) {
     Class<?>[] takes = method.getParameterTypes();
-    if (hasPrefix()) {
-      if (role == OnSwitchOver.class) {
-        throw BeanMethod.refused(method, role, "several logs are rebuilt only in place");
-      }
+    if (hasPrefix() && role == On.class) {
       if (takes.length == 0 || takes[takes.length - 1] != String.class) {
         throw BeanMethod.refused(
             method,
@@ -199,6 +192,7 @@ final class ReadModelBean {
       } else {
         addMethods(builder);
       }
+      onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
       switchOver()
           .ifPresent(
               own ->
@@ -219,7 +213,6 @@ final class ReadModelBean {
           handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
     }
     builder.onErased((notice, unused) -> erase(notice, ""));
-    onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
   }
 
   private void addMethodsOfLogs(Builder builder) {
@@ -229,7 +222,6 @@ final class ReadModelBean {
           (event, recorded, log, unused) -> call(handler, event, recorded, log));
     }
     builder.onErased((notice, log, unused) -> erase(notice, log));
-    builder.onReset((log, unused) -> onReset.orElseThrow().call(log));
   }
 
   private void call(BeanMethod handler, Object event, Event recorded, String log) throws Exception {

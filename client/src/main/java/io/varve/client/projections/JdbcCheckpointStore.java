@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -39,9 +38,19 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   private final JdbcTransactions transactions;
   private final JdbcTables tables;
 
+  /** The projection whose row every commit locks first, if any. */
+  private final Optional<String> lock;
+
   private JdbcCheckpointStore(DataSource dataSource, Optional<ManagedTransactions> managed) {
     this.transactions = new JdbcTransactions(dataSource, managed);
     this.tables = new JdbcTables(transactions);
+    this.lock = Optional.empty();
+  }
+
+  JdbcCheckpointStore(JdbcCheckpointStore other, String lock) {
+    this.transactions = other.transactions;
+    this.tables = other.tables;
+    this.lock = Optional.of(lock);
   }
 
   /**
@@ -120,10 +129,8 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
             });
   }
 
-  Set<String> selections(String prefix, int generation) {
-    return tables.ensureSelections()
-        ? transactions.run(connection -> JdbcGenerations.selections(connection, prefix, generation))
-        : Set.of();
+  boolean keepsSelections() {
+    return tables.ensureSelections();
   }
 
   @Override
@@ -152,6 +159,9 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     try {
       transactions.runWithWork(
           connection -> {
+            if (lock.isPresent()) {
+              JdbcGenerations.lock(connection, lock.get());
+            }
             JdbcCheckpoints.move(connection, commit);
             lendAndVerify(connection, commit, work);
             for (Change change : commit.changes()) {

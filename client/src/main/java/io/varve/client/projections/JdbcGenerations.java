@@ -7,10 +7,8 @@ import static io.varve.client.projections.JdbcTables.OF_GENERATIONS;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -32,11 +30,15 @@ final class JdbcGenerations {
 
   /** Like {@link #live}, and locks the row until the transaction ends. */
   static OptionalInt lockLive(Connection connection, String projection) throws SQLException {
+    lock(connection, projection);
+    return live(connection, projection);
+  }
+
+  static void lock(Connection connection, String projection) throws SQLException {
     update(
         connection,
         "UPDATE varve_projection SET live_generation = live_generation WHERE projection = ?",
         projection);
-    return live(connection, projection);
   }
 
   static void insert(Connection connection, String projection, int live) throws SQLException {
@@ -99,19 +101,6 @@ final class JdbcGenerations {
           projection,
           generation);
     }
-  }
-
-  /** The selections of a generation in all projections whose names have a prefix. */
-  static Set<String> selections(Connection connection, String prefix, int generation)
-      throws SQLException {
-    return new HashSet<>(
-        query(
-            connection,
-            row -> row.getString(1),
-            "SELECT selection FROM varve_generation WHERE generation = ? AND SUBSTR(projection, 1, ?) = ? AND selection IS NOT NULL",
-            generation,
-            prefix.length(),
-            prefix));
   }
 
   /** Deletes all rows of a generation; throws if it is live. A prefix's pattern covers its logs. */

@@ -87,7 +87,7 @@ final class JdbcLogs {
     return others == 0 ? generation : (int) Math.min(others, generation);
   }
 
-  private static int lockPrefix(Connection connection, String pattern) throws SQLException {
+  static int lockPrefix(Connection connection, String pattern) throws SQLException {
     OptionalInt switched = JdbcGenerations.lockLive(connection, pattern);
     if (switched.isEmpty()) {
       JdbcGenerations.insert(connection, pattern, 0);

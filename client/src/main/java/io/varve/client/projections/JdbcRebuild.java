@@ -1,12 +1,16 @@
 package io.varve.client.projections;
 
 import static io.varve.client.internal.JdbcStatements.query;
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 
 import io.varve.client.internal.projections.failures.Causes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcRebuild {
   private final Projection<Connection> projection;
   private final JdbcCheckpointStore store;
+  private final Optional<String> prefix;
+  private final JdbcLogRows logRows;
   private final JdbcTransactions transactions;
   private final String name;
   private final int generation;
@@ -29,14 +35,18 @@ public final class JdbcRebuild {
   /**
    * Creates the operations for a projection's generation.
    *
+   * @param prefix of the logs, if the projection never runs itself, but stands for those of a
+   *     {@link LogsRunner} that are named {@code NAME.logs.LOG}
    * @throws IllegalArgumentException unless its store is a {@link JdbcCheckpointStore}
    */
-  public JdbcRebuild(Projection<Connection> projection) {
+  public JdbcRebuild(Projection<Connection> projection, Optional<String> prefix) {
     if (!(projection.store() instanceof JdbcCheckpointStore store)) {
       throw new IllegalArgumentException(projection + " needs a JdbcCheckpointStore");
     }
     this.projection = projection;
     this.store = store;
+    this.prefix = prefix;
+    this.logRows = new JdbcLogRows(projection.name());
     this.transactions = store.transactions();
     this.name = projection.name();
     this.generation = projection.generation();
@@ -55,13 +65,26 @@ public final class JdbcRebuild {
   }
 
   /**
-   * Checks that this projection needs no rebuild to continue all projections of its generation
-   * whose names have a prefix, such as those of a {@link LogsRunner}. Changes nothing.
+   * Returns the identities of the logs that this generation has checkpoints for, by the names of
+   * their projections.
    *
-   * @throws ProjectionException if any of them has selected other events
+   * @throws ProjectionException if any of those has selected other events than this one does
    */
-  public void checkSelection(String namePrefix) {
-    EventSelection.check(projection, store.selections(namePrefix, generation));
+  public Map<String, UUID> checkLogs() {
+    boolean hasSelections = store.keepsSelections();
+    List<JdbcLogRows.Registered> rows =
+        transactions.run(connection -> logRows.read(connection, generation, hasSelections));
+    EventSelection.check(
+        projection, rows.stream().map(JdbcLogRows.Registered::selection).collect(toSet()));
+    return rows.stream()
+        .collect(toMap(JdbcLogRows.Registered::projection, JdbcLogRows.Registered::log));
+  }
+
+  /**
+   * Returns a store for the logs' projections, whose transactions never overlap, in any process.
+   */
+  public JdbcCheckpointStore serialStore() {
+    return new JdbcCheckpointStore(store, name);
   }
 
   /** Stores that this generation has caught up. */
@@ -114,6 +137,8 @@ public final class JdbcRebuild {
       // Under a new identity, the leases of this generation's former runners delay nobody.
       JdbcGenerations.delete(connection, name, 0, 0);
     }
+    // Also without a prefix, since an earlier generation may have had one.
+    logRows.reset(connection, prefix, generation);
     new JdbcReset(transactions, name, generation, empty).reset(connection, true);
     register(connection, log);
     // The row of the negated generation marks the rebuild as unfinished.

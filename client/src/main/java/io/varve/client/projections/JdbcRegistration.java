@@ -40,6 +40,11 @@ record JdbcRegistration(String projection, int generation, Layout layout) {
             projection,
             generation);
     if (known.isEmpty()) {
+      // A rebuild in place may have deleted this generation's rows just now.
+      StoreChecks.notRetired(
+          projection,
+          generation,
+          JdbcGenerations.lockLive(connection, projection).orElse(firstLive));
       JdbcGenerations.insert(connection, projection, generation, layout);
     }
     known.forEach(stored -> stored.require(layout, projection, generation));

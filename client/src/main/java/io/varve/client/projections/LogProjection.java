@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.selection.LogNames;
 import java.util.Optional;
 
 /**
@@ -27,8 +28,9 @@ record LogProjection<T>(
   }
 
   static Optional<String> pattern(String name, String prefix, String log) {
-    if (name.endsWith(log)) {
-      return Optional.of(name.substring(0, name.length() - log.length()) + prefix + "*");
+    String end = name.contains(log) ? log : LogNames.abbreviate(prefix, log);
+    if (name.endsWith(end)) {
+      return Optional.of(name.substring(0, name.length() - end.length()) + prefix + "*");
     }
     return name.startsWith(log)
         ? Optional.of(prefix + "*" + name.substring(log.length()))

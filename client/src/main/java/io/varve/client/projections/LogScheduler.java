@@ -27,8 +27,15 @@ final class LogScheduler {
    *
    * @param goal a checkpoint at this position leaves nothing to do
    * @param expiredLease see {@link TrackedLog#expiredLease}
+   * @param deferredAt the position of an event that was left to a newer instance, or 0. The turn
+   *     ends at once unless that event is gone
    */
-  record Turn(String log, Optional<LogProjection<?>> opened, long goal, long expiredLease) {}
+  record Turn(
+      String log,
+      Optional<LogProjection<?>> opened,
+      long goal,
+      long expiredLease,
+      long deferredAt) {}
 
   private final String runner;
   private final Clock clock;
@@ -76,6 +83,10 @@ final class LogScheduler {
   /** Stops scheduling a log. */
   void failed(String name, RuntimeException why) {
     change(name, log -> log.fail(why));
+  }
+
+  void resume(String name) {
+    change(name, log -> log.failure = null);
   }
 
   /** Schedules a log even though its head has not moved. */
@@ -179,7 +190,7 @@ final class LogScheduler {
     long goal = log.hasParkedWork() ? Long.MAX_VALUE : log.head;
     log.woken = false;
     log.inTurn = true;
-    return Optional.of(new Turn(name, log.opened, goal, log.expiredLease()));
+    return Optional.of(new Turn(name, log.opened, goal, log.expiredLease(), log.takeDeferral()));
   }
 
   void endTurn(String name) {

@@ -6,6 +6,7 @@ import io.varve.client.LogWatch;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.internal.projections.failures.Causes;
+import io.varve.client.internal.projections.selection.StoredEvents;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.internal.projections.time.OnDemandRead;
 import io.varve.client.serialization.NewerEventException;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,25 +39,19 @@ final class LogWorkers<T> {
   private final String prefix;
   private final String name;
   private final Function<String, Projection<T>> projections;
-  private final Consumer<String> prepare;
   private final LogWatch watch;
   private final Map<String, LogTurn<T>> turns = new ConcurrentHashMap<>();
   private final OnDemandRead headsRead;
   private final OnDemandRead checkpointsRead;
 
   LogWorkers(
-      VarveClient client,
-      String prefix,
-      Function<String, Projection<T>> projections,
-      Consumer<String> prepare,
-      Clock clock) {
+      VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
     this.client = client;
     this.scheduler = new LogScheduler(id, clock);
     this.supervisor = new Supervisor(clock);
     this.prefix = prefix;
     this.name = "varve-logs-" + prefix;
     this.projections = projections;
-    this.prepare = prepare;
     this.watch = client.logs().watch(prefix);
     this.headsRead = new OnDemandRead(clock, () -> scheduler.listed(client.logs().list(prefix)));
     this.checkpointsRead =
@@ -184,6 +178,14 @@ final class LogWorkers<T> {
     boolean shared = false;
     try {
       Projection<T> projection = projections.apply(log);
+      if (turn.deferredAt() > 0) {
+        if (!StoredEvents.isKnownToBeGone(
+            client.log(log), projection.filter(), turn.deferredAt())) {
+          return;
+        }
+        scheduler.resume(log);
+        FailedProjections.started(client, log, projection.name(), projection.generation());
+      }
       created = Optional.of(projection);
       Optional<LogProjection<?>> before =
           turn.opened().filter(known -> known.hasCheckpointOf(projection));
@@ -228,11 +230,6 @@ final class LogWorkers<T> {
   private void open(String log, LogProjection<T> opened) {
     Projection<T> projection = opened.projection();
     UUID identity = client.log(log).head().logIdentity();
-    try {
-      prepare.accept(log);
-    } catch (RuntimeException e) {
-      throw Causes.isTransient(e) ? new CheckpointStoreException(e.toString(), e) : e;
-    }
     try {
       opened
           .database()

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -46,16 +45,12 @@ public final class LogsRunner<T> implements AutoCloseable {
   private final LogWorkers<T> workers;
 
   private LogsRunner(
-      VarveClient client,
-      String prefix,
-      Function<String, Projection<T>> projections,
-      Consumer<String> prepare,
-      Clock clock) {
+      VarveClient client, String prefix, Function<String, Projection<T>> projections, Clock clock) {
     this.client = client;
     this.clock = clock;
     this.prefix = prefix;
     this.projections = projections;
-    this.workers = new LogWorkers<>(client, prefix, projections, prepare, clock);
+    this.workers = new LogWorkers<>(client, prefix, projections, clock);
   }
 
   /**
@@ -76,29 +71,7 @@ public final class LogsRunner<T> implements AutoCloseable {
    */
   public static <T> LogsRunner<T> start(
       VarveClient client, String prefix, Function<String, Projection<T>> projections, int atATime) {
-    return start(client, prefix, projections, atATime, log -> {});
-  }
-
-  /**
-   * Starts a runner that prepares each log's tables before it opens the log's checkpoint.
-   *
-   * @param prepare gets the log's name, on several threads: when the runner first sees the log,
-   *     after the log was replaced, and after some failures. It is retried while the cluster or the
-   *     database is unavailable; any other exception fails that log
-   */
-  public static <T> LogsRunner<T> start(
-      VarveClient client,
-      String prefix,
-      Function<String, Projection<T>> projections,
-      int atATime,
-      Consumer<String> prepare) {
-    return start(
-        client,
-        prefix,
-        projections,
-        atATime,
-        Objects.requireNonNull(prepare, "prepare"),
-        Clock.SYSTEM);
+    return start(client, prefix, projections, atATime, Clock.SYSTEM);
   }
 
   static <T> LogsRunner<T> start(
@@ -106,14 +79,12 @@ public final class LogsRunner<T> implements AutoCloseable {
       String prefix,
       Function<String, Projection<T>> projections,
       int atATime,
-      Consumer<String> prepare,
       Clock clock) {
     if (atATime < 1 || atATime > 256) {
       throw new IllegalArgumentException("atATime must be 1 to 256: " + atATime);
     }
     LogsRunner<T> runner =
-        new LogsRunner<>(
-            client, prefix, Objects.requireNonNull(projections, "projections"), prepare, clock);
+        new LogsRunner<>(client, prefix, Objects.requireNonNull(projections, "projections"), clock);
     runner.workers.start(atATime);
     return runner;
   }

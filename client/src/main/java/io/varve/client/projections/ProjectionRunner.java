@@ -10,6 +10,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.internal.projections.leases.LeaseLog;
 import io.varve.client.internal.projections.leases.Leases;
 import io.varve.client.internal.projections.leases.RunnerOrigin;
+import io.varve.client.internal.projections.selection.StoredEvents;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.ExitWarning;
@@ -260,7 +261,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
           await(position),
           "projection " + projection,
           () -> store,
-          this::blockedBy,
+          () -> blockedBy().or(() -> deferral),
           position,
           deadline);
     } catch (InterruptedException e) {
@@ -501,7 +502,10 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     }
   }
 
-  /** Leaves all partitions to other runners until they have passed an event, and serves waiters. */
+  /**
+   * Leaves all partitions to other runners until an event has passed or is gone, and serves
+   * waiters.
+   */
   private void standBy(NewerEventException newer) throws InterruptedException {
     workers.stopAll();
     if (supervisor.isStopping()) {
@@ -519,7 +523,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         if (projection.liveGeneration() > projection.generation()) {
           throw StoreChecks.retired(projection.name(), projection.generation());
         }
-        if (overall.now().filter(all -> all.position() >= newer.position()).isPresent()) {
+        if (overall.now().filter(all -> all.position() >= newer.position()).isPresent()
+            || StoredEvents.isKnownToBeGone(client, projection.filter(), newer.position())) {
           deferral = Optional.empty();
           leases = Optional.of(newLeases());
           FailedProjections.started(client, "", projection.name(), projection.generation());

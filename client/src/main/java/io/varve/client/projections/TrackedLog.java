@@ -6,6 +6,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.internal.projections.failures.Blockage;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.LocalProgress.Local;
+import io.varve.client.serialization.NewerEventException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -43,6 +44,7 @@ final class TrackedLog {
   private JdbcLogs.Lease lease = new JdbcLogs.Lease("", -1);
   private long leaseSeenNanos;
   private long retryNanos;
+  private long deferralCheckedNanos;
 
   TrackedLog(Clock clock) {
     this.clock = clock;
@@ -122,10 +124,20 @@ final class TrackedLog {
   }
 
   boolean needsTurn() {
-    return failure == null
-        && !inOtherCluster
-        && !inTurn
-        && (opened.isEmpty() || (head > state.position() && !isBackingOff()) || hasParkedWork());
+    if (inOtherCluster || inTurn) {
+      return false;
+    }
+    if (failure != null) {
+      return failure instanceof NewerEventException
+          && clock.nanoTime() - deferralCheckedNanos > OwnedPartition.VERIFY_INTERVAL.toNanos();
+    }
+    return opened.isEmpty() || (head > state.position() && !isBackingOff()) || hasParkedWork();
+  }
+
+  /** Returns the position of the event that a turn is about to check, or 0. */
+  long takeDeferral() {
+    deferralCheckedNanos = clock.nanoTime();
+    return failure instanceof NewerEventException newer ? newer.position() : 0;
   }
 
   boolean hasParkedWork() {

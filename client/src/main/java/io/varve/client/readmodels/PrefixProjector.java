@@ -13,12 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Applies the events of all logs with a prefix. Each log's rows are emptied when that is due. */
+/** Applies the events of all logs with a prefix. */
 final class PrefixProjector implements Projector {
-  private static final int LOGS_AT_A_TIME = 8;
   private static final Duration UNLIMITED = Duration.ofDays(365);
 
   private final VarveClient client;
@@ -31,12 +29,7 @@ final class PrefixProjector implements Projector {
     this.model = model;
     this.atStart = rebuilds.logs();
     this.runner =
-        LogsRunner.start(
-            client,
-            model.prefix.orElseThrow(),
-            log -> model.of(log).projection,
-            LOGS_AT_A_TIME,
-            log -> rebuilds.of(log).beginIfDue(false));
+        LogsRunner.start(client, model.prefix.orElseThrow(), model::projectionOf, model.partitions);
   }
 
   LogsRunner<Connection> runner() {
@@ -53,13 +46,7 @@ final class PrefixProjector implements Projector {
     try {
       runner.awaitAll(UNLIMITED);
       return true;
-    } catch (ProjectionException e) {
-      // Then the cause is not one tenant's, but a restore of the cluster.
-      Map<String, Throwable> failed = failures();
-      if (!atStart.isEmpty()
-          && atStart.stream().allMatch(log -> failed.containsKey(model.nameIn(log.name())))) {
-        throw e;
-      }
+    } catch (ProjectionException logged) {
       return false;
     }
   }
@@ -70,8 +57,7 @@ final class PrefixProjector implements Projector {
     return atStart.stream()
         .mapToLong(
             log ->
-                Math.min(
-                    log.head(), new StoredProgress(model.of(log.name()).projection).position()))
+                Math.min(log.head(), new StoredProgress(model.projectionOf(log.name())).position()))
         .sum();
   }
 
@@ -117,13 +103,7 @@ final class PrefixProjector implements Projector {
 
   @Override
   public Optional<Throwable> failedLog() {
-    return firstOwn(failures());
-  }
-
-  private Map<String, Throwable> failures() {
-    Map<String, Throwable> all = new TreeMap<>(ProjectionRunner.failures(client));
-    all.putAll(ProjectionRunner.failedRebuilds(client));
-    return all;
+    return firstOwn(ProjectionRunner.failures(client));
   }
 
   private Optional<Throwable> firstOwn(Map<String, Throwable> byProjection) {

@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 
 /** Creates a read model's projection for any log. */
 record ProjectionTemplate(
-    JdbcCheckpointStore store,
     List<Consumer<Projection.Builder<Connection>>> settings,
     EventCodec codec,
     List<Handler<?>> handlers,
@@ -25,7 +24,7 @@ record ProjectionTemplate(
     }
   }
 
-  Projection<Connection> create(String name, String log) {
+  Projection<Connection> create(String name, JdbcCheckpointStore store, String log) {
     Projection.Builder<Connection> projection = Projection.builder(name, store);
     settings.forEach(setting -> setting.accept(projection));
     var typed = TypedHandlers.<Connection>builder(codec).deferUnknownTypes();

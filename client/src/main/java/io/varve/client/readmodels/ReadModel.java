@@ -1,12 +1,12 @@
 package io.varve.client.readmodels;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.internal.projections.selection.LogNames;
 import io.varve.client.projections.ErasureHandler;
 import io.varve.client.projections.JdbcCheckpointStore;
+import io.varve.client.projections.JdbcRebuild;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionPartition;
 import io.varve.client.projections.TransactionalWork;
@@ -50,15 +50,8 @@ public final class ReadModel {
     void onErased(ErasureNotice notice, String log, Connection sql) throws Exception;
   }
 
-  /** The reset of a read model over {@linkplain Builder#logs several logs}. */
-  @FunctionalInterface
-  public interface ResetOfLog {
-    /** Deletes the rows of the named log, and no others. */
-    void reset(String log, Connection sql) throws Exception;
-  }
-
-  /** A checkpoint's name that is too long keeps this many characters, and ends in a hash. */
-  private static final int KEPT_OF_NAME = 63;
+  /** Leaves room for the hash of a log's name that is too long for a checkpoint's. */
+  private static final int MAX_NAME_AND_PREFIX = 58;
 
   /** Over a prefix, this never runs. Its rows hold the generation, and mark an unfinished one. */
   final Projection<Connection> projection;
@@ -79,20 +72,21 @@ public final class ReadModel {
   final boolean waitsAtStartup;
   final Duration awaitTimeout;
 
-  private final String name;
+  /** Over a prefix, the number of logs that an instance applies at a time. */
+  final int partitions;
+
   private final ProjectionTemplate template;
-  private final Optional<ResetOfLog> resetOfLog;
-  private final Map<String, ReadModel> ofLogs = new ConcurrentHashMap<>();
+  private final JdbcCheckpointStore storeOfLogs;
+  private final Map<String, Projection<Connection>> ofLogs = new ConcurrentHashMap<>();
 
   private ReadModel(Builder builder, ProjectionTemplate template) {
-    this.name = builder.name;
     this.template = template;
-    this.projection = template.create(name, "");
+    this.projection = template.create(builder.name, builder.store, "");
     this.prefix = builder.prefix;
     this.store = builder.store;
-    this.resetOfLog = builder.onReset;
-    // Over a prefix, each log's rows are emptied with that log's checkpoint.
-    this.onReset = prefix.isPresent() ? Optional.of(sql -> {}) : resetOf("");
+    this.partitions = builder.partitions;
+    this.storeOfLogs = partitions == 1 ? new JdbcRebuild(projection, prefix).serialStore() : store;
+    this.onReset = builder.onReset;
     this.onSwitchOver = builder.onSwitchOver;
     this.hasOwnTables = builder.ownTablesSince == projection.generation();
     this.resetsBeforeSwitchOver = builder.resetsBeforeSwitchOver;
@@ -104,40 +98,19 @@ public final class ReadModel {
     this.awaitTimeout = builder.awaitTimeout;
   }
 
-  private ReadModel(ReadModel all, String log) {
-    this.name = all.name;
-    this.template = all.template;
-    this.projection = template.create(all.nameIn(log), log);
-    this.prefix = Optional.empty();
-    this.store = all.store;
-    this.resetOfLog = all.resetOfLog;
-    this.onReset = resetOf(log);
-    this.onSwitchOver = Optional.empty();
-    this.hasOwnTables = false;
-    this.resetsBeforeSwitchOver = false;
-    this.parks = all.parks;
-    this.skipsExpired = all.skipsExpired;
-    this.rebuildForLog = all.rebuildForLog;
-    this.resetsAtStartup = all.resetsAtStartup;
-    this.waitsAtStartup = all.waitsAtStartup;
-    this.awaitTimeout = all.awaitTimeout;
-  }
-
-  private Optional<TransactionalWork<? super Connection>> resetOf(String log) {
-    return resetOfLog.map(reset -> (TransactionalWork<Connection>) sql -> reset.reset(log, sql));
-  }
-
-  /** The part of this read model that applies a log's events. */
-  ReadModel of(String log) {
-    return prefix.isEmpty() ? this : ofLogs.computeIfAbsent(log, any -> new ReadModel(this, log));
+  /** The projection that applies a log's events. */
+  Projection<Connection> projectionOf(String log) {
+    return prefix.isEmpty()
+        ? projection
+        : ofLogs.computeIfAbsent(log, any -> template.create(nameIn(log), storeOfLogs, log));
   }
 
   /** The name of a log's checkpoint. */
   String nameIn(String log) {
-    String whole = name + "." + log;
-    return whole.length() <= ProjectionPartition.MAX_NAME_LENGTH
-        ? whole
-        : whole.substring(0, KEPT_OF_NAME) + "-" + UUID.nameUUIDFromBytes(log.getBytes(UTF_8));
+    String start = LogNames.startOf(name());
+    return start.length() + log.length() <= ProjectionPartition.MAX_NAME_LENGTH
+        ? start + log
+        : start + LogNames.abbreviate(prefix.orElseThrow(), log);
   }
 
   /**
@@ -158,7 +131,7 @@ public final class ReadModel {
 
   /** Returns its name. */
   public String name() {
-    return name;
+    return projection.name();
   }
 
   @Override
@@ -184,7 +157,7 @@ public final class ReadModel {
     private Optional<ErasureInLog> onErased = Optional.empty();
     private EventCodec codec = EventCodec.json(EventTypes.none());
     private boolean hasSources;
-    private Optional<ResetOfLog> onReset = Optional.empty();
+    private Optional<TransactionalWork<? super Connection>> onReset = Optional.empty();
     private Optional<TransactionalWork<? super Connection>> onSwitchOver = Optional.empty();
     private int ownTablesSince;
     private boolean resetsBeforeSwitchOver;
@@ -210,9 +183,8 @@ public final class ReadModel {
 
     /**
      * Runs it on every current or future log whose name has a prefix, instead of the client's log.
-     * Each log has its own checkpoint, named {@code NAME.LOG}, and the instances share the logs.
-     * All handlers must take the log's name, and {@link #onReset(ResetOfLog)} is required. Fixed
-     * for a generation.
+     * Each log has its own checkpoint. The handlers of events and erasures must take the log's
+     * name, and {@link #onReset} empties the tables for all logs. Fixed for a generation.
      */
     public Builder logs(String prefix) {
       this.prefix = Optional.of(prefix);
@@ -295,18 +267,6 @@ public final class ReadModel {
      * Without it, the first start warns, and the others are refused.
      */
     public Builder onReset(TransactionalWork<? super Connection> empty) {
-      Objects.requireNonNull(empty, "empty");
-      anyHandlerLacksLog = true;
-      this.onReset = Optional.of((log, sql) -> empty.run(sql));
-      return this;
-    }
-
-    /**
-     * Like {@link #onReset(TransactionalWork)}, over {@linkplain #logs several logs}. It runs for
-     * each log on its own, also for a new one, while the others keep their rows.
-     */
-    public Builder onReset(ResetOfLog empty) {
-      anyHandlerTakesLog = true;
       this.onReset = Optional.of(empty);
       return this;
     }
@@ -356,7 +316,9 @@ public final class ReadModel {
 
     /**
      * Sets how many threads, in all instances, apply events: 1 to 64, default 1, fixed for a
-     * generation. With more than one, only the events of a source stay in order.
+     * generation. With more than one, only the events of a source stay in order. Over {@linkplain
+     * #logs several logs}, more than one is the number of logs that each instance applies
+     * concurrently.
      */
     public Builder partitions(int partitions) {
       Projection.builder(name, store).partitions(partitions);
@@ -439,8 +401,7 @@ public final class ReadModel {
       ReadModel built =
           new ReadModel(
               this,
-              new ProjectionTemplate(
-                  store, allSettings(), fullCodec(), List.copyOf(handlers), onErased));
+              new ProjectionTemplate(allSettings(), fullCodec(), List.copyOf(handlers), onErased));
       require(
           ownTablesSince <= built.projection.generation(),
           "has an onSwitchOver for a later generation than its own: raise that too");
@@ -449,19 +410,18 @@ public final class ReadModel {
 
     private void checkPrefix(String logs) {
       require(
-          name.length() + logs.length() < KEPT_OF_NAME,
-          "needs a shorter name: with the prefix of its logs, it may have 62 characters");
+          name.length() + logs.length() <= MAX_NAME_AND_PREFIX,
+          "needs a shorter name: with the prefix of its logs, it may have %s characters"
+              .formatted(MAX_NAME_AND_PREFIX));
       require(
           !anyHandlerLacksLog,
           "runs on several logs, whose sources may have the same names: let each handler take the log's name");
       require(
-          onReset.isPresent(),
-          "runs on several logs, and needs an onReset that deletes the rows of one");
-      require(
           onSwitchOver.isEmpty(),
           "runs on several logs, which it rebuilds only in place: remove onSwitchOver");
       require(
-          partitions == 1, "runs on several logs, which its instances share: remove partitions");
+          rebuildForLog.isEmpty(),
+          "runs on several logs: raise its generation, instead of setting rebuildForLog");
     }
 
     private List<Consumer<Projection.Builder<Connection>>> allSettings() {

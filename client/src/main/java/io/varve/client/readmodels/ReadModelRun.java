@@ -136,7 +136,7 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
   private boolean tryToGoLive(Projector runner) throws Exception {
     try {
       if (!runner.catchUp()) {
-        // Unless the tables are incomplete, a startup stops waiting for that log.
+        // Unless the tables are incomplete, a startup stops waiting for the log that has failed.
         return live.isDone() && !rebuilds.isUnfinished();
       }
       List<ParkedSource> parked = runner.parked();
@@ -288,7 +288,7 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
       if (Thread.currentThread().isInterrupted() || !isLeftToOthers) {
         throw ended;
       }
-      return new StoredProgress(model.of(log).projection).awaitLive(position, deadline, ended);
+      return new StoredProgress(model.projectionOf(log)).awaitLive(position, deadline, ended);
     }
   }
 

@@ -16,9 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +33,13 @@ final class Rebuilds {
     BESIDE_LIVE,
     IN_PLACE,
     /** In place, although the generation is live. */
-    AGAIN,
-    /** Only the log of a prefix that has been replaced. */
-    REPLACED_LOG
+    AGAIN
   }
 
   /** A rebuild that has been checked, for the log with this identity. */
   record Plan(Kind kind, UUID log) {
     boolean takesLiveTables() {
-      return kind != Kind.NONE && kind != Kind.BESIDE_LIVE;
+      return kind == Kind.IN_PLACE || kind == Kind.AGAIN;
     }
   }
 
@@ -56,14 +52,9 @@ final class Rebuilds {
   Rebuilds(VarveClient client, ReadModel model) {
     this.client = client;
     this.model = model;
-    this.stored = new JdbcRebuild(model.projection);
+    this.stored = new JdbcRebuild(model.projection, model.prefix);
     this.name = model.projection.name();
     this.generation = model.projection.generation();
-  }
-
-  /** The rebuilds of one log of the prefix. */
-  Rebuilds of(String log) {
-    return new Rebuilds(client.log(log), model.of(log));
   }
 
   /** The logs with the prefix that this cluster serves. */
@@ -71,16 +62,6 @@ final class Rebuilds {
     return client.logs().list(model.prefix.orElseThrow()).stream()
         .filter(log -> log.movedTo().isEmpty())
         .toList();
-  }
-
-  private void forEach(List<LogDescription> logs, Consumer<Rebuilds> action) {
-    for (LogDescription log : logs) {
-      try {
-        action.accept(of(log.name()));
-      } catch (LogNotFoundException | LogMovedException left) {
-        LOG.debug("The log {} has left the cluster", log.name(), left);
-      }
-    }
   }
 
   /** Looks first, because the application may lack the privilege to create tables. */
@@ -111,7 +92,10 @@ final class Rebuilds {
 
   /** Whether this generation's tables are incomplete, rather than only behind the log. */
   boolean isUnfinished() {
-    return replacesOlderGeneration() || stored.isUnfinished();
+    // In this order, since a newer generation deletes the mark.
+    boolean isMarked = stored.isUnfinished();
+    int live = liveGeneration();
+    return isMarked || (live > 0 && live != generation);
   }
 
   void finish() {
@@ -124,64 +108,41 @@ final class Rebuilds {
    * @param reset whether to empty the tables of a live generation too
    */
   Plan plan(boolean reset) {
-    if (model.prefix.isPresent()) {
-      return planPrefix(reset, model.prefix.get());
+    List<LogDescription> logs = model.prefix.isPresent() ? logs() : List.of();
+    // A prefix stands in for the log, and so is fixed for a generation too.
+    UUID log =
+        model
+            .prefix
+            .map(prefix -> UUID.nameUUIDFromBytes(prefix.getBytes(StandardCharsets.UTF_8)))
+            .orElseGet(() -> client.head().logIdentity());
+    // In this order, since another instance may begin meanwhile.
+    int live = liveGeneration();
+    Map<Integer, UUID> generations = stored.generations();
+    Kind kind = kind(reset, log, live, generations);
+    Plan plan = new Plan(kind, log);
+    if (kind == Kind.NONE && model.prefix.isPresent()) {
+      checkLogs(logs);
     }
-    Plan plan = decide(reset);
     // The generation that is reset has passed all events, so only expiry could stop its replay.
-    boolean isSafe = plan.kind == Kind.AGAIN && model.skipsExpired;
+    boolean isSafe = kind == Kind.AGAIN && model.skipsExpired;
     if (plan.takesLiveTables() && model.onReset.isPresent() && !isSafe) {
-      checkReplay();
+      if (model.prefix.isEmpty()) {
+        checkReplay(client);
+      }
+      logs.forEach(this::checkReplay);
     }
     return plan;
   }
 
-  private Plan decide(boolean reset) {
-    UUID log = client.head().logIdentity();
-    // In this order, since another instance may begin meanwhile.
-    int live = liveGeneration();
-    Map<Integer, UUID> generations = stored.generations();
-    return new Plan(kind(reset, log, live, generations), log);
-  }
-
-  /** One log that cannot be rebuilt refuses the release, while the previous one still works. */
-  private Plan planPrefix(boolean reset, String prefix) {
-    List<LogDescription> logs = logs();
-    UUID identity = UUID.nameUUIDFromBytes(prefix.getBytes(StandardCharsets.UTF_8));
-    int live = liveGeneration();
-    if (live > generation) {
-      throw new ProjectionException(
-          "the read model %s was replaced by generation %s: to roll back, raise its generation above that"
-              .formatted(model, live));
-    }
-    if (!reset) {
-      if (!identity.equals(stored.generations().getOrDefault(generation, identity))) {
+  /** Refuses a release for all logs at once, or neither it nor the previous one would serve all. */
+  private void checkLogs(List<LogDescription> logs) {
+    Map<String, UUID> built = stored.checkLogs();
+    for (LogDescription log : logs) {
+      if (!built.getOrDefault(model.nameIn(log.name()), log.identity()).equals(log.identity())) {
         throw new ProjectionException(
-            "the read model %s was built from other logs than '%s*': raise its generation"
-                .formatted(model, prefix));
+            "the read model '%s' was built from another log named '%s'. If that was restored, raise the generation to rebuild"
+                .formatted(name, log.name()));
       }
-      stored.checkSelection(model.nameIn(prefix));
-    }
-    if (live == generation && !reset) {
-      boolean isDue =
-          logs.stream()
-              .filter(log -> model.rebuildForLog.equals(Optional.of(log.identity())))
-              .anyMatch(log -> of(log.name()).plan(false).takesLiveTables());
-      return new Plan(isDue ? Kind.REPLACED_LOG : Kind.NONE, identity);
-    }
-    forEach(logs, log -> log.plan(reset));
-    return new Plan(reset ? Kind.AGAIN : Kind.IN_PLACE, identity);
-  }
-
-  /**
-   * Empties the rows of one log. The prefix's plan has checked the replay, unless the log is new,
-   * and only the prefix is marked as unfinished.
-   */
-  void beginIfDue(boolean reset) {
-    Plan plan = decide(reset);
-    if (plan.kind != Kind.NONE) {
-      begin(plan);
-      finish();
     }
   }
 
@@ -192,14 +153,20 @@ final class Rebuilds {
       return Kind.AGAIN;
     }
     if (live > generation) {
-      // The projection's runner refuses to start.
-      return Kind.NONE;
+      throw new ProjectionException(
+          "generation %s of the read model '%s' was replaced by %s: to roll back, raise the generation above that"
+              .formatted(generation, name, live));
     }
     if (own != null && !own.equals(log)) {
+      if (model.prefix.isPresent()) {
+        throw new ProjectionException(
+            "the read model '%s' was built from other logs than '%s*': raise its generation"
+                .formatted(name, model.prefix.get()));
+      }
       if (model.rebuildForLog.filter(log::equals).isEmpty()) {
         throw new ProjectionException(
-            "the read model '%s' was built from another log. If its log was restored or replaced, empty and rebuild its tables with rebuildForLog(%s), or in Spring with varve.read-models.%s.rebuild-for-log=%2$s, or raise its generation"
-                .formatted(name, log, model.name()));
+            "the read model '%s' was built from another log. If its log was restored or replaced, empty and rebuild its tables with rebuildForLog(%s), or in Spring with varve.read-models.%1$s.rebuild-for-log=%2$s, or raise its generation"
+                .formatted(name, log));
       }
       requireOnReset("cannot be rebuilt for another log");
       return Kind.IN_PLACE;
@@ -255,19 +222,27 @@ final class Rebuilds {
     }
   }
 
-  /** The tables may hold the only trace of expired events. */
-  private void checkReplay() {
+  private void checkReplay(LogDescription log) {
     try {
-      ProjectionRunner.checkReplay(client, model.projection);
+      checkReplay(client.log(log.name()));
+    } catch (LogNotFoundException | LogMovedException left) {
+      LOG.debug("The log {} has left the cluster", log.name(), left);
+    }
+  }
+
+  /** The tables may hold the only trace of expired events. */
+  private void checkReplay(VarveClient log) {
+    try {
+      ProjectionRunner.checkReplay(log, model.projectionOf(log.logName()));
     } catch (NewerEventException e) {
       throw new ProjectionException(
-          "the read model '%s' was not emptied, because its rebuild would stop: %s. To skip the type, list it in ignoring(…), or in Spring in ignoredTypes"
-              .formatted(name, e.getMessage()),
+          "the read model '%s' was not emptied, because its rebuild would stop in the log '%s': %s. To skip the type, list it in ignoring(…), or in Spring in ignoredTypes"
+              .formatted(name, log.logName(), e.getMessage()),
           e);
     } catch (EventsGoneException e) {
       throw new ProjectionException(
-          "the read model '%s' was not emptied, because some of its events may have expired. To rebuild it without them, set skipExpired"
-              .formatted(name),
+          "the read model '%s' was not emptied, because some of its events may have expired in the log '%s'. To rebuild it without them, set skipExpired"
+              .formatted(name, log.logName()),
           e);
     }
   }
@@ -284,13 +259,10 @@ final class Rebuilds {
         case NONE -> {}
         case BESIDE_LIVE -> stored.beginBesideLive(plan.log, this::empty);
         case IN_PLACE -> stored.beginInPlace(plan.log, inPlace);
-        case AGAIN, REPLACED_LOG -> stored.beginAgain(plan.log, inPlace);
+        case AGAIN -> stored.beginAgain(plan.log, inPlace);
       }
     } catch (Exception e) {
       throw new ProjectionException("cannot reset the read model " + model + ": " + e, e);
-    }
-    if (plan.kind == Kind.AGAIN && model.prefix.isPresent()) {
-      forEach(logs(), log -> log.beginIfDue(true));
     }
   }
 

@@ -250,8 +250,7 @@ final class LeaseSimulation {
               runner::close));
     } else {
       int threads = 1 + random.nextInt(2);
-      var runner =
-          LogsRunner.start(process.client, PREFIX, projections, threads, log -> {}, process.clock);
+      var runner = LogsRunner.start(process.client, PREFIX, projections, threads, process.clock);
       started.add(
           new Runner(
               process,

@@ -57,8 +57,7 @@ class ParkingDelayTest {
       applied = runner.await(last.position());
       close = runner::close;
     } else {
-      var runner =
-          LogsRunner.start(process.client, "log-", projections, 8, log -> {}, process.clock);
+      var runner = LogsRunner.start(process.client, "log-", projections, 8, process.clock);
       applied = runner.await(last.name, last.position());
       close = runner::close;
     }

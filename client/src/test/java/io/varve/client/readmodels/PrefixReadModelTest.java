@@ -13,15 +13,21 @@ import io.varve.client.commands.Commands;
 import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.JdbcStatements;
+import io.varve.client.projections.FencedException;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
-import java.sql.SQLTransientConnectionException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +48,7 @@ class PrefixReadModelTest extends ReadModelTestBase {
     }
   }
 
-  private final List<String> resets = new CopyOnWriteArrayList<>();
+  private final AtomicInteger resets = new AtomicInteger();
   private volatile long failingAmount;
   private String prefix = "";
 
@@ -64,7 +70,11 @@ class PrefixReadModelTest extends ReadModelTestBase {
   }
 
   private ReadModel.Builder model(int generation) {
-    return ReadModel.builder("bookings", dataSource)
+    return model(generation, dataSource);
+  }
+
+  private ReadModel.Builder model(int generation, DataSource database) {
+    return ReadModel.builder("bookings", database)
         .logs(prefix)
         .sources("account/")
         .generation(generation)
@@ -80,9 +90,9 @@ class PrefixReadModelTest extends ReadModelTestBase {
             })
         .onErased((notice, log, sql) -> update(sql, "DELETE FROM booking WHERE tenant = ?", log))
         .onReset(
-            (log, sql) -> {
-              resets.add(log.substring(prefix.length()));
-              update(sql, "DELETE FROM booking WHERE tenant = ?", log);
+            sql -> {
+              resets.incrementAndGet();
+              update(sql, "DELETE FROM booking");
             });
   }
 
@@ -109,25 +119,26 @@ class PrefixReadModelTest extends ReadModelTestBase {
     runner.close();
     start(model(1));
     assertThat(total()).isEqualTo(805);
-    assertThat(resets).containsExactlyInAnyOrder("ada", "bob", "cy");
+    assertThat(resets).hasValue(1);
   }
 
   @Test
-  void twoNewInstancesRebuildEachLogOnceWhileTheOldOneServesWaits() {
+  void twoNewInstancesRebuildOnceWhileTheOldOneServesWaits() {
     ReadModelRunner old = start(model(1));
-    resets.clear();
+    old.await(signUp("gone", 4_000));
+    client.logs().drop(prefix + "gone");
 
     var other = CompletableFuture.supplyAsync(() -> start(model(2)));
     ReadModelRunner next = start(model(2));
     var unused = other.join();
     assertThat(total()).isEqualTo(75);
-    assertThat(resets).containsExactlyInAnyOrder("ada", "bob");
+    assertThat(resets).hasValue(2);
 
     old.await(book("ada", 100));
     next.await(signUp("cy", 800));
     assertThat(total()).isEqualTo(975);
     assertThat(old.failure()).isEmpty();
-    assertThatThrownBy(() -> start(model(1))).hasMessageContaining("replaced by generation 2");
+    assertThatThrownBy(() -> start(model(1))).hasMessageContaining("was replaced by 2");
   }
 
   @Test
@@ -162,28 +173,101 @@ class PrefixReadModelTest extends ReadModelTestBase {
   }
 
   @Test
-  void replacedLogFailsAloneAndIsRebuiltAlone() {
+  void replacedLogNeedsANewGeneration() {
     start(model(1)).close();
-    resets.clear();
-    // What the checkpoint looks like after a restore of that tenant.
+    // What the checkpoint looks like after a restore.
     execute(
         "UPDATE varve_generation SET log_identity = RANDOM_UUID() WHERE projection LIKE '%-ada'");
-    var identity = client.logs().describe(prefix + "ada").orElseThrow().identity();
 
-    ReadModelRunner runner = start(model(1));
+    assertThatThrownBy(() -> start(model(1)))
+        .hasMessageContainingAll(prefix + "ada", "raise the generation");
+    start(model(2));
+    assertThat(total()).isEqualTo(75);
+  }
 
-    assertThat(runner.failure().orElseThrow())
-        .hasMessageContaining("varve.read-models.bookings.rebuild-for-log=" + identity);
-    runner.await(book("bob", 100));
+  @Test
+  void generationOnOneLogEndsTheOneOnThePrefix() {
+    ReadModelRunner old = start(model(1));
 
-    runner.close();
-    failingAmount = 5;
-    assertThatThrownBy(() -> start(model(1).rebuildForLog(identity)))
-        .hasMessageContaining("has stopped at an event");
-    failingAmount = 0;
-    start(model(1).rebuildForLog(identity));
+    start(
+        ReadModel.builder("bookings", dataSource)
+            .sources()
+            .generation(2)
+            .on(Booked.class, (booked, event, sql) -> {})
+            .onReset(sql -> update(sql, "DELETE FROM booking")));
+    book("ada", 100);
+    signUp("cy", 800);
+
+    assertThatThrownBy(() -> old.logsRunner().done().get(60, TimeUnit.SECONDS))
+        .hasCauseInstanceOf(FencedException.class);
+    assertThat(total()).isZero();
+  }
+
+  @Test
+  void startupFailsIfARollbackOvertakesItsRebuild() throws Exception {
+    start(model(1)).close();
+    CountDownLatch release = new CountDownLatch(1);
+    // Its runner cannot reach the database until the next generation is live.
+    DataSource slow =
+        (DataSource)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {DataSource.class},
+                (proxy, method, arguments) -> {
+                  if (Thread.currentThread().getName().startsWith("varve-logs-")) {
+                    release.await();
+                  }
+                  return method.invoke(dataSource, arguments);
+                });
+    var startup = CompletableFuture.supplyAsync(() -> start(model(2, slow)));
+    Eventually.holds("its reset", () -> resets.get() == 2);
+
+    start(model(3));
+    release.countDown();
+
+    assertThatThrownBy(() -> startup.get(60, TimeUnit.SECONDS))
+        .hasCauseInstanceOf(ProjectionException.class);
+    assertThat(total()).isEqualTo(75);
+  }
+
+  @Test
+  void rowThatTenantsShareLosesNoUpdate() {
+    execute("INSERT INTO booking VALUES ('all', 0)");
+    ReadModel.Builder model =
+        ReadModel.builder("bookings", dataSource)
+            .logs(prefix)
+            .sources()
+            .batchEvents(1)
+            .on(
+                Booked.class,
+                (booked, event, log, sql) -> {
+                  long before = JdbcStatements.number(sql, "SELECT cents FROM booking");
+                  Thread.sleep(2); // Widens the race.
+                  update(sql, "UPDATE booking SET cents = ?", before + booked.cents());
+                });
+    start(model);
+    ReadModelRunner runner = start(model.awaitTimeout(Eventually.TIMEOUT));
+
+    List<CommandResult> results = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      results.add(book(i % 2 == 0 ? "ada" : "bob", 1));
+    }
+    results.forEach(runner::await);
+
     assertThat(total()).isEqualTo(175);
-    assertThat(resets).containsExactly("ada");
+  }
+
+  @Test
+  void logContinuesWhenTheEventOfAnUnknownTypeIsErased() {
+    ReadModelRunner runner = start(model(1));
+    refund("ada");
+    Eventually.holds("a deferral", () -> !ProjectionRunner.deferrals(client).isEmpty());
+
+    client.log(prefix + "ada").erasures().erase(new Erasures.Selection.Source("account/1"), "r");
+
+    runner.await(prefix + "ada", client.log(prefix + "ada").head().position());
+    assertThat(total()).isEqualTo(70);
+    assertThat(ProjectionRunner.deferrals(client)).isEmpty();
   }
 
   @Test
@@ -238,9 +322,11 @@ class PrefixReadModelTest extends ReadModelTestBase {
     signUp(common + "a", 100);
     signUp(common + "b", 2_000);
 
-    start(model(1));
-
+    start(model(1).partitions(4));
     assertThat(total()).isEqualTo(2_175);
+
+    start(model(2)).await(signUp(common + "c", 30_000));
+    assertThat(total()).isEqualTo(32_175);
   }
 
   @Test
@@ -249,22 +335,6 @@ class PrefixReadModelTest extends ReadModelTestBase {
     execute("UPDATE booking SET cents = 0");
 
     runner.reset();
-
-    assertThat(total()).isEqualTo(75);
-  }
-
-  @Test
-  void resetOfALogIsRetriedAfterALostConnection() {
-    AtomicBoolean hasFailed = new AtomicBoolean();
-
-    start(
-        model(1)
-            .onReset(
-                (log, sql) -> {
-                  if (!hasFailed.getAndSet(true)) {
-                    throw new SQLTransientConnectionException("lost");
-                  }
-                }));
 
     assertThat(total()).isEqualTo(75);
   }
@@ -286,11 +356,10 @@ class PrefixReadModelTest extends ReadModelTestBase {
 
   @Test
   void definitionThatCouldMixTenantsIsRefused() {
-    assertThatThrownBy(() -> model(1).onReset(sql -> {}).build())
-        .hasMessageContaining("take the log's name");
     assertThatThrownBy(() -> model(1).onErased((notice, sql) -> {}).build())
         .hasMessageContaining("take the log's name");
-    assertThatThrownBy(() -> model(1).partitions(2).build()).hasMessageContaining("partitions");
+    assertThatThrownBy(() -> model(1).rebuildForLog(UUID.randomUUID()).build())
+        .hasMessageContaining("raise its generation");
     assertThatThrownBy(() -> model(1).onSwitchOver(1, sql -> {}).build())
         .hasMessageContaining("in place");
   }

@@ -4,6 +4,7 @@ import static io.varve.client.internal.JdbcStatements.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
@@ -11,10 +12,12 @@ import io.varve.client.commands.EventType;
 import io.varve.client.internal.JdbcStatements;
 import io.varve.client.projections.JdbcRebuild;
 import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
 import io.varve.testing.logging.LogCapture;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -123,6 +126,21 @@ class ReadModelRunnerTest extends ReadModelTestBase {
   }
 
   @Test
+  void continuesWhenTheEventOfAnUnknownTypeIsErased() {
+    ReadModelRunner runner = start(writing("balance_1").lease(Duration.ofSeconds(1)));
+    long typo =
+        client.append(NewEvent.builder("account/bob", "Boked").build()).orThrow().lastPosition();
+    Eventually.holds("a deferral", () -> !ProjectionRunner.deferrals(client).isEmpty());
+    assertThatThrownBy(() -> runner.projectionRunner().await(typo, Duration.ZERO))
+        .hasMessageContaining("'Boked'");
+
+    client.erasures().erase(new Erasures.Selection.Source("account/bob"), "request");
+
+    runner.await(book(5));
+    assertThat(balance()).isEqualTo(5);
+  }
+
+  @Test
   void startFromTheBeginningWithoutResetIsWarnedOf() {
     assertThat(warningsOf(withoutReset("balances", "balance_1")))
         .singleElement()
@@ -148,7 +166,8 @@ class ReadModelRunnerTest extends ReadModelTestBase {
 
     assertThat(number("SELECT SUM(cents) FROM balance_1")).isEqualTo((1L << 40) + 3);
     assertThat(resets).hasValue(1);
-    assertThat(new JdbcRebuild(fixed.readModel().projection).isUnfinished()).isFalse();
+    assertThat(new JdbcRebuild(fixed.readModel().projection, Optional.empty()).isUnfinished())
+        .isFalse();
   }
 
   @Test

@@ -105,7 +105,7 @@ class ReadModelsDocTest extends ReadModelTestBase {
                         "DELETE FROM booking WHERE tenant = ? AND account = ?",
                         log,
                         notice.source()))
-            .onReset((log, sql) -> update(sql, "DELETE FROM booking WHERE tenant = ?", log))
+            .onReset(sql -> update(sql, "DELETE FROM booking"))
             .build();
     // end
 

@@ -40,8 +40,8 @@ class TenantsTest extends ShopTest {
     }
 
     @OnReset
-    void clear(String log) {
-      sql.update("DELETE FROM sale WHERE source = ?", log);
+    void clear() {
+      sql.update("DELETE FROM sale");
     }
   }
 

@@ -17,12 +17,13 @@ enum Client {
   TYPESCRIPT,
   PYTHON;
 
-  /** Whether startup waits, and a restore needs no new generation. */
+  /** Whether startup waits. */
   boolean isJava() {
-    return switchesViews() || this == JAVA_PREFIX;
+    return isJavaOnOneLog() || this == JAVA_PREFIX;
   }
 
-  boolean switchesViews() {
+  /** Whether a view can be switched, and a restore needs no new generation. */
+  boolean isJavaOnOneLog() {
     return this == SPRING || this == JAVA;
   }
 

@@ -182,7 +182,7 @@ final class History {
   private Release nextRelease() {
     Release before = release;
     int number = ++lastNumber;
-    switch (random.nextInt(client.switchesViews() ? 3 : 2)) {
+    switch (random.nextInt(client.isJavaOnOneLog() ? 3 : 2)) {
       case 0 -> {
         undo = Optional.of(() -> release.inPlace(++lastNumber));
         return release.inPlace(number);
@@ -284,7 +284,7 @@ final class History {
     }
     release =
         pastExpiry(
-            client.isJava()
+            client.isJavaOnOneLog()
                 ? release.rebuildingFor(log.identity())
                 : release.inPlace(++lastNumber));
     undo = Optional.empty();

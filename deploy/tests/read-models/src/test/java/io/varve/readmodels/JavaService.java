@@ -77,7 +77,8 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
             .generation(release.generation())
             .park(false)
             .skipExpired(release.skipExpired())
-            .awaitTimeout(Duration.ofSeconds(1));
+            .awaitTimeout(Duration.ofSeconds(1))
+            .onReset(shop::empty);
     List<Class<?>> handled = new ArrayList<>(List.of(Priced.class, Ordered.class));
     if (release.refunds() == Release.Refunds.HANDLED) {
       handled.add(Refunded.class);
@@ -85,13 +86,10 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
     if (prefix.isPresent()) {
       handled.forEach(
           type -> model.on(type, (data, event, log, sql) -> shop.apply(sql, event, data)));
-      model
-          .logs(prefix.get())
-          .onErased((notice, log, sql) -> shop.erase(sql, notice))
-          .onReset((log, sql) -> shop.empty(sql));
+      model.logs(prefix.get()).onErased((notice, log, sql) -> shop.erase(sql, notice));
     } else {
       handled.forEach(type -> model.on(type, (data, event, sql) -> shop.apply(sql, event, data)));
-      model.onErased((notice, sql) -> shop.erase(sql, notice)).onReset(shop::empty);
+      model.onErased((notice, sql) -> shop.erase(sql, notice));
     }
     if (release.switchOverAt() > 0) {
       model
