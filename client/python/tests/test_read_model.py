@@ -23,6 +23,7 @@ from varve_client import (
     NewerEventError,
     NewEvent,
 )
+from varve_client._projection.generation import Generation
 
 AWKWARD = "o'?:x %s $1 \\ ~2e é"
 
@@ -386,6 +387,22 @@ def test_name_belongs_to_one_read_model_and_a_misspelled_prefix_is_reported(shop
     eventually(lambda: "(accounts/) have no events so far, although account/ada has a Deposited" in caplog.text)
     with pytest.raises(FailedPreconditionError, match="has the name of another"):
         shop.define(client=shop.client).run()
+
+
+def test_log_that_is_dropped_while_a_rebuild_is_checked_does_not_end_it(shop, monkeypatch):
+    left, check = f"{shop.client.name}-left", Generation.check_replay
+    shop.client.logs.create(left)
+
+    async def drop_and_check(self, log, read):
+        if log == left:
+            await asyncio.to_thread(shop.client.logs.drop, left)
+        await check(self, log, read)
+
+    monkeypatch.setattr(Generation, "check_replay", drop_and_check)
+    model = shop.start(log_prefix=shop.client.name, on_reset=lambda own: own.execute("DELETE FROM entry"))
+
+    model.wait_for(shop.deposit("ada", 1))
+    assert shop.table() == {"ada": [1]}
 
 
 def in_with_block(connection):

@@ -212,6 +212,25 @@ test('a dropped log has no parked sources', async (t) => {
   await until(() => model.parked.length === 0);
 });
 
+test('a log that is dropped while a rebuild is checked does not end it', async (t) => {
+  const { client, define, run, deposit, table } = await shop(t);
+  await client.logs.create(`${client.name}-left`);
+  const list = client.logs.list.bind(client.logs);
+  const dropping = async function* (options: Parameters<typeof list>[0]) {
+    for await (const log of list(options)) {
+      if (log.name.endsWith('-left')) await client.logs.drop(log.name);
+      yield log;
+    }
+  };
+  const listing = t.mock.method(client.logs, 'list', dropping);
+  await deposit('ada', 1);
+
+  run(define({ logPrefix: client.name, onReset: empty }, client));
+  await until(() => listing.mock.callCount() > 0);
+  await define({ logPrefix: client.name }).waitFor(await deposit('ada', 2));
+  assert.equal(await table(), 'ada=1+2');
+});
+
 test('an unknown type waits for a newer instance, unless a device has sent it', async (t) => {
   const { client, start, deposit, table } = await shop(t);
   await client.append({ source: 'account/eve', type: 'Invented', tags: ['_varve/user:eve'] });

@@ -152,6 +152,7 @@ export async function checkReplay<T>(
       for await (const event of client.log(name).read({ ...applier.selection, signal })) requireKnown(known, event);
     } catch (cause) {
       if (cause instanceof NewerEventError) throw refusal(cause.code, cause.message, cause);
+      if (prefix !== undefined && (hasCode(cause, 'LOG_NOT_FOUND') || hasCode(cause, 'LOG_MOVED'))) continue;
       if (!hasCode(cause, 'EVENTS_GONE')) throw cause;
       throw refusal(
         'EVENTS_GONE',

@@ -2,12 +2,20 @@
 
 from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, cast
 from uuid import UUID
 
-from .._errors import EventsGoneError, FailedPreconditionError, deferral_in, with_causes
+from .._errors import (
+    EventsGoneError,
+    FailedPreconditionError,
+    LogMovedError,
+    LogNotFoundError,
+    deferral_in,
+    with_causes,
+)
 from .._event_types import newer_event
 from .._events import MISSING, NOTICE, Event
 from .._log import AsyncLog
@@ -80,7 +88,9 @@ class ParkingApplier(Applier):
         # A renamed read model finds its tables filled too.
         if before.generation < self.generation.number and self._on_reset:
             for log in await self._current_logs():
-                await self.generation.check_replay(log.name, self.read(log, 0, 0))
+                # The runner reports it if this was its only log.
+                with suppress(LogNotFoundError, LogMovedError):
+                    await self.generation.check_replay(log.name, self.read(log, 0, 0))
 
         async def register(connection: Any) -> tuple[bool, list[str]]:
             on_reset = partial(self._invoke, self._on_reset, connection) if self._on_reset else None
