@@ -145,7 +145,8 @@ final class BatchApplier<T> {
         return end;
       }
       isStale = true;
-      partition.blockAt(events.get(from), tooManyParked(events.get(from).source()));
+      Event next = events.get(from);
+      partition.blockAt(next.position(), next.source(), tooManyParked(next.source()));
       stop.pause(PartitionFeed.POLL);
       parkedActions.performWhileBlocked();
     }
@@ -238,7 +239,7 @@ final class BatchApplier<T> {
       if (action == FailureAction.WAIT
           || (tries > 1 && !capacity && projection.blocksAtParkingLimit())) {
         isStale = true;
-        partition.blockAt(event, failure.reason());
+        partition.blockAt(event.position(), event.source(), failure.reason());
         parkedActions.performWhileBlocked();
       } else {
         partition.unblock();

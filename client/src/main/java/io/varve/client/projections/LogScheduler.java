@@ -51,6 +51,7 @@ final class LogScheduler {
   private final Set<String> backingOff = new HashSet<>();
 
   private final Map<String, Waiters> waiters = new HashMap<>();
+  private boolean prefersAwaited;
   private int idleWorkers;
   private @Nullable RuntimeException ended;
 
@@ -176,7 +177,7 @@ final class LogScheduler {
 
   // ---- turns ----
 
-  /** Blocks until a log is queued and takes the oldest; empty once ended. */
+  /** Blocks until a log is queued and takes the oldest or an awaited one; empty once ended. */
   synchronized Optional<Turn> take() throws InterruptedException {
     idleWorkers++;
     clock.await(this, Long.MAX_VALUE, () -> ended != null || !queued.isEmpty());
@@ -184,10 +185,16 @@ final class LogScheduler {
     if (ended != null) {
       return Optional.empty();
     }
-    String name = queued.iterator().next();
+    // Only every other turn, so that constant waits starve no log.
+    prefersAwaited = !prefersAwaited;
+    String name =
+        (prefersAwaited && isAwaited() ? queued.stream() : Stream.<String>empty())
+            .filter(waiters::containsKey)
+            .findFirst()
+            .orElseGet(queued.iterator()::next);
     queued.remove(name);
     TrackedLog log = logs.get(name);
-    long goal = log.hasParkedWork() ? Long.MAX_VALUE : log.head;
+    long goal = log.hasParkedWork() || log.isHeldByParked() ? Long.MAX_VALUE : log.head;
     log.woken = false;
     log.inTurn = true;
     return Optional.of(new Turn(name, log.opened, goal, log.expiredLease(), log.takeDeferral()));

@@ -53,7 +53,7 @@ final class OverallProgress {
       }
       for (Checkpoint checkpoint : checkpoints) {
         if (!locals.containsKey(checkpoint.partition().number())) {
-          reached = Math.min(reached, checkpoint.position());
+          reached = Math.min(reached, projection.completeUpTo(checkpoint));
           parked.addAll(checkpoint.parked());
         }
       }

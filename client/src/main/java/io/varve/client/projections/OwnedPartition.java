@@ -1,6 +1,5 @@
 package io.varve.client.projections;
 
-import io.varve.client.Event;
 import io.varve.client.internal.projections.failures.Blockage;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.CheckpointCommit.Change;
@@ -35,6 +34,7 @@ final class OwnedPartition<T> {
   /** How often an idle checkpoint is compared with the store. */
   static final Duration VERIFY_INTERVAL = Duration.ofSeconds(5);
 
+  private final Projection<T> projection;
   private final ProjectionPartition partition;
   private final CheckpointStore<T> store;
   private final LocalProgress progress;
@@ -61,7 +61,7 @@ final class OwnedPartition<T> {
    * @param token the lease's fencing token, or 0 to use the store's next one
    */
   OwnedPartition(WorkerContext<T> context, int number, long token) {
-    Projection<T> projection = context.projection();
+    this.projection = context.projection();
     this.partition = new ProjectionPartition(projection.name(), projection.generation(), number);
     this.token = token;
     this.store = projection.store();
@@ -102,7 +102,6 @@ final class OwnedPartition<T> {
     storedNanos = clock.nanoTime();
     verifiedNanos = storedNanos;
     unverifiable = false;
-    blockage = blockage.filter(at -> at.isAfter(position));
     parked.clear();
     checkpoint.parked().forEach(this::park);
     progress.begin(number(), this);
@@ -181,7 +180,6 @@ final class OwnedPartition<T> {
   /** Advances and reports the position, and stores it periodically. */
   void reached(long to) {
     position = to;
-    blockage = blockage.filter(at -> at.isAfter(to));
     report();
     if (position - stored >= IDLE_CHECKPOINT_POSITIONS || isCheckpointDue()) {
       storePosition();
@@ -241,20 +239,20 @@ final class OwnedPartition<T> {
   // ---- reporting ----
 
   /** Reports an event that can be neither applied nor parked, and warns once per event. */
-  void blockAt(Event event, Throwable cause) {
-    Optional<Blockage> known = logged.filter(at -> at.position() == event.position());
+  void blockAt(long failing, String source, Throwable cause) {
+    Optional<Blockage> known = logged.filter(at -> at.position() == failing);
     if (known.isEmpty()) {
       Warnings.warn(
           LOG,
           "{} is blocked at position {} of '{}', which it keeps retrying and may not park ({} sources are parked): fix the cause",
           partition,
-          event.position(),
-          Printable.line(event.source()),
+          failing,
+          Printable.line(source),
           parked.size(),
           cause);
     }
     long since = known.map(Blockage::sinceNanos).orElseGet(clock::nanoTime);
-    blockage = Optional.of(new Blockage(event.position(), cause, since));
+    blockage = Optional.of(new Blockage(failing, cause, since));
     logged = blockage;
     report();
   }
@@ -278,7 +276,10 @@ final class OwnedPartition<T> {
   }
 
   private LocalProgress.Local local() {
-    return new LocalProgress.Local(position, allParked(), blockage, verifiedNanos);
+    List<ParkedSource> all = allParked();
+    long complete = projection.completeUpTo(position, all);
+    blockage = blockage.filter(at -> at.isAfter(complete));
+    return new LocalProgress.Local(complete, all, blockage, verifiedNanos);
   }
 
   @Override

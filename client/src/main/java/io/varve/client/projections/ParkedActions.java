@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ final class ParkedActions<T> {
   private final Clock clock;
   private volatile boolean woken;
   private long polledNanos;
+  private long resumedNanos;
   private long lookedAheadNanos;
 
   /** By source, the last notice that was applied ahead of the position. */
@@ -77,6 +79,7 @@ final class ParkedActions<T> {
     this.handler = handler;
     this.counters = context.counters();
     this.stop = stop;
+    this.resumedNanos = clock.nanoTime() - projection.retry().maxBackoff().toNanos();
     this.lookedAheadNanos = clock.nanoTime() - OwnedPartition.VERIFY_INTERVAL.toNanos();
   }
 
@@ -90,9 +93,42 @@ final class ParkedActions<T> {
     if (retries.isRequested(partition.id())) {
       return;
     }
+    retries.requested(partition.id(), resume(this::mayRetry));
+  }
+
+  /**
+   * Where order matters, blocks the partition for a moment if an earlier release has parked
+   * sources, and retries them. Returns whether new events must wait.
+   */
+  boolean holdsUp() throws Exception {
+    if (projection.maxParkedSources() > 0 || partition.parkedSources() == 0) {
+      return false;
+    }
+    if (clock.nanoTime() - resumedNanos >= projection.retry().maxBackoff().toNanos()) {
+      resume(this::selectsParkedEvents);
+      wake();
+    }
+    performWhileBlocked();
+    Optional<ParkedSource> first =
+        partition.allParked().stream().min(Comparator.comparingLong(ParkedSource::firstPosition));
+    if (first.isPresent()) {
+      ParkedSource source = first.get();
+      partition.blockAt(
+          source.firstPosition(),
+          source.source(),
+          new ProjectionException(
+              "source '%s' is still parked for %s"
+                  .formatted(Printable.line(source.source()), Printable.line(source.error()))));
+      stop.pause(PartitionFeed.POLL);
+    }
+    return true;
+  }
+
+  private List<ParkedSource> resume(Predicate<ParkedSource> which) throws Exception {
+    resumedNanos = clock.nanoTime();
     List<ParkedSource> resumed =
         partition.allParked().stream()
-            .filter(source -> source.action() == ParkedAction.NONE && mayRetry(source))
+            .filter(source -> source.action() == ParkedAction.NONE && which.test(source))
             .map(
                 source ->
                     source.from(
@@ -109,7 +145,7 @@ final class ParkedActions<T> {
       partition.parkAll(resumed);
       partition.report();
     }
-    retries.requested(partition.id(), resumed);
+    return resumed;
   }
 
   /** Logs why a source is not retried at the start. */
@@ -151,8 +187,7 @@ final class ParkedActions<T> {
 
   /** Performs the requested actions, if woken or if a poll is due. */
   void perform() throws Exception {
-    // Where order matters, new events must not overtake those that an earlier release has parked.
-    perform(projection.maxParkedSources() == 0);
+    perform(false);
   }
 
   private void perform(boolean completely) throws Exception {

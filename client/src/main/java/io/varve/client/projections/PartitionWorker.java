@@ -168,7 +168,10 @@ final class PartitionWorker<T> {
     }
     parkedActions.wake();
     while (!stop.isRequested()) {
-      follow();
+      partition.verifyIfDue();
+      if (!parkedActions.holdsUp()) {
+        follow();
+      }
     }
     partition.storePosition();
   }

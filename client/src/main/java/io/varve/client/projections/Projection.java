@@ -15,6 +15,7 @@ import io.varve.client.text.Warnings;
 import io.varve.sources.SystemType;
 import io.varve.sources.TimerRecords;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -208,6 +209,22 @@ public final class Projection<T> {
     return store().checkpoints(name(), generation()).stream()
         .flatMap(one -> one.parked().stream())
         .toList();
+  }
+
+  /**
+   * The position up to which a partition counts as complete. Where order matters, that ends before
+   * the events that an earlier release has parked.
+   */
+  long completeUpTo(long position, Collection<ParkedSource> parked) {
+    return maxParkedSources() > 0
+        ? position
+        : parked.stream()
+            .mapToLong(source -> source.firstPosition() - 1)
+            .reduce(position, Math::min);
+  }
+
+  long completeUpTo(Checkpoint checkpoint) {
+    return completeUpTo(checkpoint.position(), checkpoint.parked());
   }
 
   Duration lease() {

@@ -66,7 +66,7 @@ final class RunnerMetrics {
 
   private long stored(int partition) {
     List<Checkpoint> read = checkpoints;
-    return partition < read.size() ? read.get(partition).position() : 0;
+    return partition < read.size() ? projection.completeUpTo(read.get(partition)) : 0;
   }
 
   private void readHead() {

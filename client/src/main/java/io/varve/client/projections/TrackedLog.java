@@ -104,13 +104,13 @@ final class TrackedLog {
   /** Takes over what the database had at {@code readNanos}. */
   void polled(Optional<JdbcLogs.Stored> found, long readNanos) {
     Optional<Checkpoint> checkpoint = found.map(JdbcLogs.Stored::checkpoint);
+    long position = checkpoint.map(opened.orElseThrow().projection()::completeUpTo).orElse(0L);
     // Another runner has got past what failed here.
-    boolean recovered =
-        failure != null && checkpoint.filter(at -> at.position() > state.position()).isPresent();
+    boolean recovered = failure != null && position > state.position();
     failure = recovered ? null : failure;
     update(
         new Local(
-            checkpoint.map(Checkpoint::position).orElse(0L),
+            position,
             checkpoint.map(Checkpoint::parked).orElse(List.of()),
             Optional.empty(),
             readNanos));
@@ -142,6 +142,11 @@ final class TrackedLog {
 
   boolean hasParkedWork() {
     return woken || state.hasRequests() || (!claimed && !state.parked().isEmpty());
+  }
+
+  boolean isHeldByParked() {
+    return !state.parked().isEmpty()
+        && opened.filter(log -> log.projection().maxParkedSources() == 0).isPresent();
   }
 
   boolean isPolled() {

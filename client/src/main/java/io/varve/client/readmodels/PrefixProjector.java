@@ -8,12 +8,14 @@ import io.varve.client.projections.ParkedSource;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.text.Warnings;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
 
 /** Applies the events of all logs with a prefix. */
 final class PrefixProjector implements Projector {
@@ -28,6 +30,13 @@ final class PrefixProjector implements Projector {
     this.client = client;
     this.model = model;
     this.atStart = rebuilds.logs();
+    if (atStart.isEmpty()) {
+      Warnings.warn(
+          LoggerFactory.getLogger(ReadModel.class),
+          "Read model {} finds no log {}* that its token may read",
+          model,
+          model.prefix.orElseThrow());
+    }
     this.runner =
         LogsRunner.start(client, model.prefix.orElseThrow(), model::projectionOf, model.partitions);
   }

@@ -201,7 +201,7 @@ public final class ReadModelRunner implements AutoCloseable {
     requireReads(log);
     Applied applied = running().await(log, position, model.awaitTimeout);
     if (!model.parks) {
-      // An earlier release may have parked them.
+      // The generation that has replaced this one may park.
       refuseParked(applied, applied.parked(), "");
     }
     return applied;

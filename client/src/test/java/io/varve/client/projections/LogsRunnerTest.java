@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -42,6 +44,35 @@ class LogsRunnerTest extends ProjectionTestBase {
         event -> {
           throw new IllegalStateException("a bug");
         });
+  }
+
+  @Test
+  void awaitedLogDoesNotQueueBehindAllOthers() throws Exception {
+    CountDownLatch gate = new CountDownLatch(1);
+    List<String> turns = new CopyOnWriteArrayList<>();
+    Function<String, Projection<Connection>> projections =
+        log ->
+            tenants
+                .projection(log, 1, database.store())
+                .handler(
+                    event -> {
+                      turns.add(log);
+                      gate.await();
+                    })
+                .build();
+    var runner = closeLater(LogsRunner.start(client, tenants.prefix, projections, 1));
+    List<String> names = List.of("a", "b", "c", "d", "e", "f");
+    for (String tenant : names) {
+      tenants.append(tenant);
+      Eventually.holds(
+          () -> !turns.isEmpty() && runner.metrics().lag() == names.indexOf(tenant) + 1);
+    }
+
+    var last = runner.await(tenants.prefix + "f", 1);
+    gate.countDown();
+
+    var unused = last.get();
+    assertThat(turns.indexOf(tenants.prefix + "f")).isBetween(1, 2);
   }
 
   @Test

@@ -8,11 +8,13 @@ import io.varve.client.Erasures;
 import io.varve.client.RetryPolicy;
 import io.varve.testing.Eventually;
 import io.varve.testing.logging.LogCapture;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,7 @@ class OrderFirstTest extends ProjectionTestBase {
   private static final Duration BRIEFLY = Duration.ofMillis(50);
 
   private final RuntimeException bug = new IllegalStateException("the column is too short");
+  private final MemoryCheckpointStore memory = new MemoryCheckpointStore();
   private final AtomicBoolean broken = new AtomicBoolean(true);
   private final AtomicInteger failures = new AtomicInteger();
   private final List<Long> applied = new CopyOnWriteArrayList<>();
@@ -36,7 +39,7 @@ class OrderFirstTest extends ProjectionTestBase {
   }
 
   private Projection.Builder<NoTransaction> projection() {
-    return Projection.builder(name, new MemoryCheckpointStore())
+    return Projection.builder(name, memory)
         .filter(filter())
         .retry(QUICK)
         .handler(
@@ -96,6 +99,52 @@ class OrderFirstTest extends ProjectionTestBase {
 
     runner.await(last, TIMEOUT);
     assertThat(applied).containsExactly(last - 2, last);
+  }
+
+  @Test
+  void sourceThatAnEarlierReleaseHasParkedComesFirst() {
+    long parked = append("bad");
+    try (var parking = start(projection().build())) {
+      assertThat(parking.await(parked, TIMEOUT).parked()).hasSize(1);
+    }
+    long last = append("b");
+
+    var runner = start(projection().maxParkedSources(0).build());
+    Eventually.holds(() -> runner.blockedBy().isPresent());
+    assertThat(runner.metrics().position()).isLessThan(parked);
+    assertThatThrownBy(() -> runner.await(parked, BRIEFLY))
+        .hasMessageContaining("the column is too short");
+
+    broken.set(false);
+    runner.await(last, TIMEOUT);
+    assertThat(applied).containsExactly(parked, last);
+    assertThat(runner.blockedBy()).isEmpty();
+  }
+
+  @Test
+  void idleLogRetriesTheSourceThatAnEarlierReleaseHasParked() throws Exception {
+    Database database = closeLater(Database.h2());
+    Tenants tenants = new Tenants(client, database);
+    JdbcCheckpointStore store = database.store();
+    tenants.append("bad");
+    Function<String, Projection.Builder<Connection>> failing =
+        log -> tenants.projection(log, 1, store).retry(QUICK).handler(event -> failIfBroken());
+    try (var parking =
+        LogsRunner.start(client, tenants.prefix, failing.andThen(one -> one.build()))) {
+      Eventually.holds(() -> !parking.parked().isEmpty());
+    }
+
+    try (var runner =
+        LogsRunner.start(
+            client, tenants.prefix, failing.andThen(one -> one.maxParkedSources(0).build()))) {
+      Eventually.holds(() -> !runner.blockedBy().isEmpty());
+      assertThat(runner.metrics().lag()).isPositive();
+
+      broken.set(false);
+      runner.awaitAll(TIMEOUT);
+      assertThat(runner.parked()).isEmpty();
+      assertThat(runner.blockedBy()).isEmpty();
+    }
   }
 
   @Test

@@ -58,6 +58,8 @@ class ParkingDelayTest {
       close = runner::close;
     } else {
       var runner = LogsRunner.start(process.client, "log-", projections, 8, process.clock);
+      // The only awaited log would go first.
+      var unused = logs.stream().map(log -> runner.await(log.name, log.position())).toList();
       applied = runner.await(last.name, last.position());
       close = runner::close;
     }

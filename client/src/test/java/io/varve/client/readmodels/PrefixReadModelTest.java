@@ -18,6 +18,7 @@ import io.varve.client.projections.FencedException;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -327,6 +328,14 @@ class PrefixReadModelTest extends ReadModelTestBase {
 
     start(model(2)).await(signUp(common + "c", 30_000));
     assertThat(total()).isEqualTo(32_175);
+  }
+
+  @Test
+  void prefixThatMatchesNoLogIsWarnedOf() {
+    try (LogCapture logged = LogCapture.ofCurrentThread()) {
+      start(model(1).logs("Tenant-"));
+      assertThat(logged.lines()).anyMatch(line -> line.contains("finds no log Tenant-*"));
+    }
   }
 
   @Test

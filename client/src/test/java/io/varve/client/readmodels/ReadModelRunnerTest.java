@@ -186,10 +186,12 @@ class ReadModelRunnerTest extends ReadModelTestBase {
     long position = book(1L << 40);
     start(writing("balance_1").park(true)).close();
 
-    ReadModelRunner ordered = start(writing("balance_1"));
+    ReadModelRunner ordered =
+        start(writing("balance_1").waitAtStartup(false).awaitTimeout(Duration.ofMillis(1)));
 
+    Eventually.holds("the failure", () -> ordered.blockedBy().isPresent());
     assertThatThrownBy(() -> ordered.await(position))
-        .hasMessageContaining("parked the source 'account/ada'");
+        .hasMessageContaining("source 'account/ada' is still parked");
   }
 
   @Test
