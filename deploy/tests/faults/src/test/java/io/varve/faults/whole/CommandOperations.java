@@ -76,7 +76,7 @@ final class CommandOperations implements AutoCloseable {
           .onMissing(markers -> markers);
 
   /** Ignores every name that {@link WriteOperations#schema} can give a type. */
-  private static final EventCodec CODEC =
+  static final EventCodec CODEC =
       EventCodec.json(
           EventTypes.of(Marked.class)
               .ignoring(

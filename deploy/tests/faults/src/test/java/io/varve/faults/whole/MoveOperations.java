@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.varve.cli.moves.LogMover;
+import io.varve.client.Head;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
 import io.varve.proto.v1.AdvanceMoveRequest;
 import io.varve.proto.v1.MoveStep;
 import io.varve.proto.v1.WriteLogImageRequest;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +46,7 @@ final class MoveOperations {
           .keySet()
           .forEach(
               type -> away.client.schemas().ofPrefix("tenant-").add(type, WriteOperations.SCHEMA));
+      home.services.configure(log, Optional.of(away));
       if (home.random.nextBoolean()) {
         abort(away, log);
       }
@@ -56,6 +61,7 @@ final class MoveOperations {
       }
       new WriteOperations(away).react(log, true);
       work(away, log);
+      home.services.checkIfDeployed(log);
       String target = site.resolve("backups").toString();
       away.run("backup", target).done();
       if (home.random.nextInt(3) == 0) {
@@ -72,6 +78,8 @@ final class MoveOperations {
       InterceptedCalls.repeatWhileKilled(faulty(away, home, log)::finish);
       // Otherwise a restore would take the move for unfinished.
       backups.backUp();
+      home.services.checkIfDeployed(log);
+      home.services.configure(log, Optional.empty());
       log.written.forEach(event -> away.destroyed.add(event.marker()));
       new RemovalOperations(away).purge();
     }
@@ -138,8 +146,22 @@ final class MoveOperations {
     LogMover first = faulty(from, to, log);
     InterceptedCalls.repeatWhileKilled(() -> moveDespiteLinks(first));
     second.join();
-    assertThat(to.client(log).head()).isEqualTo(before);
+    checkHead(to.client(log), before);
     check(from, to, log);
+  }
+
+  /** The head has not changed, unless a running service has renewed a lease or stored progress. */
+  private static void checkHead(VarveClient log, Head before) {
+    Head after = log.head();
+    if (after.position() > before.position()) {
+      assertThat(World.read(log, ReadOptions.builder()))
+          .filteredOn(event -> event.position() > before.position())
+          .allMatch(event -> SystemSource.isBookkeeping(event.source()));
+      after =
+          new Head(
+              before.position(), before.recorded(), after.logIdentity(), after.newestExpired());
+    }
+    assertThat(after).isEqualTo(before);
   }
 
   private static void moveDespiteLinks(LogMover mover) {

@@ -56,6 +56,8 @@ final class RandomHistory {
     add(3, "react", true, writes::react);
     add(3, "park", true, writes::park);
     add(2, "retry parked", true, writes::retryParked);
+    add(12, "check the service", true, world.services::check);
+    add(3, "stop the service", true, world.services::stop);
     add(2, "erase a source", true, removals::eraseSource);
     add(1, "erase a prefix", true, removals::erasePrefix);
     add(3, "erase a tag", true, removals::eraseTag);
@@ -97,11 +99,15 @@ final class RandomHistory {
 
   private void run(int steps) throws IOException {
     writes.createLog();
+    world.logs.values().forEach(world.services::check);
     for (int step = 0; step < steps; step++) {
       Operation operation = world.pick(weighted);
       step(operation, operation.retries && world.random.nextInt(STEPS_PER_FAULT) == 0);
     }
     step(new Operation("purge", true, log -> removals.purge()), true);
+    world.note("check all services");
+    world.logs.values().forEach(world.services::check);
+    world.services.close();
     world.client.close();
     world.nodes.stop();
     Checks.stoppedStores(world);

@@ -7,6 +7,7 @@ import io.varve.testing.processes.Machines;
 import io.varve.testing.processes.NodeBug;
 import io.varve.testing.processes.ProcessCluster.Options;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,38 @@ class WholeSystemUnderFaultsTest {
                 Checks.reads(world.client(tenant), tenant);
                 removals.eraseField(tenant);
                 removals.purge();
+              })
+          .hasMessageContaining(finding);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "READS_ONLY_THE_FIRST_PREFIX, rows of the read model",
+    "GROUP_SKIPS_WAITING_EVENTS, that the consumer has missed",
+    "GROUP_REVERSES_DELIVERIES, the order of first deliveries",
+    "GROUP_OMITS_NOTICES, that the consumer keeps",
+    "KEEPS_ERASED_EVENTS, delivered after their erasure"
+  })
+  void modelDetectsBugsThatServicesSee(NodeBug bug, String finding) {
+    try (World world = new World(new ProcessNodes(clusters, Options.plain().with(bug)), 1)) {
+      WriteOperations writes = new WriteOperations(world);
+      writes.createLog();
+      ExpectedLog tenant = world.logs.get("tenant-1");
+
+      assertThatThrownBy(
+              () -> {
+                world.services.check(tenant);
+                world.services.stop(tenant);
+                for (String marker : List.of("kept", "erased", "last")) {
+                  writes.append(tenant, ExpectedIndex.noted("ledger", marker).build());
+                }
+                new RemovalOperations(world)
+                    .erase(
+                        tenant,
+                        List.of(
+                            tenant.written.get(0), tenant.written.get(tenant.written.size() - 2)));
+                world.services.check(tenant);
               })
           .hasMessageContaining(finding);
     }

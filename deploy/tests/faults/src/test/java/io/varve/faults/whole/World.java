@@ -45,6 +45,8 @@ final class World implements AutoCloseable {
   /** For each identity that a restore has given the cluster, the one that it was restored from. */
   final Map<String, String> restoredFrom = new HashMap<>();
 
+  final Services services = new Services(this);
+
   /** The buffer of each log's device, which takes a new one after a restore. */
   String buffer = "buffer";
 
@@ -144,11 +146,12 @@ final class World implements AutoCloseable {
   }
 
   static boolean isOfApplication(Event event) {
-    return !SystemSource.isReserved(event.source()) && !SystemType.isSystem(event.type());
+    return !SystemSource.isBookkeeping(event.source()) && !SystemType.isSystem(event.type());
   }
 
   @Override
   public void close() {
+    services.close();
     client.close();
   }
 }

@@ -6,6 +6,16 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.none;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
+import com.google.common.collect.Lists;
+import com.google.protobuf.UnknownFieldSet;
+import io.varve.node.read.Selection;
+import io.varve.node.read.Selections;
+import io.varve.node.wire.Events;
+import io.varve.proto.v1.Filter;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.Stub;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.MetaColumn;
@@ -15,6 +25,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.write.StagedLog;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
@@ -23,8 +34,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.asm.MemberSubstitution;
 import net.bytebuddy.description.type.TypeDescription;
@@ -183,6 +196,65 @@ public enum NodeBug {
     }
   },
 
+  /** A filter of several source prefixes selects only the sources of the first. */
+  READS_ONLY_THE_FIRST_PREFIX {
+    @Override
+    void install() throws ReflectiveOperationException {
+      replaceCalls(
+          "io.varve.node.read.Selection$Under",
+          "io.varve.node.read.History",
+          "under",
+          "underFirst");
+    }
+  },
+
+  /** A group skips the events that wait while their source has an open delivery. */
+  GROUP_SKIPS_WAITING_EVENTS {
+    @Override
+    void install() throws ReflectiveOperationException {
+      alter(
+          "io.varve.node.groups.GroupEvents",
+          "io.varve.node.groups.GroupKey",
+          type -> type.method(named("includes")).intercept(FixedValue.value(false)));
+    }
+  },
+
+  /** A delivery has its events in reverse order. */
+  GROUP_REVERSES_DELIVERIES {
+    @Override
+    void install() throws ReflectiveOperationException {
+      replaceCalls(
+          "io.varve.node.groups.RunningGroup",
+          "io.varve.node.groups.GroupKey",
+          "asField",
+          "reversedAsField");
+    }
+  },
+
+  /** A group with a filter gets no erasure notices. */
+  GROUP_OMITS_NOTICES {
+    @Override
+    void install() throws ReflectiveOperationException {
+      replaceCalls(
+          "io.varve.node.groups.GroupEvents",
+          "io.varve.node.groups.GroupKey",
+          "matching",
+          "matchingWithoutNotices");
+    }
+  },
+
+  /** An erasure appends its notices, but does not replace the events by stubs. */
+  KEEPS_ERASED_EVENTS {
+    @Override
+    void install() throws ReflectiveOperationException {
+      replaceCalls(
+          "io.varve.statemachine.store.write.EraseOperation",
+          "io.varve.statemachine.store.write.SourceEntry",
+          "recordFor",
+          "wholeRecord");
+    }
+  },
+
   /** Not a bug: the machine's clock is an hour ahead. */
   CLOCK_AN_HOUR_AHEAD {
     @Override
@@ -269,6 +341,25 @@ public enum NodeBug {
         .load(loader, ClassLoadingStrategy.UsingLookup.of(lookup));
   }
 
+  /** Makes a class call a static method of this one instead of the methods with some name. */
+  private static void replaceCalls(String name, String neighbour, String called, String instead)
+      throws ReflectiveOperationException {
+    Method replacement =
+        Stream.of(NodeBug.class.getMethods())
+            .filter(method -> method.getName().equals(instead))
+            .findFirst()
+            .orElseThrow();
+    alter(
+        name,
+        neighbour,
+        type ->
+            type.visit(
+                MemberSubstitution.relaxed()
+                    .method(named(called))
+                    .replaceWith(replacement)
+                    .on(any())));
+  }
+
   /**
    * Replaces {@link Files#move}: deletes the copy, truncates the target to the copy's length, and
    * syncs it again.
@@ -298,6 +389,30 @@ public enum NodeBug {
     if (label.kind() != LabelKind.FIELD) {
       names.delete(batch, label);
     }
+  }
+
+  public static EventCursor underFirst(
+      LogReader log,
+      List<String> prefixes,
+      Filter filter,
+      long from,
+      LogReader.Direction direction) {
+    return log.under(prefixes.subList(0, 1), filter, from, direction);
+  }
+
+  public static UnknownFieldSet reversedAsField(int number, List<StoredEvent> events) {
+    return Events.asField(number, Lists.reverse(events));
+  }
+
+  public static Selection matchingWithoutNotices(Filter filter, boolean notices) {
+    return Selections.matching(filter, false);
+  }
+
+  public static byte[] wholeRecord(Stub stub, StoredEvent event)
+      throws ReflectiveOperationException {
+    Field record = StoredEvent.class.getDeclaredField("record");
+    record.setAccessible(true);
+    return (byte[]) record.get(event);
   }
 
   public static void putUnlessTimer(Column column, Batch batch, byte[] key, byte[] value) {
