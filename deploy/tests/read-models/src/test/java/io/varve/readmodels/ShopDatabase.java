@@ -99,6 +99,14 @@ final class ShopDatabase implements AutoCloseable {
         () -> Objects.equals(sql.queryForObject(waiting, Boolean.class), true));
   }
 
+  /** The application name of the connection whose handler waits at the gate. */
+  String applicationAtGate() {
+    return sql.queryForList(
+            "SELECT application_name FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory' AND NOT granted",
+            String.class)
+        .get(0);
+  }
+
   void openGate() {
     sql.update("DELETE FROM gate");
     sql.execute("SELECT pg_advisory_unlock(1)");

@@ -14,6 +14,7 @@ import java.lang.invoke.MethodHandles;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.description.annotation.AnnotationDescription;
 import net.bytebuddy.dynamic.DynamicType;
@@ -113,17 +114,18 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
   }
 
   private static Class<?> define(Release release) {
+    AnnotationDescription.Builder settings =
+        AnnotationDescription.Builder.ofType(ReadModel.class)
+            .define("name", release.name())
+            .defineArray("sources", "product/", "order/")
+            .define("generation", release.generation())
+            .define("skipExpired", release.skipExpired());
+    // The starter of 0.8 always parks.
+    if (Stream.of(ReadModel.class.getMethods()).anyMatch(one -> one.getName().equals("park"))) {
+      settings = settings.define("park", false);
+    }
     DynamicType.Builder<Shop> shop =
-        new ByteBuddy()
-            .subclass(Shop.class)
-            .annotateType(
-                AnnotationDescription.Builder.ofType(ReadModel.class)
-                    .define("name", release.name())
-                    .defineArray("sources", "product/", "order/")
-                    .define("generation", release.generation())
-                    .define("park", false)
-                    .define("skipExpired", release.skipExpired())
-                    .build());
+        new ByteBuddy().subclass(Shop.class).annotateType(settings.build());
     if (release.refunds() == Release.Refunds.HANDLED) {
       shop = annotate(shop, "refunded", AnnotationDescription.Builder.ofType(On.class));
     }
