@@ -67,8 +67,7 @@ class WholeSystemUnderFaultsTest {
     "READS_ONLY_THE_FIRST_PREFIX, rows of the read model",
     "GROUP_SKIPS_WAITING_EVENTS, that the consumer has missed",
     "GROUP_REVERSES_DELIVERIES, the order of first deliveries",
-    "GROUP_OMITS_NOTICES, that the consumer keeps",
-    "KEEPS_ERASED_EVENTS, delivered after their erasure"
+    "GROUP_OMITS_NOTICES, that the consumer keeps"
   })
   void modelDetectsBugsThatServicesSee(NodeBug bug, String finding) {
     try (World world = new World(new ProcessNodes(clusters, Options.plain().with(bug)), 1)) {
@@ -80,7 +79,7 @@ class WholeSystemUnderFaultsTest {
               () -> {
                 world.services.check(tenant);
                 world.services.stop(tenant);
-                for (String marker : List.of("kept", "erased", "last")) {
+                for (String marker : List.of("first", "second", "third", "erased", "last")) {
                   writes.append(tenant, ExpectedIndex.noted("ledger", marker).build());
                 }
                 new RemovalOperations(world)

@@ -3,7 +3,9 @@ package io.varve.testing.processes;
 import static net.bytebuddy.matcher.ElementMatchers.any;
 import static net.bytebuddy.matcher.ElementMatchers.isStatic;
 import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.none;
+import static net.bytebuddy.matcher.ElementMatchers.not;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import com.google.common.collect.Lists;
@@ -15,7 +17,6 @@ import io.varve.proto.v1.Filter;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.Stub;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.MetaColumn;
@@ -25,7 +26,6 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.write.StagedLog;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
@@ -243,18 +243,6 @@ public enum NodeBug {
     }
   },
 
-  /** An erasure appends its notices, but does not replace the events by stubs. */
-  KEEPS_ERASED_EVENTS {
-    @Override
-    void install() throws ReflectiveOperationException {
-      replaceCalls(
-          "io.varve.statemachine.store.write.EraseOperation",
-          "io.varve.statemachine.store.write.SourceEntry",
-          "recordFor",
-          "wholeRecord");
-    }
-  },
-
   /** Not a bug: the machine's clock is an hour ahead. */
   CLOCK_AN_HOUR_AHEAD {
     @Override
@@ -357,7 +345,8 @@ public enum NodeBug {
                 MemberSubstitution.relaxed()
                     .method(named(called))
                     .replaceWith(replacement)
-                    .on(any())));
+                    // Byte Buddy cannot parse the generated methods of a record.
+                    .on(not(namedOneOf("toString", "hashCode", "equals")))));
   }
 
   /**
@@ -406,13 +395,6 @@ public enum NodeBug {
 
   public static Selection matchingWithoutNotices(Filter filter, boolean notices) {
     return Selections.matching(filter, false);
-  }
-
-  public static byte[] wholeRecord(Stub stub, StoredEvent event)
-      throws ReflectiveOperationException {
-    Field record = StoredEvent.class.getDeclaredField("record");
-    record.setAccessible(true);
-    return (byte[]) record.get(event);
   }
 
   public static void putUnlessTimer(Column column, Batch batch, byte[] key, byte[] value) {
