@@ -14,8 +14,6 @@ import io.varve.node.read.Selection;
 import io.varve.node.read.Selections;
 import io.varve.node.wire.Events;
 import io.varve.proto.v1.Filter;
-import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.column.Label;
@@ -196,18 +194,6 @@ public enum NodeBug {
     }
   },
 
-  /** A filter of several source prefixes selects only the sources of the first. */
-  READS_ONLY_THE_FIRST_PREFIX {
-    @Override
-    void install() throws ReflectiveOperationException {
-      replaceCalls(
-          "io.varve.node.read.Selection$Under",
-          "io.varve.node.read.History",
-          "under",
-          "underFirst");
-    }
-  },
-
   /** A group skips the events that wait while their source has an open delivery. */
   GROUP_SKIPS_WAITING_EVENTS {
     @Override
@@ -378,15 +364,6 @@ public enum NodeBug {
     if (label.kind() != LabelKind.FIELD) {
       names.delete(batch, label);
     }
-  }
-
-  public static EventCursor underFirst(
-      LogReader log,
-      List<String> prefixes,
-      Filter filter,
-      long from,
-      LogReader.Direction direction) {
-    return log.under(prefixes.subList(0, 1), filter, from, direction);
   }
 
   public static UnknownFieldSet reversedAsField(int number, List<StoredEvent> events) {
