@@ -280,7 +280,11 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
     long deadline = System.nanoTime() + timeout.toNanos();
     Projector runner = runner(timeout);
     try {
-      return runner.await(log, position, timeout);
+      Applied applied = runner.await(log, position, timeout);
+      // An idle runner notices only after seconds that a newer generation has emptied the tables.
+      if (stored.liveGeneration() <= projection.generation()) {
+        return applied;
+      }
     } catch (ProjectionException ended) {
       // A log of a prefix ends at an event that it leaves to a newer release.
       boolean isLeftToOthers =
@@ -288,8 +292,8 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
       if (Thread.currentThread().isInterrupted() || !isLeftToOthers) {
         throw ended;
       }
-      return new StoredProgress(model.projectionOf(log)).awaitLive(position, deadline, ended);
     }
+    return new StoredProgress(model.projectionOf(log)).awaitLive(position, deadline);
   }
 
   /** Empty until it has reached the cluster. */

@@ -28,7 +28,7 @@ record StoredProgress(Projection<?> projection) {
   }
 
   /** Polls until the live generation has reached a position. The deadline is a {@code nanoTime}. */
-  Applied awaitLive(long position, long deadline, ProjectionException ended) {
+  Applied awaitLive(long position, long deadline) {
     while (true) {
       List<Checkpoint> all = checkpoints(liveGeneration());
       if (!all.isEmpty() && all.stream().allMatch(one -> one.position() >= position)) {
@@ -44,7 +44,7 @@ record StoredProgress(Projection<?> projection) {
         throw new DeadlineExceededException(
             "the read model '%s' was reset or replaced, or waits for a newer release, and has not reached position %s in time"
                 .formatted(projection.name(), position),
-            ended);
+            null);
       }
       try {
         Thread.sleep(POLL_MILLIS);

@@ -4,6 +4,7 @@ import static io.varve.client.internal.JdbcStatements.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.DeadlineExceededException;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
@@ -138,6 +139,17 @@ class ReadModelRunnerTest extends ReadModelTestBase {
 
     runner.await(book(5));
     assertThat(balance()).isEqualTo(5);
+  }
+
+  @Test
+  void idleInstanceConfirmsNoWaitOnceANewerGenerationHasEmptiedTheTables() {
+    long position = book(5);
+    ReadModelRunner old = start(writing("balance_1").awaitTimeout(Duration.ofMillis(500)));
+
+    Rebuilds next = new Rebuilds(client, writing("balance_1").generation(2).build());
+    next.begin(next.plan(false));
+
+    assertThatThrownBy(() -> old.await(position)).isInstanceOf(DeadlineExceededException.class);
   }
 
   @Test

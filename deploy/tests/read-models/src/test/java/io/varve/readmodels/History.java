@@ -232,8 +232,10 @@ final class History {
   /** Starts a rebuild, and returns when its handler waits at the last event. */
   private Instance startHeldRebuild() {
     database.closeGate(log.oracle.lastPosition());
+    List<Instance> serving = fleet.instances();
     Instance held = start(pastExpiry(nextRelease()));
     database.awaitHandlerAtGate();
+    serving.forEach(fleet::probe);
     return held;
   }
 

@@ -37,7 +37,8 @@ class MixedReleasesTest {
 
   /** In 0.8, Java has read models only in the starter. */
   static Stream<Client> clients() {
-    return ReadModelsTest.clients().stream().filter(client -> client != Client.JAVA);
+    return ReadModelsTest.clients().stream()
+        .filter(client -> client == Client.SPRING || !client.isJava());
   }
 
   @ParameterizedTest

@@ -30,7 +30,8 @@ final class ReleasedClients {
           command.set(
               command.indexOf("PYTHONPATH=src"), "PYTHONPATH=" + clients.resolve("python/src"));
       case TYPESCRIPT -> command.set(1, besideRelease(Path.of(command.get(1)), builds).toString());
-      case JAVA -> throw new IllegalArgumentException("0.8 has no read models for plain Java");
+      case JAVA, JAVA_PREFIX ->
+          throw new IllegalArgumentException("0.8 has no read models for plain Java");
     }
     return command;
   }
