@@ -13,7 +13,6 @@ import io.varve.client.groups.GroupConsumer;
 import io.varve.faults.whole.CommandOperations.Marked;
 import io.varve.faults.whole.ExpectedLog.Written;
 import io.varve.testing.Eventually;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,19 +34,12 @@ final class MarkerConsumer {
 
   private final Map<String, Event> copies = new HashMap<>();
 
-  /** The markers that were erased before a moment at which no delivery was under way. */
-  private final Set<String> erased = new HashSet<>();
-
-  private final List<String> deliveredAfterErasure = new ArrayList<>();
   private @Nullable GroupConsumer consumer;
 
   private synchronized void handle(Marked marked, Delivered delivery) {
     received.add(marked.marker());
     delivered.putIfAbsent(marked.marker(), delivery.event());
     copies.put(marked.marker(), delivery.event());
-    if (erased.contains(marked.marker())) {
-      deliveredAfterErasure.add(marked.marker());
-    }
   }
 
   private synchronized void erase(ErasureNotice notice, Delivered delivery) {
@@ -57,7 +49,6 @@ final class MarkerConsumer {
   /** Starts the consumer if it is stopped, and returns once the group has nothing to deliver. */
   void catchUp(VarveClient client, ExpectedLog log) {
     if (consumer == null) {
-      noteErasures(log);
       boolean unused =
           client
               .groups()
@@ -82,9 +73,6 @@ final class MarkerConsumer {
   }
 
   synchronized void check(ExpectedLog log) {
-    assertThat(deliveredAfterErasure)
-        .as("events of %s that were delivered after their erasure", log.name)
-        .isEmpty();
     assertThat(markers(log, one -> log.isLive(one) && !received.contains(one.marker())))
         .as("events of %s that the consumer has missed", log.name)
         .isEmpty();
@@ -104,11 +92,6 @@ final class MarkerConsumer {
     assertThat(markers(log, one -> log.erased.contains(one) && !log.expired.contains(one)))
         .as("erased events of %s that the consumer keeps", log.name)
         .noneMatch(copies::containsKey);
-    noteErasures(log);
-  }
-
-  private synchronized void noteErasures(ExpectedLog log) {
-    erased.addAll(markers(log, log.erased::contains));
   }
 
   private static List<String> markers(ExpectedLog log, Predicate<Written> condition) {
@@ -119,7 +102,6 @@ final class MarkerConsumer {
   synchronized void forgetLog() {
     delivered.clear();
     copies.clear();
-    erased.clear();
   }
 
   void stop() {

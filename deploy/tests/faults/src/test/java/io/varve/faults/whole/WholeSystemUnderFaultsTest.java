@@ -64,6 +64,7 @@ class WholeSystemUnderFaultsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "READS_ONLY_THE_FIRST_PREFIX, rows of the read model",
     "GROUP_SKIPS_WAITING_EVENTS, that the consumer has missed",
     "GROUP_REVERSES_DELIVERIES, the order of first deliveries",
     "GROUP_OMITS_NOTICES, that the consumer keeps"

@@ -9,11 +9,14 @@ import static net.bytebuddy.matcher.ElementMatchers.not;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.LazyStringArrayList;
+import com.google.protobuf.ProtocolStringList;
 import com.google.protobuf.UnknownFieldSet;
 import io.varve.node.read.Selection;
 import io.varve.node.read.Selections;
 import io.varve.node.wire.Events;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.PrefixFilter;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.column.Label;
@@ -229,6 +232,18 @@ public enum NodeBug {
     }
   },
 
+  /** A filter of several source prefixes selects only the sources of the first. */
+  READS_ONLY_THE_FIRST_PREFIX {
+    @Override
+    void install() throws ReflectiveOperationException {
+      replaceCalls(
+          "io.varve.node.read.Selections",
+          "io.varve.node.read.BatchReads",
+          "getSourcePrefixesList",
+          "firstPrefix");
+    }
+  },
+
   /** Not a bug: the machine's clock is an hour ahead. */
   CLOCK_AN_HOUR_AHEAD {
     @Override
@@ -368,6 +383,10 @@ public enum NodeBug {
 
   public static UnknownFieldSet reversedAsField(int number, List<StoredEvent> events) {
     return Events.asField(number, Lists.reverse(events));
+  }
+
+  public static ProtocolStringList firstPrefix(PrefixFilter filter) {
+    return new LazyStringArrayList(filter.getSourcePrefixesList().subList(0, 1));
   }
 
   public static Selection matchingWithoutNotices(Filter filter, boolean notices) {
