@@ -3,7 +3,6 @@ package io.varve.spring;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
-import io.varve.client.readmodels.ReadModel.Builder;
 import io.varve.client.readmodels.ReadModelRunner;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.text.Warnings;
@@ -207,7 +206,7 @@ final class ReadModelBean {
     }
   }
 
-  private void addMethods(Builder builder) {
+  private void addMethods(io.varve.client.readmodels.ReadModel.Builder builder) {
     for (BeanMethod handler : handlers) {
       builder.on(
           handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
@@ -215,7 +214,7 @@ final class ReadModelBean {
     builder.onErased((notice, unused) -> erase(notice, ""));
   }
 
-  private void addMethodsOfLogs(Builder builder) {
+  private void addMethodsOfLogs(io.varve.client.readmodels.ReadModel.Builder builder) {
     for (BeanMethod handler : handlers) {
       builder.on(
           handler.firstParameter(),

@@ -65,14 +65,6 @@ final class EventSelection {
         .ifPresent(handlers -> new EventSelection(projection, handlers).store());
   }
 
-  /** Throws as {@link #register} would, if any of these selections were the stored one. */
-  static void check(Projection<?> projection, Set<String> stored) {
-    projection
-        .deferringHandlers()
-        .map(handlers -> new EventSelection(projection, handlers))
-        .ifPresent(own -> stored.forEach(one -> own.mergeInto(one, false)));
-  }
-
   /**
    * Records that an event without a handler is about to be skipped.
    *

@@ -38,19 +38,24 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   private final JdbcTransactions transactions;
   private final JdbcTables tables;
 
-  /** The projection whose row every commit locks first, if any. */
-  private final Optional<String> lock;
+  /** In the store for a read model's logs, its name. They share its selection. */
+  private final Optional<String> readModel;
+
+  /** Whether every commit first locks that read model's row. */
+  private final boolean isSerial;
 
   private JdbcCheckpointStore(DataSource dataSource, Optional<ManagedTransactions> managed) {
     this.transactions = new JdbcTransactions(dataSource, managed);
     this.tables = new JdbcTables(transactions);
-    this.lock = Optional.empty();
+    this.readModel = Optional.empty();
+    this.isSerial = false;
   }
 
-  JdbcCheckpointStore(JdbcCheckpointStore other, String lock) {
+  JdbcCheckpointStore(JdbcCheckpointStore other, String readModel, boolean isSerial) {
     this.transactions = other.transactions;
     this.tables = other.tables;
-    this.lock = Optional.of(lock);
+    this.readModel = Optional.of(readModel);
+    this.isSerial = isSerial;
   }
 
   /**
@@ -124,13 +129,10 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     return tables.ensureSelections()
         && transactions.run(
             connection -> {
-              JdbcGenerations.updateSelection(connection, projection, generation, update);
+              JdbcGenerations.updateSelection(
+                  connection, readModel.orElse(projection), generation, update);
               return true;
             });
-  }
-
-  boolean keepsSelections() {
-    return tables.ensureSelections();
   }
 
   @Override
@@ -159,8 +161,8 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     try {
       transactions.runWithWork(
           connection -> {
-            if (lock.isPresent()) {
-              JdbcGenerations.lock(connection, lock.get());
+            if (isSerial) {
+              JdbcGenerations.lock(connection, readModel.orElseThrow());
             }
             JdbcCheckpoints.move(connection, commit);
             lendAndVerify(connection, commit, work);

@@ -6,7 +6,9 @@ import static io.varve.client.internal.JdbcStatements.update;
 import io.varve.client.internal.projections.selection.LogNames;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -14,26 +16,23 @@ import java.util.UUID;
 final class JdbcLogRows {
   private static final String OWN = " WHERE SUBSTR(projection, 1, ?) = ?";
 
-  /** A log's projection. The selection is empty if none is stored. */
-  record Registered(String projection, UUID log, String selection) {}
-
   private final String start;
 
   JdbcLogRows(String readModel) {
     this.start = LogNames.startOf(readModel);
   }
 
-  List<Registered> read(Connection connection, int generation, boolean hasSelections)
-      throws SQLException {
-    return query(
+  /** The logs' identities, by the names of their projections. */
+  Map<String, UUID> logs(Connection connection, int generation) throws SQLException {
+    Map<String, UUID> logs = new HashMap<>();
+    query(
         connection,
-        row ->
-            new Registered(row.getString(1), UUID.fromString(row.getString(2)), row.getString(3)),
-        "SELECT projection, log_identity, %s FROM varve_generation%s AND generation = ?"
-            .formatted(hasSelections ? "COALESCE(selection, '')" : "''", OWN),
+        row -> logs.put(row.getString(1), UUID.fromString(row.getString(2))),
+        "SELECT projection, log_identity FROM varve_generation" + OWN + " AND generation = ?",
         start.length(),
         start,
         generation);
+    return logs;
   }
 
   /** Deletes all checkpoints, and makes a generation live for the present and future logs. */
@@ -49,8 +48,9 @@ final class JdbcLogRows {
       return;
     }
     update(connection, makeLive, generation, start.length(), start);
+    // In the order in which a runner locks them, which prevents a deadlock.
     for (String table :
-        List.of("varve_checkpoint", "varve_parked", "varve_generation", "varve_lease")) {
+        List.of("varve_lease", "varve_checkpoint", "varve_parked", "varve_generation")) {
       update(connection, "DELETE FROM " + table + OWN, start.length(), start);
     }
   }

@@ -1,14 +1,11 @@
 package io.varve.client.projections;
 
 import static io.varve.client.internal.JdbcStatements.query;
-import static java.util.stream.Collectors.toMap;
-import static java.util.stream.Collectors.toSet;
 
 import io.varve.client.internal.projections.failures.Causes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -64,27 +61,27 @@ public final class JdbcRebuild {
         .isEmpty();
   }
 
-  /**
-   * Returns the identities of the logs that this generation has checkpoints for, by the names of
-   * their projections.
-   *
-   * @throws ProjectionException if any of those has selected other events than this one does
-   */
-  public Map<String, UUID> checkLogs() {
-    boolean hasSelections = store.keepsSelections();
-    List<JdbcLogRows.Registered> rows =
-        transactions.run(connection -> logRows.read(connection, generation, hasSelections));
-    EventSelection.check(
-        projection, rows.stream().map(JdbcLogRows.Registered::selection).collect(toSet()));
-    return rows.stream()
-        .collect(toMap(JdbcLogRows.Registered::projection, JdbcLogRows.Registered::log));
+  /** Returns the identities of this generation's logs, by the names of their projections. */
+  public Map<String, UUID> logs() {
+    return transactions.run(connection -> logRows.logs(connection, generation));
   }
 
   /**
-   * Returns a store for the logs' projections, whose transactions never overlap, in any process.
+   * Records which events this generation selects in all logs, as a runner does when it starts.
+   *
+   * @throws ProjectionException if it has selected others
    */
-  public JdbcCheckpointStore serialStore() {
-    return new JdbcCheckpointStore(store, name);
+  public void recordSelection() {
+    EventSelection.register(projection);
+  }
+
+  /**
+   * Returns the store for the logs' projections, which share this one's selection.
+   *
+   * @param serial whether their transactions must not overlap, in any process
+   */
+  public JdbcCheckpointStore storeOfLogs(boolean serial) {
+    return new JdbcCheckpointStore(store, name, serial);
   }
 
   /** Stores that this generation has caught up. */

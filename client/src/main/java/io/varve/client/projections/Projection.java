@@ -191,7 +191,7 @@ public final class Projection<T> {
                     missing,
                     "projection "
                         + this
-                        + " would be incomplete without them; set onMissing to handle gaps, or restrict its filter with under(…) to sources that have lost no events"))
+                        + " would be incomplete without them; set onMissing to handle gaps, or restrict its filter with under(…) to sources that have lost no events. In a read model, set skipExpired or narrow its sources"))
         .accept(missing);
   }
 

@@ -516,15 +516,21 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     FailedProjections.failed(client, "", projection, projection.generation(), newer);
     leases.orElseThrow().close();
     long checkedNanos = clock.nanoTime();
+    long readNanos = checkedNanos;
     while (!supervisor.isStopping()) {
+      boolean isGone = false;
+      if (clock.nanoTime() - readNanos >= IDLE_INTERVAL.toNanos()) {
+        readNanos = clock.nanoTime();
+        // Without a subscription or leases, only this read notices a restore.
+        isGone = StoredEvents.isKnownToBeGone(client, projection.filter(), newer.position());
+      }
       // Once per lease period, since each return moves partitions.
-      if (clock.nanoTime() - checkedNanos >= projection.lease().toNanos()) {
+      if (isGone || clock.nanoTime() - checkedNanos >= projection.lease().toNanos()) {
         checkedNanos = clock.nanoTime();
         if (projection.liveGeneration() > projection.generation()) {
           throw StoreChecks.retired(projection.name(), projection.generation());
         }
-        if (overall.now().filter(all -> all.position() >= newer.position()).isPresent()
-            || StoredEvents.isKnownToBeGone(client, projection.filter(), newer.position())) {
+        if (overall.now().filter(all -> all.position() >= newer.position()).isPresent() || isGone) {
           deferral = Optional.empty();
           leases = Optional.of(newLeases());
           FailedProjections.started(client, "", projection.name(), projection.generation());

@@ -29,6 +29,7 @@ final class PrefixProjector implements Projector {
   PrefixProjector(VarveClient client, ReadModel model, Rebuilds rebuilds) {
     this.client = client;
     this.model = model;
+    rebuilds.recordSelection();
     this.atStart = rebuilds.logs();
     if (atStart.isEmpty()) {
       Warnings.warn(

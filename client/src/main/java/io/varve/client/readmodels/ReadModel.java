@@ -3,6 +3,7 @@ package io.varve.client.readmodels;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.VarveClient;
 import io.varve.client.internal.projections.selection.LogNames;
 import io.varve.client.projections.ErasureHandler;
 import io.varve.client.projections.JdbcCheckpointStore;
@@ -85,7 +86,7 @@ public final class ReadModel {
     this.prefix = builder.prefix;
     this.store = builder.store;
     this.partitions = builder.partitions;
-    this.storeOfLogs = partitions == 1 ? new JdbcRebuild(projection, prefix).serialStore() : store;
+    this.storeOfLogs = new JdbcRebuild(projection, prefix).storeOfLogs(partitions == 1);
     this.onReset = builder.onReset;
     this.onSwitchOver = builder.onSwitchOver;
     this.hasOwnTables = builder.ownTablesSince == projection.generation();
@@ -103,6 +104,10 @@ public final class ReadModel {
     return prefix.isEmpty()
         ? projection
         : ofLogs.computeIfAbsent(log, any -> template.create(nameIn(log), storeOfLogs, log));
+  }
+
+  VarveClient clientOf(VarveClient own, String log) {
+    return prefix.isEmpty() ? own : own.log(log);
   }
 
   /** The name of a log's checkpoint. */

@@ -1,7 +1,6 @@
 package io.varve.client.readmodels;
 
 import io.varve.client.DeadlineExceededException;
-import io.varve.client.EventsGoneException;
 import io.varve.client.OverloadedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
@@ -252,12 +251,7 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
   }
 
   private ProjectionException failed(Throwable why) {
-    String remedy =
-        why instanceof EventsGoneException
-            ? ". In a read model, set skipExpired or narrow its sources"
-            : "";
-    return new ProjectionException(
-        "the read model " + projection + " has failed: " + why + remedy, why);
+    return new ProjectionException("the read model " + projection + " has failed: " + why, why);
   }
 
   /** Returns the projection's runner, once it has reached the cluster. */
@@ -293,7 +287,8 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
         throw ended;
       }
     }
-    return new StoredProgress(model.projectionOf(log)).awaitLive(position, deadline);
+    return new StoredProgress(model.projectionOf(log))
+        .awaitLive(model.clientOf(client, log), position, deadline);
   }
 
   /** Empty until it has reached the cluster. */

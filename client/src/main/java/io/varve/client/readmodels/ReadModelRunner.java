@@ -180,12 +180,9 @@ public final class ReadModelRunner implements AutoCloseable {
     CommandResult.Appended appended = (CommandResult.Appended) result;
     String log = appended.log().orElse(client.logName());
     requireReads(log);
-    Applied applied = await(log, position > 0 ? position : clientOf(log).head().position());
+    Applied applied =
+        await(log, position > 0 ? position : model.clientOf(client, log).head().position());
     refuseParked(applied, appended.versions().keySet(), "the command has committed, but ");
-  }
-
-  private VarveClient clientOf(String log) {
-    return model.prefix.isPresent() ? client.log(log) : client;
   }
 
   /**

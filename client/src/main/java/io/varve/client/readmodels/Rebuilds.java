@@ -98,6 +98,10 @@ final class Rebuilds {
     return isMarked || (live > 0 && live != generation);
   }
 
+  void recordSelection() {
+    stored.recordSelection();
+  }
+
   void finish() {
     stored.finish();
   }
@@ -134,9 +138,9 @@ final class Rebuilds {
     return plan;
   }
 
-  /** Refuses a release for all logs at once, or neither it nor the previous one would serve all. */
+  /** Without this, the read model would start on the rows of the restored logs. */
   private void checkLogs(List<LogDescription> logs) {
-    Map<String, UUID> built = stored.checkLogs();
+    Map<String, UUID> built = stored.logs();
     for (LogDescription log : logs) {
       if (!built.getOrDefault(model.nameIn(log.name()), log.identity()).equals(log.identity())) {
         throw new ProjectionException(

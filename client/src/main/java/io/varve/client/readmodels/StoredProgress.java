@@ -1,16 +1,22 @@
 package io.varve.client.readmodels;
 
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.ReadConsistency;
+import io.varve.client.VarveClient;
 import io.varve.client.projections.Applied;
 import io.varve.client.projections.Checkpoint;
+import io.varve.client.projections.JdbcRebuild;
 import io.varve.client.projections.ParkedSource;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionException;
+import java.sql.Connection;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** A projection's progress on all instances, according to its checkpoints. Thread-safe. */
-record StoredProgress(Projection<?> projection) {
+record StoredProgress(Projection<Connection> projection) {
   private static final long POLL_MILLIS = 100;
 
   int liveGeneration() {
@@ -28,10 +34,12 @@ record StoredProgress(Projection<?> projection) {
   }
 
   /** Polls until the live generation has reached a position. The deadline is a {@code nanoTime}. */
-  Applied awaitLive(long position, long deadline) {
+  Applied awaitLive(VarveClient log, long position, long deadline) {
     while (true) {
-      List<Checkpoint> all = checkpoints(liveGeneration());
+      int live = liveGeneration();
+      List<Checkpoint> all = checkpoints(live);
       if (!all.isEmpty() && all.stream().allMatch(one -> one.position() >= position)) {
+        requireBuiltFrom(log, live);
         return new Applied(
             position,
             all.stream()
@@ -52,6 +60,17 @@ record StoredProgress(Projection<?> projection) {
         Thread.currentThread().interrupt();
         throw new ProjectionException("interrupted while waiting for position " + position, e);
       }
+    }
+  }
+
+  /** No runner of this instance reads that log any more, so none would notice its restore. */
+  private void requireBuiltFrom(VarveClient log, int generation) {
+    UUID identity = log.head(ReadConsistency.local()).logIdentity();
+    if (!identity.equals(
+        new JdbcRebuild(projection, Optional.empty()).generations().get(generation))) {
+      throw new ProjectionException(
+          "the read model '%s' was built from another log, or is being rebuilt"
+              .formatted(projection.name()));
     }
   }
 }

@@ -317,6 +317,33 @@ class PrefixReadModelTest extends ReadModelTestBase {
   }
 
   @Test
+  void newLogSharesTheRecordOfHandledTypes() {
+    start(model(1).events(Refunded.class)).close();
+    try (ReadModelRunner next = start(withRefunds())) {
+      next.await(signUp("cy", 800));
+    }
+
+    ReadModelRunner rolledBack = start(model(1).events(Refunded.class));
+    client.logs().create(prefix + "dee");
+    long position = refund("dee");
+    Eventually.holds("a deferral", () -> !ProjectionRunner.deferrals(client).isEmpty());
+
+    start(withRefunds());
+    rolledBack.await(prefix + "dee", position);
+    assertThat(total()).isEqualTo(874);
+  }
+
+  @Test
+  void replacedInstanceConfirmsNoWaitFromTheCheckpointOfAnotherLog() {
+    ReadModelRunner old = start(model(1));
+    start(model(2)).close();
+    execute(
+        "UPDATE varve_generation SET log_identity = RANDOM_UUID() WHERE projection LIKE '%-ada'");
+
+    assertThatThrownBy(() -> old.await(prefix + "ada", 1)).hasMessageContaining("another log");
+  }
+
+  @Test
   void logsWithTheLongestNamesHaveTheirOwnCheckpoints() {
     String common = "x".repeat(127 - prefix.length());
     execute("ALTER TABLE booking ALTER tenant VARCHAR(128)");

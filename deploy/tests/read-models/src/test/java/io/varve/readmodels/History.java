@@ -277,7 +277,15 @@ final class History {
 
   /** Two instances start together, while those from before the restore are still running. */
   private void restore() {
-    log.restoreAfter(this::settle);
+    log.restoreAfter(
+        () -> {
+          settle();
+          if (release.refunds() == Refunds.UNKNOWN && random.nextBoolean()) {
+            // Instances that wait for a newer release must notice the restore too.
+            log.appendRefund();
+            fleet.awaitLag();
+          }
+        });
     List<Instance> stale = fleet.instances();
     log.appendAtRandom(3);
     for (Instance instance : stale) {

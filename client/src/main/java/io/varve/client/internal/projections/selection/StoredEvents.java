@@ -6,6 +6,7 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.internal.projections.failures.Causes;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +31,15 @@ public final class StoredEvents {
     }
   }
 
-  /** Like {@link #isGone}, but false if the log cannot be read, for callers that ask repeatedly. */
+  /** Like {@link #isGone}, but false if the log is unavailable, for callers that ask repeatedly. */
   public static boolean isKnownToBeGone(
       VarveClient client, Optional<Filter> filter, long position) {
     try {
       return isGone(client, filter, position);
     } catch (VarveException e) {
+      if (Causes.isPermanent(e)) {
+        throw e;
+      }
       LoggerFactory.getLogger(StoredEvents.class).debug("cannot read position {}", position, e);
       return false;
     }

@@ -385,6 +385,7 @@ public enum NodeBug {
     return Events.asField(number, Lists.reverse(events));
   }
 
+  @SuppressWarnings("NonApiType") // The type of the method that it replaces.
   public static ProtocolStringList firstPrefix(PrefixFilter filter) {
     return new LazyStringArrayList(filter.getSourcePrefixesList().subList(0, 1));
   }
