@@ -5,6 +5,7 @@ import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.internal.projections.time.ConnectionWaits;
 import io.varve.client.projections.CheckpointCommit.Change;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.List;
@@ -147,7 +148,18 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
 
   @Override
   public Checkpoint claimNext(ProjectionPartition partition) {
-    return transactions.run(connection -> JdbcCheckpoints.claimNext(connection, partition));
+    return transactions.run(
+        connection -> {
+          // A runner keeps retrying a claim, whereas commits that keep timing out would end it.
+          lockIfSerial(connection);
+          return JdbcCheckpoints.claimNext(connection, partition);
+        });
+  }
+
+  private void lockIfSerial(Connection connection) throws SQLException {
+    if (isSerial) {
+      JdbcGenerations.lock(connection, readModel.orElseThrow());
+    }
   }
 
   @Override
@@ -161,9 +173,7 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     try {
       transactions.runWithWork(
           connection -> {
-            if (isSerial) {
-              JdbcGenerations.lock(connection, readModel.orElseThrow());
-            }
+            lockIfSerial(connection);
             JdbcCheckpoints.move(connection, commit);
             lendAndVerify(connection, commit, work);
             for (Change change : commit.changes()) {
