@@ -178,6 +178,7 @@ final class LogWorkers<T> {
     boolean shared = false;
     try {
       Projection<T> projection = projections.apply(log);
+      created = Optional.of(projection);
       if (turn.deferredAt() > 0) {
         if (!StoredEvents.isKnownToBeGone(
             client.log(log), projection.filter(), turn.deferredAt())) {
@@ -186,7 +187,6 @@ final class LogWorkers<T> {
         scheduler.resume(log);
         FailedProjections.started(client, log, projection.name(), projection.generation());
       }
-      created = Optional.of(projection);
       Optional<LogProjection<?>> before =
           turn.opened().filter(known -> known.hasCheckpointOf(projection));
       LogProjection<T> opened =
