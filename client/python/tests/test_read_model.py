@@ -401,7 +401,7 @@ def test_log_that_is_dropped_while_a_rebuild_is_checked_does_not_end_it(shop, mo
     monkeypatch.setattr(Generation, "check_replay", drop_and_check)
     model = shop.start(log_prefix=shop.client.name, on_reset=lambda own: own.execute("DELETE FROM entry"))
 
-    model.wait_for(shop.deposit("ada", 1))
+    model.wait_for(shop.deposit("ada", 1), log=shop.client.name)
     assert shop.table() == {"ada": [1]}
 
 

@@ -227,7 +227,7 @@ test('a log that is dropped while a rebuild is checked does not end it', async (
 
   run(define({ logPrefix: client.name, onReset: empty }, client));
   await until(() => listing.mock.callCount() > 0);
-  await define({ logPrefix: client.name }).waitFor(await deposit('ada', 2));
+  await define({ logPrefix: client.name }).waitFor(await deposit('ada', 2), { log: client.name });
   assert.equal(await table(), 'ada=1+2');
 });
 
