@@ -60,7 +60,7 @@ final class TrackedLog {
       identity = log.identity();
       inOtherCluster = log.movedTo().isPresent();
       fenced = false;
-      opened = Optional.empty();
+      reopen();
       blockage = Optional.empty();
     }
   }
@@ -76,7 +76,17 @@ final class TrackedLog {
   /** A position in a log that has been replaced would hide the lag, and confirm waits. */
   private void forgetPosition() {
     state = new Local(0, List.of(), Optional.empty(), clock.nanoTime());
+    reopen();
+  }
+
+  /**
+   * Ends a deferral too, since only opened logs are polled. The next turn meets the event again.
+   */
+  private void reopen() {
     opened = Optional.empty();
+    if (failure instanceof NewerEventException) {
+      failure = null;
+    }
   }
 
   void update(Local now) {
@@ -116,7 +126,7 @@ final class TrackedLog {
             readNanos));
     if (recovered
         || checkpoint.filter(stored -> stored.token() != LocalProjection.RETIRED).isEmpty()) {
-      opened = Optional.empty();
+      reopen();
     } else if (!found.get().lease().equals(lease)) {
       lease = found.get().lease();
       leaseSeenNanos = clock.nanoTime();

@@ -3,14 +3,18 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
+import io.varve.client.Event;
 import io.varve.client.Head;
 import io.varve.client.LogDescription;
+import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.NewerEventException;
 import io.varve.testing.Eventually;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -173,5 +177,20 @@ class LagTest extends ProjectionTestBase {
     scheduler.watched(new LogDescription("a", UUID.randomUUID(), 4, 0, Optional.empty()));
 
     assertThat(scheduler.metrics(new Counters(Optional.empty())).lag()).isEqualTo(4);
+  }
+
+  @Test
+  void deferringLogGetsATurnOnceItIsRestored() throws InterruptedException {
+    LogScheduler scheduler = new LogScheduler("runner", Clock.SYSTEM);
+    scheduler.watched(new LogDescription("a", UUID.randomUUID(), 9, 0, Optional.empty()));
+    scheduler.take().orElseThrow();
+    Event unknown = NewEvent.builder("s", "Unknown").build().recordedAt(9, 1, Instant.EPOCH);
+    scheduler.failed("a", NewerEventException.ofUnhandledType(unknown));
+    scheduler.endTurn("a");
+
+    scheduler.watched(new LogDescription("a", UUID.randomUUID(), 4, 0, Optional.empty()));
+
+    assertThat(scheduler.othersWait()).isTrue();
+    assertThat(scheduler.take().orElseThrow().deferredAt()).isZero();
   }
 }
