@@ -94,7 +94,6 @@ class TracingTest {
                 rival.append(event);
               }
             });
-    // From a ForkJoinPool, handle() moves to yet another thread.
     Commands commands =
         Commands.builder(client)
             .executor(ForkJoinPool.commonPool())

@@ -11,17 +11,18 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveException;
 import io.varve.client.aggregates.UpdateDecider.Decided;
 import io.varve.client.commands.RejectedException;
 import io.varve.client.internal.aggregates.ActiveDecision;
+import io.varve.client.internal.aggregates.Attempts;
 import io.varve.client.internal.aggregates.DecisionStates;
 import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.internal.aggregates.MutationGuard;
+import io.varve.client.internal.aggregates.Run;
 import io.varve.client.internal.aggregates.SameLog;
 import io.varve.client.internal.aggregates.StateCache;
 import io.varve.client.internal.aggregates.StateLoader;
-import io.varve.client.retry.DecisionRetry;
+import io.varve.client.internal.aggregates.Turns;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
@@ -45,7 +46,7 @@ import java.util.function.Function;
  */
 public final class Aggregates<S> {
   static {
-    Loaders.setAccessor(aggregates -> aggregates.states);
+    Loaders.setAccessor(aggregates -> ((Aggregates<?>) aggregates).states);
   }
 
   private final VarveClient client;
@@ -53,8 +54,10 @@ public final class Aggregates<S> {
   private final MutationGuard<S> guard;
   private final UpdateDecider<S> decider;
   private final StateLoader<S> states;
+  private final Turns turns;
 
-  private Aggregates(StateLoader<S> states, RetryPolicy retry) {
+  private Aggregates(StateLoader<S> states, RetryPolicy retry, Turns turns) {
+    this.turns = turns;
     this.client = states.client();
     this.retry = retry;
     this.guard = states.guard();
@@ -88,7 +91,7 @@ public final class Aggregates<S> {
   public Aggregates<S> forLog(String log) {
     return log.equals(client.logName())
         ? this
-        : new Aggregates<>(states.forLog(client.log(log)), retry);
+        : new Aggregates<>(states.forLog(client.log(log)), retry, turns);
   }
 
   /** The client of the log that holds the aggregates. */
@@ -193,74 +196,63 @@ public final class Aggregates<S> {
           "an update inside a command would append by itself, at each of the command's attempts:"
               + " return its events from handle(), or run a nested command");
     }
+    Update<S> update = new Update<>(source, appendId, reaction, decide);
+    try (Attempts attempts = Attempts.ofUpdate(client, turns, retry)) {
+      return attempts.execute(
+          () -> attempts.decide(loaded -> run(update, loaded, attempts.mayBeStale())));
+    }
+  }
+
+  private record Update<S>(
+      String source,
+      Optional<AppendId> appendId,
+      Optional<Reaction> reaction,
+      Function<? super S, ? extends Iterable<?>> decide) {}
+
+  private Run<UpdateResult<S>> run(Update<S> update, DecisionStates loaded, boolean mayBeStale) {
     boolean wasMutable = guard.isMutable();
-    DecisionRetry retries = new DecisionRetry(retry);
-    Optional<StateCache.Entry<S>> cached =
-        retries.mayFollow(1) ? states.probablyCurrent(source) : Optional.empty();
-    boolean asked = cached.isEmpty();
-    StateCache.Entry<S> entry = cached.orElseGet(() -> read(source));
-    int attempt = 1;
-    while (true) {
-      // After each read, which may have included the events of an earlier attempt.
-      Optional<UpdateResult<S>> replayed = appendId.flatMap(id -> replayed(source, id));
-      if (replayed.isPresent()) {
-        return replayed.get();
-      }
-      // Empty if the cached state may be stale.
-      Optional<Decided<S>> decided = decide(entry.state(), decide, asked);
+    StateCache.Entry<S> entry =
+        loaded.load(states, update.source, mayBeStale, StateLoader.Freshness.LINEARIZABLE);
+    // After each read, which may have included the events of an earlier attempt.
+    Optional<UpdateResult<S>> replayed = update.appendId.flatMap(id -> replayed(update.source, id));
+    if (replayed.isPresent()) {
+      return new Run.Settled<>(replayed.get());
+    }
+    Decided<S> decided;
+    try {
+      decided = decider.decide(entry.state(), () -> states.copyOf(entry.state()), update.decide);
       // If the fold has just turned out to change states, this one may have been shared.
-      if (decided.isPresent() && guard.isMutable() == wasMutable) {
-        if (decided.get().isEmpty()) {
-          return new UpdateResult.Unchanged<>(unchanged(entry.state(), decided.get()));
-        }
-        AppendRequest.Builder request =
-            AppendRequest.builder()
-                .events(decided.get().events())
-                .expectVersion(source, entry.state().version());
-        decided.get().timers().forEach(request::timer);
-        decided.get().shares().forEach(request::share);
-        appendId.ifPresent(request::appendId);
-        AppendRequest append = request.build();
-        SameLog.require(client, entry.identity());
-        AppendResult result =
-            append(reaction.map(append::reactingTo).orElse(append), asked).orElse(null);
-        if (result instanceof AppendResult.Appended appended) {
-          if (!asked) {
-            states.proved();
-          }
-          return new UpdateResult.Updated<>(
-              committed(entry, decided.get(), appended), appended, attempt);
-        }
-        if (result instanceof AppendResult.Conflict conflict) {
-          if (!retries.mayFollow(attempt)) {
+      if (guard.isMutable() != wasMutable) {
+        throw new StateLoader.OutdatedException();
+      }
+    } catch (StateLoader.OutdatedException outdated) {
+      loaded.distrust();
+      throw outdated;
+    }
+    if (decided.isEmpty()) {
+      return new Run.Settled<>(new UpdateResult.Unchanged<>(unchanged(entry.state(), decided)));
+    }
+    SameLog.require(client, entry.identity());
+    return new Run.Append<>(
+        request(update, entry.state().version(), decided),
+        (response, attempt) -> {
+          if (response instanceof AppendResult.Conflict conflict) {
             return new UpdateResult.Conflict<>(conflict.failed(), attempt);
           }
-          // A first conflict usually means a stale cache.
-          if (attempt++ > 1) {
-            retries.pause("the update was retried");
-          }
-        }
-      }
-      wasMutable = guard.isMutable();
-      entry = read(source);
-      asked = true;
-    }
+          AppendResult.Appended appended = response.orThrow();
+          loaded.committed(appended);
+          return new UpdateResult.Updated<>(committed(entry, decided, appended), appended, attempt);
+        });
   }
 
-  /** Returns empty if the events were refused, and a state read from the log may lead to others. */
-  private Optional<AppendResult> append(AppendRequest request, boolean asked) {
-    try {
-      return Optional.of(client.append(request));
-    } catch (VarveException failure) {
-      if (asked || !DecisionStates.isRefusal(failure)) {
-        throw failure;
-      }
-      return Optional.empty();
-    }
-  }
-
-  private StateCache.Entry<S> read(String source) {
-    return states.forDecision(source, StateLoader.Freshness.LINEARIZABLE);
+  private static AppendRequest request(Update<?> update, long version, Decided<?> decided) {
+    AppendRequest.Builder builder =
+        AppendRequest.builder().events(decided.events()).expectVersion(update.source, version);
+    decided.timers().forEach(builder::timer);
+    decided.shares().forEach(builder::share);
+    update.appendId.ifPresent(builder::appendId);
+    AppendRequest request = builder.build();
+    return update.reaction.map(request::reactingTo).orElse(request);
   }
 
   /**
@@ -304,22 +296,6 @@ public final class Aggregates<S> {
     }
     return appended.map(
         earlier -> new UpdateResult.Updated<>(states.caughtUp(source).state(), earlier, 1));
-  }
-
-  /** Returns empty if the decision must be repeated on a state read from the log. */
-  private Optional<Decided<S>> decide(
-      AggregateState<S> before, Function<? super S, ? extends Iterable<?>> decide, boolean asked) {
-    try {
-      return Optional.of(decider.decide(before, () -> states.copyOf(before), decide))
-          .filter(one -> asked || !one.isEmpty());
-    } catch (StateLoader.OutdatedException outdated) {
-      return Optional.empty();
-    } catch (RuntimeException refused) {
-      if (asked) {
-        throw refused;
-      }
-      return Optional.empty();
-    }
   }
 
   private AggregateState<S> unchanged(AggregateState<S> before, Decided<S> decided) {
@@ -417,7 +393,8 @@ public final class Aggregates<S> {
       return new Aggregates<>(
           StateLoader.create(
               client, aggregate, codec, deferUnknownTypes, cacheSize, snapshots, snapshotEvery),
-          retry);
+          retry,
+          new Turns());
     }
   }
 }

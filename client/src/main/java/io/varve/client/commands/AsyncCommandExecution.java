@@ -2,15 +2,16 @@ package io.varve.client.commands;
 
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
-import io.varve.client.Reaction;
-import io.varve.client.RetryPolicy;
+import io.varve.client.AppendResult;
 import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
-import io.varve.client.commands.DecisionMaker.Decided;
-import io.varve.client.internal.aggregates.DecisionStates;
+import io.varve.client.internal.aggregates.Attempts;
+import io.varve.client.internal.aggregates.Run;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -19,27 +20,23 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class AsyncCommandExecution {
+  private static final Executor TIMER =
+      CompletableFuture.delayedExecutor(0, TimeUnit.NANOSECONDS, Runnable::run);
 
   private final VarveClient client;
   private final BoundaryPosition boundary;
   private final DecisionMaker decisions;
   private final CommandThreads threads;
-  private final Optional<RetryPolicy> retry;
-  private final Optional<Reaction> reaction;
 
   AsyncCommandExecution(
       VarveClient client,
       BoundaryPosition boundary,
       DecisionMaker decisions,
-      CommandThreads threads,
-      Optional<RetryPolicy> retry,
-      Optional<Reaction> reaction) {
-    this.reaction = reaction;
+      CommandThreads threads) {
     this.client = client;
     this.boundary = boundary;
     this.decisions = decisions;
     this.threads = threads;
-    this.retry = retry;
   }
 
   /** Fails with the exceptions of {@link CommandExecution#execute}, unwrapped. */
@@ -50,7 +47,8 @@ final class AsyncCommandExecution {
       return CompletableFuture.completedFuture(joined.get());
     }
     Execution execution =
-        new Execution(client.tracing().capture(), model, command, appendId, new Attempts(retry));
+        new Execution(
+            client.tracing().capture(), model, command, appendId, decisions.newAttempts());
     if (appendId.isEmpty()) {
       return unwrapped(run(execution));
     }
@@ -77,50 +75,52 @@ final class AsyncCommandExecution {
       Attempts attempts) {}
 
   private CompletableFuture<CommandResult> run(Execution it) {
-    return boundary
-        .getAsync(it.model, it.attempts.isRepeated())
-        .thenCompose(
-            position ->
-                threads.submit(
-                    () ->
-                        it.context.call(
-                            () -> decisions.decide(it.model, it.command, position, it.attempts))))
-        .thenCompose(
-            decided ->
-                CommandAppend.settled(decided, client.logName())
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> appendOrRepeat(it, decided)));
+    return attempt(it).whenComplete((result, failure) -> it.attempts.close());
   }
 
-  private CompletableFuture<CommandResult> appendOrRepeat(Execution it, Decided decided) {
-    CompletableFuture<CommandResult> appended =
-        CompletableFuture.completedFuture(decided)
-            .thenApply(unused -> CommandAppend.request(it.model, decided, it.appendId, reaction))
-            .thenCompose(
-                request -> it.context.call(() -> append(decided, request, it.attempts.number())));
-    DecisionStates states = decided.unit().states();
-    return appended
+  private CompletableFuture<CommandResult> attempt(Execution it) {
+    return boundary
+        .getAsync(it.model, it.attempts.isRepeated())
+        .thenCompose(position -> threads.submit(() -> it.context.call(() -> decide(it, position))))
+        .thenCompose(
+            run ->
+                run instanceof Run.Append<CommandResult> append
+                    ? appendOrRepeat(it, append)
+                    : CompletableFuture.completedFuture(
+                        ((Run.Settled<CommandResult>) run).result()));
+  }
+
+  private Run<CommandResult> decide(Execution it, OptionalLong position) {
+    return decisions.decide(it.model, it.command, it.appendId, position, it.attempts);
+  }
+
+  private CompletableFuture<CommandResult> appendOrRepeat(
+      Execution it, Run.Append<CommandResult> append) {
+    AppendRequest request = append.request();
+    if (it.attempts.wouldOvertake(request)) {
+      return repeat(it, Attempts.Next.RUN_IN_TURN, request);
+    }
+    CompletableFuture<AppendResult> response =
+        CompletableFuture.completedFuture(request)
+            .thenCompose(unused -> it.context.call(() -> client.appendAsync(request)));
+    return response
         .handle(
             (result, failure) ->
                 failure == null
-                    ? it.attempts.after(result, states)
-                    : it.attempts.afterFailure(unwrap(failure), states))
+                    ? it.attempts.after(result)
+                    : it.attempts.afterFailure(unwrap(failure)))
         .thenCompose(
             next ->
-                switch (next) {
-                  case RETURN -> appended;
-                  case RUN_NOW -> run(it);
-                  case RUN_AFTER_DELAY ->
-                      later(it.attempts.retries().nextNanos()).thenCompose(unused -> run(it));
-                });
+                next == Attempts.Next.RETURN
+                    ? response.thenApply(
+                        result -> append.result().apply(result, it.attempts.number()))
+                    : repeat(it, next, request));
   }
 
-  private CompletableFuture<CommandResult> append(
-      Decided decided, AppendRequest request, int attempt) {
-    return client
-        .appendAsync(request)
-        .thenApply(
-            answer -> CommandAppend.result(decided, request, answer, attempt, client.logName()));
+  private CompletableFuture<CommandResult> repeat(
+      Execution it, Attempts.Next next, AppendRequest request) {
+    // Not on the thread of the command before it, which a direct executor would hold up.
+    return it.attempts.pause(next, request).thenComposeAsync(unused -> attempt(it), TIMER);
   }
 
   private CompletableFuture<CommandResult> committedOr(
@@ -132,11 +132,6 @@ final class AsyncCommandExecution {
                 CommandAppend.committed(found, client.logName())
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(otherwise));
-  }
-
-  private static CompletableFuture<Void> later(long nanos) {
-    return CompletableFuture.runAsync(
-        () -> {}, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run));
   }
 
   /** Returns a future that fails with the cause instead of a {@link CompletionException}. */

@@ -11,6 +11,7 @@ import io.varve.client.OverloadedException;
 import io.varve.client.Reaction;
 import io.varve.client.UnavailableException;
 import io.varve.client.commands.DecisionMaker.Decided;
+import io.varve.client.internal.aggregates.Run;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +21,27 @@ final class CommandAppend {
 
   private CommandAppend() {}
 
-  /** The result, if nothing needs to be appended. */
-  static Optional<CommandResult> settled(Decided decided, String log) {
+  /**
+   * Returns a decision's append, or its result if nothing needs to be appended.
+   *
+   * @throws CommandFailedException if the decision has too many conditions
+   */
+  static Run<CommandResult> of(
+      CommandModel model,
+      Decided decided,
+      Optional<AppendId> appendId,
+      Optional<Reaction> reaction) {
+    String log = decided.unit().client().logName();
+    Optional<CommandResult> settled = settled(decided, log);
+    if (settled.isPresent()) {
+      return new Run.Settled<>(settled.get());
+    }
+    AppendRequest request = request(model, decided, appendId, reaction);
+    return new Run.Append<>(
+        request, (response, attempt) -> result(decided, request, response, attempt, log));
+  }
+
+  private static Optional<CommandResult> settled(Decided decided, String log) {
     if (decided.rejection().isPresent()) {
       return Optional.of(new CommandResult.Rejected(decided.rejection().get()));
     }
@@ -40,12 +60,7 @@ final class CommandAppend {
         : Optional.empty();
   }
 
-  /**
-   * Builds the append request.
-   *
-   * @throws CommandFailedException if the decision has too many conditions
-   */
-  static AppendRequest request(
+  private static AppendRequest request(
       CommandModel model,
       Decided decided,
       Optional<AppendId> appendId,
@@ -74,7 +89,7 @@ final class CommandAppend {
         unit.shares());
   }
 
-  static CommandResult result(
+  private static CommandResult result(
       Decided decided, AppendRequest request, AppendResult answer, int attempt, String log) {
     if (answer instanceof AppendResult.Conflict conflict) {
       return new CommandResult.ConcurrencyViolation(

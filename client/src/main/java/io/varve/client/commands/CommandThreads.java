@@ -1,14 +1,10 @@
 package io.varve.client.commands;
 
 import io.varve.client.OverloadedException;
-import io.varve.client.Tracing;
-import io.varve.client.UnavailableException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -44,62 +40,21 @@ final class CommandThreads {
    * Runs work on the executor. Fails with {@link OverloadedException} if the executor rejects it.
    */
   <T> CompletableFuture<T> submit(Supplier<T> work) {
+    CompletableFuture<T> done = new CompletableFuture<>();
     try {
-      return submit(executor, work);
+      executor.execute(
+          () -> {
+            try {
+              done.complete(work.get());
+            } catch (Throwable failure) {
+              done.completeExceptionally(failure);
+            }
+          });
+      return done;
     } catch (RejectedExecutionException full) {
       return CompletableFuture.failedFuture(
           new OverloadedException(
               "the command executor rejected the command: " + full.getMessage(), Duration.ZERO));
-    }
-  }
-
-  /**
-   * Runs work on this thread, or, from a {@code ForkJoinPool} worker, on the shared pool while
-   * waiting for it. Exceptions propagate.
-   *
-   * @throws OverloadedException if the shared pool is full
-   */
-  static <T> T call(Tracing tracing, Supplier<T> work) {
-    if (!(Thread.currentThread() instanceof ForkJoinWorkerThread)) {
-      return work.get();
-    }
-    // A worker that blocks in handle() may run other tasks meanwhile, and an unrelated command
-    // among them would join this one's append.
-    try {
-      Tracing.Captured context = tracing.capture();
-      return await(submit(shared(), () -> context.call(work)));
-    } catch (RejectedExecutionException full) {
-      throw new OverloadedException("too many commands are being handled", Duration.ZERO);
-    }
-  }
-
-  private static <T> CompletableFuture<T> submit(Executor executor, Supplier<T> work) {
-    CompletableFuture<T> done = new CompletableFuture<>();
-    executor.execute(
-        () -> {
-          try {
-            done.complete(work.get());
-          } catch (Throwable failure) {
-            done.completeExceptionally(failure);
-          }
-        });
-    return done;
-  }
-
-  private static <T> T await(CompletableFuture<T> done) {
-    try {
-      return done.get();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted while handle() was running", interrupted);
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof RuntimeException unchecked) {
-        throw unchecked;
-      }
-      if (failed.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw new IllegalStateException(failed.getCause());
     }
   }
 

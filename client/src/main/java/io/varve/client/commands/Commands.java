@@ -13,6 +13,7 @@ import io.varve.client.internal.aggregates.ActiveDecision;
 import io.varve.client.internal.aggregates.FilterLoader;
 import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.internal.aggregates.StateLoader;
+import io.varve.client.internal.aggregates.Turns;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.text.WarningPerClass;
@@ -57,9 +58,9 @@ import org.slf4j.LoggerFactory;
  * proceed. The maximum depth is 32.
  *
  * <p><b>Threads.</b> {@link #execute} runs {@code handle()} on the caller's thread, {@link
- * #executeAsync} on the executor. If that thread is a {@link java.util.concurrent.ForkJoinPool}
- * worker, it waits while {@code handle()} runs on the builder's default executor. Commands that
- * {@code handle()} executes on other threads do not join.
+ * #executeAsync} on the executor. Commands that {@code handle()} executes on other threads do not
+ * join, nor do those of other tasks that a {@link java.util.concurrent.ForkJoinPool}'s worker runs
+ * meanwhile. Commands that conflict with each other take turns, if they may be retried.
  *
  * <p><b>Errors.</b> An invalid declaration throws {@link CommandDeclarationException} before
  * anything runs. After {@link CommandFailedException} or an exception from {@code handle()},
@@ -94,6 +95,7 @@ public final class Commands {
           new DecisionMaker.Settings(
               builder.codec,
               new Loaders(builder.codec, builder.aggregates),
+              new Turns(),
               new Collaborators(List.copyOf(builder.collaborators), builder.lookup),
               builder.newSource,
               builder.committedOnly);
@@ -123,10 +125,10 @@ public final class Commands {
     this.boundary = boundary;
     this.retry = retry;
     BoundaryPosition position = new BoundaryPosition(client, boundary, core.threads);
-    DecisionMaker decisions = new DecisionMaker(this, core.settings, position, conclusion);
-    this.blocking = new CommandExecution(client, position, decisions, retry, reaction);
-    this.async =
-        new AsyncCommandExecution(client, position, decisions, core.threads, retry, reaction);
+    DecisionMaker decisions =
+        new DecisionMaker(this, core.settings, position, retry, reaction, conclusion);
+    this.blocking = new CommandExecution(client, position, decisions);
+    this.async = new AsyncCommandExecution(client, position, decisions, core.threads);
   }
 
   /** Creates an instance for the client's log with the builder's defaults. */

@@ -11,8 +11,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface Conclusion {
   /**
-   * The events to append. Called for each attempt, on the thread that ran {@code handle()} or waits
-   * for it.
+   * The events to append. Called for each attempt, on the thread that ran {@code handle()}.
    *
    * @param decided the command's events; none if it rejects
    */

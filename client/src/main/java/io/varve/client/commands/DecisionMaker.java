@@ -1,9 +1,15 @@
 package io.varve.client.commands;
 
+import io.varve.client.AppendId;
 import io.varve.client.NewEvent;
+import io.varve.client.Reaction;
+import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.aggregates.Attempts;
 import io.varve.client.internal.aggregates.Loaders;
+import io.varve.client.internal.aggregates.Run;
 import io.varve.client.internal.aggregates.SameLog;
+import io.varve.client.internal.aggregates.Turns;
 import io.varve.client.serialization.EventCodec;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +34,7 @@ final class DecisionMaker {
   record Settings(
       EventCodec codec,
       Loaders loaders,
+      Turns turns,
       Collaborators collaborators,
       Supplier<? extends EventSourceId> newSource,
       boolean committedOnly) {}
@@ -37,13 +44,19 @@ final class DecisionMaker {
   private final Settings settings;
   private final EventCodec codec;
   private final BoundaryPosition boundary;
+  private final Optional<RetryPolicy> retry;
+  private final Optional<Reaction> reaction;
   private final Optional<Conclusion> conclusion;
 
   DecisionMaker(
       Commands commands,
       Settings settings,
       BoundaryPosition boundary,
+      Optional<RetryPolicy> retry,
+      Optional<Reaction> reaction,
       Optional<Conclusion> conclusion) {
+    this.retry = retry;
+    this.reaction = reaction;
     this.commands = commands;
     this.client = commands.client();
     this.settings = settings;
@@ -52,28 +65,22 @@ final class DecisionMaker {
     this.conclusion = conclusion;
   }
 
-  /**
-   * Runs a top-level command; see {@link CommandThreads#call} for the thread used. A decision that
-   * appends nothing, or throws, rests on states that were read from the log.
-   */
-  Decided decide(CommandModel model, Object command, OptionalLong position, Attempts attempts) {
-    return CommandThreads.call(
-        client.tracing(),
-        () -> {
-          while (true) {
-            UnitOfWork unit = new UnitOfWork(client, position, model, attempts, settings.loaders);
-            try {
-              Decided decided = run(unit, model, command, position);
-              if (CommandAppend.settled(decided, client.logName()).isEmpty()
-                  || !attempts.repeatsUnproven(unit.states())) {
-                return decided;
-              }
-            } catch (RuntimeException | AssertionError failure) {
-              if (!attempts.repeatsUnproven(unit.states())) {
-                throw failure;
-              }
-            }
-          }
+  Attempts newAttempts() {
+    return Attempts.ofCommand(client, settings.turns, retry);
+  }
+
+  /** Runs a top-level command on this thread, as often as {@link Attempts#decide} requires. */
+  Run<CommandResult> decide(
+      CommandModel model,
+      Object command,
+      Optional<AppendId> appendId,
+      OptionalLong position,
+      Attempts attempts) {
+    return attempts.decide(
+        states -> {
+          UnitOfWork unit =
+              new UnitOfWork(client, position, model, attempts, states, settings.loaders);
+          return CommandAppend.of(model, run(unit, model, command, position), appendId, reaction);
         });
   }
 

@@ -11,6 +11,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.ShareCheck;
+import io.varve.client.SourceState;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.AggregateState;
 import io.varve.client.internal.aggregates.ActiveDecision;
@@ -163,7 +164,8 @@ final class LogDecision extends ActiveDecision implements Decision {
   public <S> AggregateState<S> join(StateLoader<S> states, String source) {
     requireActive();
     sourcesRead.add(source);
-    AggregateState<S> committed = unit.states().load(states, source, unit.startLoad());
+    AggregateState<S> committed =
+        unit.states().load(states, source, unit.startLoad(), states.provable()).state();
     checks.version(source, committed.version());
     List<NewEvent> pending = decidedOf(source);
     return new AggregateState<>(
@@ -180,13 +182,12 @@ final class LogDecision extends ActiveDecision implements Decision {
     FilterLoader<S> loader = new FilterLoader<>(states, requested);
     Filter filter = loader.filter();
     noteRead(filter);
-    StateCache.FilterEntry<S> committed = loader.caughtUp();
+    StateCache.FilterEntry<S> committed = unit.states().load(loader);
     if (!committed.matched()) {
       unmatched.add(
           new ReadChecks.Unmatched(requested, states.fold().codec().types(), states.fold()::folds));
     }
     addScope(filter, committed.head());
-    unit.states().loaded(states, filter, committed.state());
     return handOut(states, committed.state(), -1, decidedOf(filter));
   }
 
@@ -219,7 +220,7 @@ final class LogDecision extends ActiveDecision implements Decision {
   public long version(EventSourceId source) {
     requireActive();
     String name = noteRead(source);
-    long version = client.version(name);
+    long version = committedVersion(name);
     checks.version(name, version);
     return version + decidedOf(name).size();
   }
@@ -228,9 +229,23 @@ final class LogDecision extends ActiveDecision implements Decision {
   public boolean exists(EventSourceId source) {
     requireActive();
     String name = noteRead(source);
-    boolean exists = client.version(name) > 0;
+    boolean exists = committedVersion(name) > 0;
     checks.existence(name, exists);
     return exists || !decidedOf(name).isEmpty();
+  }
+
+  private long committedVersion(String source) {
+    SourceState now = client.source(source);
+    unit.states().countRead();
+    long until = unit.states().position();
+    if (now.lastPosition() <= until) {
+      return now.version();
+    }
+    try (EventStream later =
+        client.read(
+            ReadOptions.builder().source(source).fromPosition(until + 1).limit(1).build())) {
+      return later.stream().findFirst().map(next -> next.version() - 1).orElse(now.version());
+    }
   }
 
   @Override
@@ -285,10 +300,14 @@ final class LogDecision extends ActiveDecision implements Decision {
     try (EventStream events =
         client.read(ReadOptions.builder().source(name).tellMissing().build())) {
       for (Event event : events) {
+        if (StateLoader.isAfter(event, unit.states().position())) {
+          break;
+        }
         version = event.version();
         state = step.apply(state, decode(event));
       }
     }
+    unit.states().countRead();
     checks.version(name, version);
     for (NewEvent event : decidedOf(name)) {
       state = step.apply(state, codec.decodeOrThrow(event.recordedAt(0, ++version, Instant.now())));
@@ -311,11 +330,15 @@ final class LogDecision extends ActiveDecision implements Decision {
     try (EventStream events =
         client.read(ReadOptions.builder().filter(filter).tellMissing().build())) {
       for (Event event : events) {
+        if (StateLoader.isAfter(event, unit.states().position())) {
+          break;
+        }
         state = step.apply(state, decode(event));
         matched = true;
       }
-      head = events.head();
+      head = Math.min(events.head(), unit.states().position());
     }
+    unit.states().countRead();
     if (!matched) {
       unmatched.add(new ReadChecks.Unmatched(requested, codec.types(), type -> true));
     }

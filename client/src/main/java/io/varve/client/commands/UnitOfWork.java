@@ -5,6 +5,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.aggregates.Attempts;
 import io.varve.client.internal.aggregates.DecisionStates;
 import io.varve.client.internal.aggregates.Loaders;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ final class UnitOfWork {
   private final List<Timer> timers = new ArrayList<>(0);
   private final List<Share> shares = new ArrayList<>(0);
   private final ConditionSet checks = new ConditionSet();
-  private final DecisionStates states = new DecisionStates();
+  private final DecisionStates states;
   private final CommandModel outermost;
   private final Attempts attempts;
   private final Loaders loaders;
@@ -36,11 +37,13 @@ final class UnitOfWork {
       OptionalLong boundary,
       CommandModel outermost,
       Attempts attempts,
+      DecisionStates states,
       Loaders loaders) {
     this.client = client;
     this.boundary = boundary;
     this.outermost = outermost;
     this.attempts = attempts;
+    this.states = states;
     this.loaders = loaders;
   }
 

@@ -74,6 +74,7 @@ import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.sources.LogNames;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -554,6 +555,11 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   }
 
   // ---- waiting and closing ----
+
+  /** The default deadline of a call. */
+  public Duration deadline() {
+    return settings.deadline();
+  }
 
   private <T> T await(Supplier<CompletableFuture<T>> call) {
     transport.requireMayWait();

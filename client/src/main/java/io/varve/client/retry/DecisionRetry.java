@@ -1,8 +1,6 @@
 package io.varve.client.retry;
 
 import io.varve.client.RetryPolicy;
-import io.varve.client.UnavailableException;
-import java.util.concurrent.TimeUnit;
 
 /** Tracks the retries of one decision after conflicts. Not thread-safe. */
 public final class DecisionRetry {
@@ -30,20 +28,5 @@ public final class DecisionRetry {
   /** How long to wait before the next attempt, in nanoseconds; longer each time. */
   public long nextNanos() {
     return backoff.nextNanos(0);
-  }
-
-  /**
-   * Sleeps before the next attempt.
-   *
-   * @param next completes the message "interrupted before …"
-   * @throws UnavailableException if the thread is interrupted
-   */
-  public void pause(String next) {
-    try {
-      TimeUnit.NANOSECONDS.sleep(nextNanos());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new UnavailableException("interrupted before " + next, interrupted);
-    }
   }
 }

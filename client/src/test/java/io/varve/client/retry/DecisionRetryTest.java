@@ -1,12 +1,8 @@
 package io.varve.client.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.RetryPolicy;
-import io.varve.client.UnavailableException;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,16 +22,5 @@ class DecisionRetryTest {
   void attemptsAreLimitedByPolicyAndCappedAt1000(int attempts, int allowed, boolean may) {
     DecisionRetry retries = new DecisionRetry(RetryPolicy.defaults().withMaxAttempts(allowed));
     assertThat(retries.mayFollow(attempts)).isEqualTo(may);
-  }
-
-  @Test
-  void interruptAbortsBackoff() {
-    DecisionRetry retries =
-        new DecisionRetry(new RetryPolicy(Duration.ofDays(1), Duration.ofDays(1), 1, 2));
-    Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> retries.pause("it was decided again"))
-        .isInstanceOf(UnavailableException.class)
-        .hasMessageContaining("interrupted before it was decided again");
-    assertThat(Thread.interrupted()).isTrue();
   }
 }

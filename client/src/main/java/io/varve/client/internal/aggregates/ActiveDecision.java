@@ -5,6 +5,8 @@ import io.varve.client.VarveClient;
 import io.varve.client.aggregates.AggregateState;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ActiveDecision {
   private static final ThreadLocal<@Nullable ActiveDecision> CURRENT = new ThreadLocal<>();
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   protected final VarveClient client;
 
@@ -23,7 +27,24 @@ public abstract class ActiveDecision {
 
   /** Returns this thread's decision, if any. */
   protected static Optional<ActiveDecision> current() {
-    return Optional.ofNullable(CURRENT.get());
+    ActiveDecision decision = CURRENT.get();
+    return decision == null || isInOtherTask() ? Optional.empty() : Optional.of(decision);
+  }
+
+  /**
+   * A worker that blocks in {@code handle()} may run other tasks meanwhile. An unrelated command
+   * among them must not join this one's append.
+   */
+  private static boolean isInOtherTask() {
+    return Thread.currentThread() instanceof ForkJoinWorkerThread
+        && STACK.walk(
+            frames ->
+                frames
+                    .takeWhile(
+                        frame ->
+                            frame.getDeclaringClass() != ActiveDecision.class
+                                || !frame.getMethodName().equals("activate"))
+                    .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
   }
 
   /** Returns this thread's decision, if its command goes to the client's log. */
@@ -33,7 +54,7 @@ public abstract class ActiveDecision {
 
   /** Like {@link #in}, for a load. Reports one that a command makes from another log. */
   public static Optional<ActiveDecision> toJoin(VarveClient log) {
-    ActiveDecision decision = CURRENT.get();
+    ActiveDecision decision = current().orElse(null);
     if (decision == null || isSameLog(decision.client, log)) {
       return Optional.ofNullable(decision);
     }

@@ -27,19 +27,67 @@ import java.util.stream.IntStream;
 public final class DecisionStates {
   private record OfSource<S>(StateLoader<S> states, StateCache.Entry<S> entry) {}
 
-  private record OfFilter<S>(StateLoader<S> states, Filter filter, S state) {}
+  private record OfFilter<S>(
+      StateLoader<S> states, Filter filter, StateCache.FilterEntry<S> entry) {}
 
   private final List<OfSource<?>> sources = new ArrayList<>();
   private final List<OfFilter<?>> filters = new ArrayList<>();
   private final List<Consumer<AppendResult.Appended>> cacheUpdates = new ArrayList<>();
+  private final long position;
+
+  /** The states of the run before, which are not after {@link #position}. */
+  private final List<OfSource<?>> earlierSources;
+
+  private final List<OfFilter<?>> earlierFilters;
   private boolean unverified;
+  private int reads;
+
+  /** Starts a run in which each read sees the log as it is then. */
+  DecisionStates() {
+    this(StateLoader.LATEST, List.of(), List.of());
+  }
+
+  private DecisionStates(long position, List<OfSource<?>> sources, List<OfFilter<?>> filters) {
+    this.position = position;
+    this.earlierSources = sources;
+    this.earlierFilters = filters;
+  }
+
+  /** Starts the next run, in which all reads end at a head that was read after this run. */
+  DecisionStates againAt(long head) {
+    return new DecisionStates(head, sources, filters);
+  }
+
+  /** The position after which this run must see no event. */
+  public long position() {
+    return position;
+  }
+
+  /** Records a read that is not a load. */
+  public void countRead() {
+    reads++;
+  }
+
+  boolean hasSeveralReads() {
+    return reads > 1;
+  }
+
+  /** Whether the results of its reads may never have held at one moment. */
+  boolean mayBeTorn() {
+    return hasSeveralReads() && position == StateLoader.LATEST;
+  }
+
+  /** Has the run repeated unless its append commits. */
+  public void distrust() {
+    unverified = true;
+  }
 
   public boolean hasLoaded() {
     return !sources.isEmpty() || !filters.isEmpty();
   }
 
   /** Whether an append has committed nothing, for a reason that other events could have avoided. */
-  public static boolean isRefusal(Throwable failure) {
+  static boolean isRefusal(Throwable failure) {
     return failure instanceof InvalidArgumentException
         || failure instanceof PermissionDeniedException
         || failure instanceof FailedPreconditionException
@@ -48,16 +96,18 @@ public final class DecisionStates {
   }
 
   /** Whether a state may be stale, so that only a committed append proves it. */
-  public boolean isUnverified() {
+  boolean isUnverified() {
     return unverified;
   }
 
   /**
    * Returns a source's committed state.
    *
-   * @param mayBeStale whether it may come from the cache alone, or from a read without a read index
+   * @param mayBeStale whether it may come from the cache alone
+   * @param freshness what suffices otherwise, if it may be stale
    */
-  public <S> AggregateState<S> load(StateLoader<S> states, String source, boolean mayBeStale) {
+  public <S> StateCache.Entry<S> load(
+      StateLoader<S> states, String source, boolean mayBeStale, Freshness freshness) {
     Optional<StateCache.Entry<S>> cached =
         mayBeStale ? states.probablyCurrent(source) : Optional.empty();
     if (cached.isPresent()) {
@@ -66,9 +116,42 @@ public final class DecisionStates {
     }
     StateCache.Entry<S> entry =
         cached.orElseGet(
-            () -> read(states, source, mayBeStale ? states.provable() : Freshness.LINEARIZABLE));
+            () ->
+                position == StateLoader.LATEST
+                    ? read(states, source, mayBeStale ? freshness : Freshness.LINEARIZABLE)
+                    : states.at(source, position, earlier(states, source)));
+    unverified |= entry.state().position() > position;
     sources.add(new OfSource<>(states, entry));
-    return entry.state();
+    countRead();
+    return entry;
+  }
+
+  /** Returns a filter's committed state. */
+  public <S> StateCache.FilterEntry<S> load(FilterLoader<S> loader) {
+    StateCache.FilterEntry<S> entry =
+        position == StateLoader.LATEST
+            ? loader.caughtUp()
+            : loader.at(position, earlier(loader.states(), loader.filter()));
+    filters.add(new OfFilter<>(loader.states(), loader.filter(), entry));
+    countRead();
+    return entry;
+  }
+
+  @SuppressWarnings("unchecked") // One fold has one type of state.
+  private <S> Optional<StateCache.Entry<S>> earlier(StateLoader<S> states, String source) {
+    return earlierSources.stream()
+        .filter(one -> one.states.fold() == states.fold())
+        .map(one -> (StateCache.Entry<S>) one.entry)
+        .filter(entry -> entry.state().source().equals(source))
+        .findFirst();
+  }
+
+  @SuppressWarnings("unchecked") // One fold has one type of state.
+  private <S> Optional<StateCache.FilterEntry<S>> earlier(StateLoader<S> states, Filter filter) {
+    return earlierFilters.stream()
+        .filter(one -> one.states.fold() == states.fold() && one.filter.equals(filter))
+        .map(one -> (StateCache.FilterEntry<S>) one.entry)
+        .findFirst();
   }
 
   private <S> StateCache.Entry<S> read(StateLoader<S> states, String source, Freshness freshness) {
@@ -84,11 +167,6 @@ public final class DecisionStates {
       }
     }
     return states.forDecision(source, Freshness.LINEARIZABLE);
-  }
-
-  /** Records a load by a filter. */
-  public <S> void loaded(StateLoader<S> states, Filter filter, S state) {
-    filters.add(new OfFilter<>(states, filter, state));
   }
 
   /**
@@ -123,7 +201,7 @@ public final class DecisionStates {
   private static <S> void check(OfFilter<S> loaded, List<NewEvent> events, List<NewEvent> later) {
     Predicate<NewEvent> matches =
         event -> loaded.filter.matches(event.recordedAt(0, 0, Instant.EPOCH));
-    var unused = advance(loaded.states, loaded.state, -1, matches, events, later);
+    var unused = advance(loaded.states, loaded.entry.state(), -1, matches, events, later);
   }
 
   /** Returns the state after the matching events; the same object if it is mutable. */

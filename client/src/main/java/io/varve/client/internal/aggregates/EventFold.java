@@ -3,7 +3,6 @@ package io.varve.client.internal.aggregates;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.StateContents;
 import io.varve.client.serialization.EventCodec;
@@ -20,13 +19,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decodes events and passes each to the right method of an {@link Aggregate}. Thread-safe. */
 public final class EventFold<S> {
-  private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
-
   /** Devices can invent any number of types. */
   private static final int MAX_LOGGED_TYPES = 1_000;
 
@@ -126,7 +121,7 @@ public final class EventFold<S> {
         && loggedTypes.size() < MAX_LOGGED_TYPES
         && loggedTypes.add(event.type())) {
       Warnings.warn(
-          LOG,
+          StateLoader.LOG,
           "An aggregate's states and snapshots omit events of the unknown type '{}': register it, use deferUnknownTypes(), or declare the type with EventTypes.ignoring. If it belongs to another kind of entity with the same id, give each kind a source prefix, as in account/7",
           Printable.line(event.type()));
     }

@@ -13,6 +13,7 @@ import io.varve.sources.SystemSource;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Loads the state of a filter. Neither an erasure nor an expiry adds an event that the filter
@@ -42,18 +43,41 @@ public final class FilterLoader<S> {
     return filter;
   }
 
+  StateLoader<S> states() {
+    return states;
+  }
+
   /** The current state, by a linearizable read. */
   public FilterEntry<S> caughtUp() {
+    Supplier<FilterEntry<S>> load = () -> at(StateLoader.LATEST, Optional.empty());
+    return states.guard().isMutable()
+            || states.cache().get(filter, states.client().logIdentity()).isPresent()
+        ? load.get()
+        : states.cache().coldLoads().run(states.client(), filter, load);
+  }
+
+  /**
+   * The state at a position that the log has reached.
+   *
+   * @param earlier a state from before that position, in case the cached one is later
+   */
+  FilterEntry<S> at(long until, Optional<FilterEntry<S>> earlier) {
     MutationGuard<S> guard = states.guard();
     boolean wasMutable = guard.isMutable();
     Optional<UUID> identity = states.client().logIdentity();
-    Optional<FilterEntry<S>> cached =
-        guard.mayCache() ? states.cache().get(filter, identity) : Optional.empty();
-    FilterEntry<S> entry = cached.flatMap(this::read).orElseGet(() -> fromStart(identity));
+    FilterEntry<S> entry =
+        states
+            .cache()
+            .get(filter, identity)
+            .filter(cached -> cached.head() <= until)
+            .or(() -> earlier.filter(one -> one.identity().equals(identity)))
+            .filter(start -> guard.mayCache() && start.removals().isPresent())
+            .flatMap(start -> read(start, until))
+            .orElseGet(() -> fromStart(identity, until));
     guard.requireSeparateStates();
     // If the fold has just turned out to change states, this one may have been shared.
     if (guard.isMutable() != wasMutable || states.isForgotten(identity)) {
-      return caughtUp();
+      return at(until, Optional.empty());
     }
     if (guard.mayCache() && entry.removals().isPresent()) {
       states.cache().put(filter, entry);
@@ -61,14 +85,15 @@ public final class FilterLoader<S> {
     return entry;
   }
 
-  private FilterEntry<S> fromStart(Optional<UUID> identity) {
+  private FilterEntry<S> fromStart(Optional<UUID> identity, long until) {
     states.cache().remove(filter); // It may hold erased data, and this load may fail.
     S initial = states.aggregate().initial();
-    return read(new FilterEntry<>(initial, 0, false, identity, Optional.empty())).orElseThrow();
+    return read(new FilterEntry<>(initial, 0, false, identity, Optional.empty()), until)
+        .orElseThrow();
   }
 
   /** Continues a state. Empty if events that it may have folded have been removed since. */
-  private Optional<FilterEntry<S>> read(FilterEntry<S> start) {
+  private Optional<FilterEntry<S>> read(FilterEntry<S> start, long until) {
     VarveClient client = states.client();
     ReadOptions options =
         ReadOptions.builder().filter(filter).fromPosition(start.head() + 1).tellMissing().build();
@@ -85,6 +110,9 @@ public final class FilterLoader<S> {
       boolean matched = start.matched() || more;
       for (; more; more = events.hasNext()) {
         Event event = events.next();
+        if (StateLoader.isAfter(event, until)) {
+          break;
+        }
         // These are not the application's events, and can expire uncounted.
         if (event.isMissing() || !SystemSource.isBookkeeping(event.source())) {
           state = states.fold().apply(state, event);
@@ -92,7 +120,11 @@ public final class FilterLoader<S> {
       }
       return Optional.of(
           new FilterEntry<>(
-              state, stream.head(), matched, states.identityOfRead(start.identity()), removals));
+              state,
+              Math.min(stream.head(), until),
+              matched,
+              states.identityOfRead(start.identity()),
+              removals));
     }
   }
 }

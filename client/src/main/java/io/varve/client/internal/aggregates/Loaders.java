@@ -2,7 +2,6 @@ package io.varve.client.internal.aggregates;
 
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.util.LruMap;
 import io.varve.client.serialization.EventCodec;
@@ -21,7 +20,7 @@ public final class Loaders {
   /** A definition that captures a command's data is a new one at each execution. */
   private static final int MAX_AGGREGATES = 256;
 
-  private static volatile @Nullable Function<Aggregates<?>, StateLoader<?>> accessor;
+  private static volatile @Nullable Function<Object, StateLoader<?>> accessor;
 
   private final EventCodec codec;
   private final Map<Aggregate<?>, StateLoader<?>> configured = new HashMap<>();
@@ -30,13 +29,13 @@ public final class Loaders {
   /**
    * Creates a registry.
    *
-   * @param instances have the loaders of their aggregates; the others get default ones
+   * @param instances of {@code Aggregates}, whose loaders are used; others get default ones
    * @throws IllegalArgumentException if two of them have the same aggregate, or a typed one lacks
    *     the codec's types
    */
-  public Loaders(EventCodec codec, List<Aggregates<?>> instances) {
+  public Loaders(EventCodec codec, List<?> instances) {
     this.codec = codec;
-    for (Aggregates<?> instance : instances) {
+    for (Object instance : instances) {
       StateLoader<?> loader = Objects.requireNonNull(accessor).apply(instance);
       if (loader.aggregate() instanceof TypedAggregate
           && !hasAll(loader.fold().codec().types(), codec.types())) {
@@ -56,8 +55,8 @@ public final class Loaders {
         && types.ignored().containsAll(others.ignored());
   }
 
-  /** Called when {@link Aggregates} is initialized, whose API must not show its loader. */
-  public static void setAccessor(Function<Aggregates<?>, StateLoader<?>> loaderOf) {
+  /** Called when {@code Aggregates} is initialized, whose API must not show its loader. */
+  public static void setAccessor(Function<Object, StateLoader<?>> loaderOf) {
     accessor = loaderOf;
   }
 

@@ -1,7 +1,6 @@
 package io.varve.client.internal.aggregates;
 
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.internal.StateContents;
 import io.varve.client.internal.StateContents.Change;
 import io.varve.client.internal.StateContents.Kind;
@@ -12,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether an aggregate changes its states in place, so that callers must not share them.
@@ -23,7 +21,7 @@ public final class MutationGuard<S> {
       "create each source's own state with Aggregate.mutable, or with a supplier and mutable(), or change only copies. If the field holds only a cache or a service, make it transient";
   private static final WarningPerClass UNDECLARED =
       new WarningPerClass(
-          LoggerFactory.getLogger(Aggregates.class),
+          StateLoader.LOG,
           "The aggregate state {} is changed in place ({}), which is wrong wherever it is shared: "
               + REMEDY);
 

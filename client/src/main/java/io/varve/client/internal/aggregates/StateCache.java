@@ -49,19 +49,25 @@ public final class StateCache<S> {
 
   private final String log;
   private final Map<Key, Cached<S>> entries;
+  private final ColdLoads coldLoads;
 
-  private StateCache(String log, Map<Key, Cached<S>> entries) {
+  private StateCache(String log, Map<Key, Cached<S>> entries, ColdLoads coldLoads) {
     this.log = log;
     this.entries = entries;
+    this.coldLoads = coldLoads;
   }
 
   StateCache(int capacity) {
-    this("", LruMap.create(capacity));
+    this("", LruMap.create(capacity), new ColdLoads());
   }
 
   /** Returns a view for one log, which shares the capacity. */
   StateCache<S> forLog(String name) {
-    return new StateCache<>(name, entries);
+    return new StateCache<>(name, entries, coldLoads);
+  }
+
+  ColdLoads coldLoads() {
+    return coldLoads;
   }
 
   /** Returns the cached entry if it has this log identity. */

@@ -8,7 +8,6 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.AggregateState;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.JdbcSnapshotStore;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
@@ -29,7 +28,12 @@ import org.slf4j.LoggerFactory;
  * belongs to its caller alone: neither the cache nor a snapshot store gets it. Thread-safe.
  */
 public final class StateLoader<S> {
-  private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
+  /** Named after the public class, which is how applications configure it. */
+  static final Logger LOG = LoggerFactory.getLogger("io.varve.client.aggregates.Aggregates");
+
+  /** A position that no event is after. */
+  static final long LATEST = Long.MAX_VALUE;
+
   private static final WarningPerClass SHARING_STORE =
       new WarningPerClass(
           LOG,
@@ -257,15 +261,41 @@ public final class StateLoader<S> {
   }
 
   private StateCache.Entry<S> caughtUp(String source, Freshness freshness) {
+    return cached(source).isPresent() || guard.isMutable()
+        ? load(source, freshness, LATEST, Optional.empty())
+        : cache
+            .coldLoads()
+            .run(client, source, () -> load(source, freshness, LATEST, Optional.empty()));
+  }
+
+  /**
+   * The state at a recent position, or a later one if the source's snapshot is later.
+   *
+   * @param earlier a state from before that position, in case the cached one is later
+   */
+  StateCache.Entry<S> at(String source, long position, Optional<StateCache.Entry<S>> earlier) {
+    return load(source, Freshness.LINEARIZABLE, position, earlier);
+  }
+
+  private StateCache.Entry<S> load(
+      String source, Freshness freshness, long until, Optional<StateCache.Entry<S>> earlier) {
     boolean wasMutable = guard.isMutable();
     Optional<UUID> before = client.logIdentity();
-    StateCache.Entry<S> entry =
-        caughtUp(cached(source).orElseGet(() -> snapshotOrNothing(source)), freshness);
+    StateCache.Entry<S> start =
+        cached(source)
+            .filter(entry -> entry.state().position() <= until)
+            .or(() -> earlier.filter(entry -> guard.mayCache() && entry.identity().equals(before)))
+            .orElseGet(() -> snapshotOrNothing(source));
+    StateCache.Entry<S> entry = caughtUp(start, freshness, until);
     guard.requireSeparateStates();
     // If the fold has just turned out to change states, this one may have been shared.
-    return guard.isMutable() == wasMutable && !isForgotten(before)
+    if (guard.isMutable() != wasMutable || isForgotten(before)) {
+      return load(source, Freshness.LINEARIZABLE, until, Optional.empty());
+    }
+    // A snapshot of an earlier state could bring erased data back.
+    return until == LATEST
         ? keep(entry.state(), identityOfRead(before), entry.snapshotVersion())
-        : caughtUp(source);
+        : new StateCache.Entry<>(entry.state(), identityOfRead(before), entry.snapshotVersion());
   }
 
   /** Whether the client has left this identity, so that a state may have events of two logs. */
@@ -279,11 +309,11 @@ public final class StateLoader<S> {
   }
 
   /** Starting again is rare, so it is always linearizable. */
-  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from) {
-    return caughtUp(from, Freshness.LINEARIZABLE);
+  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from, long until) {
+    return caughtUp(from, Freshness.LINEARIZABLE, until);
   }
 
-  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from, Freshness freshness) {
+  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from, Freshness freshness, long until) {
     String source = from.state().source();
     AggregateState<S> start = from.state();
     S state = start.state();
@@ -293,13 +323,16 @@ public final class StateLoader<S> {
     try (EventStream stream = read(source, version + 1, freshness)) {
       for (Iterator<Event> events = stream.iterator(); events.hasNext(); ) {
         Event event = events.next();
+        if (isAfter(event, until)) {
+          break;
+        }
         if (!metErasure && isErasure(event)) {
           metErasure = true;
           if (start.version() > 0 || mayHaveSnapshot(source)) {
             forget(source);
           }
           if (start.version() > 0) {
-            return caughtUp(nothing(source));
+            return caughtUp(nothing(source), until);
           }
         }
         if (event.isMissing() && start.version() > 0) {
@@ -307,7 +340,7 @@ public final class StateLoader<S> {
           cache.remove(source);
           StateCache.Entry<S> snapshot = snapshotOrNothing(source);
           return caughtUp(
-              snapshot.state().version() > start.version() ? snapshot : nothing(source));
+              snapshot.state().version() > start.version() ? snapshot : nothing(source), until);
         }
         try {
           state = fold.apply(state, event);
@@ -322,7 +355,7 @@ public final class StateLoader<S> {
             throw failure;
           }
           forget(source);
-          return caughtUp(nothing(source));
+          return caughtUp(nothing(source), until);
         }
         version = event.version();
         position = event.position();
@@ -332,6 +365,11 @@ public final class StateLoader<S> {
         new AggregateState<>(source, state, version, position),
         from.identity(),
         from.snapshotVersion());
+  }
+
+  /** A gap marker does not say where its first event was. */
+  public static boolean isAfter(Event event, long position) {
+    return !event.isMissing() && event.position() > position;
   }
 
   /** A stub counts too, since its notice may have expired. */

@@ -67,17 +67,20 @@ class CachedCommandsModelTest {
               Path backups = root.resolve("backups-" + seed);
               model.run(STEPS);
               cli("backup " + backups);
+              model.rush();
               model.run(STEPS);
 
               restore(backups, "shop-" + seed);
               // The new history reaches the versions of the cached states, with other events.
               model.runWithoutCache(STEPS);
+              model.rush();
               model.run(STEPS);
 
               cli("log move shop-%s --yes --force --to=%s".formatted(seed, away.target()));
               model.run(STEPS);
               assertThat(model.outcomes())
-                  .contains("appended", "rejected", "overtaken", "nested", "erased", "expired");
+                  .contains(
+                      "appended", "rejected", "overtaken", "nested", "erased", "expired", "torn");
             });
   }
 
@@ -105,6 +108,27 @@ class CachedCommandsModelTest {
     assertThatThrownBy(() -> model(2, ShopModel.Bug.HIDES_ERASURES).run(5 * STEPS))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("differs from a fold");
+  }
+
+  @Test
+  void findsNestedCommandThatMissesPendingEvents() {
+    assertThatThrownBy(() -> model(3, ShopModel.Bug.HIDES_PENDING_EVENTS).run(5 * STEPS))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("differs from a fold");
+  }
+
+  @Test
+  void findsRejectionOnStatesThatNeverHeldTogether() {
+    assertThatThrownBy(() -> model(4, ShopModel.Bug.READS_AT_SEVERAL_POSITIONS).run(5 * STEPS))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("never held together");
+  }
+
+  @Test
+  void findsCommandsThatFight() {
+    assertThatThrownBy(() -> model(5, ShopModel.Bug.TAKES_NO_TURNS).rush())
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("commands fight");
   }
 
   private void cli(String command) {

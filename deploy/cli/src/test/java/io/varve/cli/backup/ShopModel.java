@@ -7,7 +7,9 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
+import io.varve.client.Head;
 import io.varve.client.ReadOptions;
+import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
@@ -23,15 +25,20 @@ import io.varve.client.internal.read.ReportsRemovals;
 import io.varve.client.serialization.DeclaredTag;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventTypes;
+import io.varve.testing.Eventually;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -41,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs random purchases on two clients, between deliveries, erasures and expiries. Each purchase
  * loads an account by its source and a stock by its tag, and must end as it does when it folds both
- * from the log. Its events and rejections contain the states that it saw.
+ * from the log. Its events and rejections contain the states that it saw. Purchases are also
+ * nested, run in a rush, and rejected while both states change.
  */
 final class ShopModel {
   enum Bug {
@@ -49,7 +57,13 @@ final class ShopModel {
     /** As if a command that rejects on a cached state were not run again. */
     KEEPS_FIRST_REJECTION,
     /** As if reads did not report erasures. */
-    HIDES_ERASURES
+    HIDES_ERASURES,
+    /** As if a nested command did not see the events of those before it. */
+    HIDES_PENDING_EVENTS,
+    /** As if a command's repeated run did not read at one position. */
+    READS_AT_SEVERAL_POSITIONS,
+    /** As if commands did not wait for each other. */
+    TAKES_NO_TURNS
   }
 
   @EventType
@@ -86,12 +100,19 @@ final class ShopModel {
           .onMissing(Total::missing);
 
   private static final String STRICT = "account/0";
+  private static final int RUSH = 40;
+  private static final RetryPolicy EAGER =
+      new RetryPolicy(Duration.ofNanos(1), Duration.ofNanos(1), 1, Integer.MAX_VALUE);
 
   /**
    * One purchase. A source by itself keeps its cached state after an expiry, so only stock expires.
    */
   private record Purchase(EventSourceId account, String sku, long amount, EventSourceId shelf) {
     Effect decide(Decision decision, boolean cached) {
+      return decide(decision, cached, () -> {});
+    }
+
+    Effect decide(Decision decision, boolean cached, Runnable betweenLoads) {
       boolean strict = account.value().equals(STRICT);
       Filter tag = SKU.filter(sku);
       Total money =
@@ -99,6 +120,7 @@ final class ShopModel {
               ? decision.load(strict ? STRICT_ACCOUNT : ACCOUNT, account)
               : (strict ? decision : decision.includingGone())
                   .fold(account, Total.ZERO, ShopModel::step);
+      betweenLoads.run();
       Total stock =
           cached
               ? decision.load(STOCK, tag)
@@ -153,7 +175,14 @@ final class ShopModel {
     this.log = clients.get(0);
     this.uncached =
         Commands.builder(log).eventTypes(EventTypes.of(Booked.class, Stocked.class)).build();
-    this.instances = clients.stream().map(client -> Commands.of(intercepted(client))).toList();
+    this.instances =
+        clients.stream()
+            .map(
+                client ->
+                    Commands.builder(intercepted(client))
+                        .readCommittedOnly(bug == Bug.HIDES_PENDING_EVENTS)
+                        .build())
+            .toList();
   }
 
   /** The kinds of steps and results that have occurred. */
@@ -170,6 +199,8 @@ final class ShopModel {
         erase();
       } else if (choice < 9) {
         expire();
+      } else if (choice < 10) {
+        rejectWhileStatesChange();
       } else {
         purchase();
       }
@@ -260,6 +291,75 @@ final class ShopModel {
     assertThat(actual).as("differs from a fold after %s", history).isEqualTo(expected.get());
   }
 
+  /** Each run is overtaken between its loads, and the rejection must fit one of the moments. */
+  private void rejectWhileStatesChange() {
+    Purchase purchase = new Purchase(source("account/"), sku(), Long.MAX_VALUE, source("shelf/"));
+    history.add("overtaken between the loads of " + purchase);
+    List<String> moments = new ArrayList<>(List.of(byFolding(List.of(purchase))));
+    Effect change =
+        Effect.append(purchase.account, new Booked(1, "rival"))
+            .and(Effect.append(purchase.shelf, new Stocked(purchase.sku, 1)));
+    Runnable rival =
+        () ->
+            onOwnThread(
+                    () -> {
+                      uncached.run(new Decide((decision, nested) -> change));
+                      return moments.add(byFolding(List.of(purchase)));
+                    })
+                .join();
+    Commands instance = pick(instances);
+    String actual =
+        outcome(
+            () ->
+                instance.run(
+                    new Decide((decision, nested) -> purchase.decide(decision, true, rival))));
+    outcomes.add("torn");
+    assertThat(actual)
+        .as("rests on states that never held together after %s", history)
+        .isIn(moments);
+  }
+
+  /** Runs simultaneous bookings on one instance. Each must see all that commit before it. */
+  void rush() {
+    EventSourceId account = EventSourceId.of("account/" + (1 + random.nextInt(3)));
+    history.add("rush on " + account);
+    Commands instance = pick(instances);
+    Total before = instance.load(ACCOUNT, account);
+    AtomicInteger runs = new AtomicInteger();
+    // The first runs meet, so that all but one conflict.
+    CountDownLatch loaded = new CountDownLatch(RUSH);
+    Decide book =
+        new Decide(
+            (decision, nested) -> {
+              Total seen = decision.load(ACCOUNT, account);
+              runs.incrementAndGet();
+              loaded.countDown();
+              Eventually.holds(() -> loaded.getCount() == 0);
+              return Effect.append(account, new Booked(1, seen.toString()));
+            });
+    Supplier<Commands> caller =
+        () -> bug == Bug.TAKES_NO_TURNS ? Commands.of(log).withRetry(EAGER) : instance;
+    long first = log.head().position() + 1;
+    IntStream.range(0, RUSH)
+        .mapToObj(i -> onOwnThread(() -> caller.get().run(book)))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    List<Event> booked =
+        read(ReadOptions.builder().source(account.value()).fromPosition(first).build());
+    assertThat(booked).hasSize(RUSH);
+    for (int i = 0; i < RUSH; i++) {
+      assertThat(booked.get(i).data().toUtf8())
+          .as("differs from a fold after %s", history)
+          .contains(before.plus(i).toString());
+    }
+    assertThat(runs.get()).as("commands fight after %s", history).isLessThan(3 * RUSH);
+  }
+
+  private static <T> CompletableFuture<T> onOwnThread(Supplier<T> call) {
+    return CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
+  }
+
   private String byFolding(List<Purchase> purchases) {
     return outcome(
         () ->
@@ -347,6 +447,9 @@ final class ShopModel {
             rival.run();
           }
           Object result = invoke(method, client, arguments);
+          if (bug == Bug.READS_AT_SEVERAL_POSITIONS && result instanceof Head head) {
+            return new Head(Long.MAX_VALUE - 1, head.recorded(), head.logIdentity());
+          }
           return bug == Bug.HIDES_ERASURES && result instanceof EventStream events
               ? withoutErasures(events)
               : result;

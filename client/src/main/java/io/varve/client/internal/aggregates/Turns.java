@@ -1,0 +1,138 @@
+package io.varve.client.internal.aggregates;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.ConcurrencyScope;
+import io.varve.client.Condition;
+import io.varve.client.ExpectedVersion;
+import io.varve.client.Filter;
+import io.varve.client.NewEvent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+/**
+ * Queues the decisions that would conflict with each other, like a fair read-write lock per state.
+ * It only saves runs: the appends' conditions keep decisions correct. Thread-safe.
+ *
+ * <p>A decision joins the queues of all its states at once, and waits only for earlier ones, so
+ * there is no deadlock. A queue exists only while it has members.
+ */
+public final class Turns {
+  private static final long MAX_TURN_MILLIS = 1_000;
+  private static final CompletableFuture<Void> FREE = CompletableFuture.completedFuture(null);
+
+  /** The selector is a source's name or a filter. */
+  private record State(String log, Object selector) {}
+
+  /** Guarded by its {@code Turns}. */
+  private static final class Queue {
+    CompletableFuture<Void> lastWriter = FREE;
+    CompletableFuture<Void> everyone = FREE;
+    int members;
+
+    CompletableFuture<Void> predecessors(boolean writes) {
+      return writes ? everyone : lastWriter;
+    }
+
+    void add(CompletableFuture<Void> ended, boolean writes) {
+      members++;
+      everyone = writes ? ended : CompletableFuture.allOf(everyone, ended);
+      lastWriter = writes ? ended : lastWriter;
+    }
+  }
+
+  /** A place in the queues. It may be released before it has started. */
+  record Turn(CompletableFuture<Void> started, CompletableFuture<Void> released) {
+    void release() {
+      released.complete(null);
+    }
+  }
+
+  private final Map<State, Queue> queues = new ConcurrentHashMap<>();
+  private final UnaryOperator<CompletableFuture<Void>> timeLimit;
+
+  public Turns() {
+    this(turn -> turn.completeOnTimeout(null, MAX_TURN_MILLIS, TimeUnit.MILLISECONDS));
+  }
+
+  /** The operator is called when a turn starts, and completes its argument to end the turn. */
+  Turns(UnaryOperator<CompletableFuture<Void>> timeLimit) {
+    this.timeLimit = timeLimit;
+  }
+
+  /** Whether an append would overtake a decision in a queue that it conflicts with. */
+  boolean wouldOvertake(String log, AppendRequest request) {
+    if (queues.isEmpty()) {
+      return false;
+    }
+    Map<State, Boolean> states = states(log, request);
+    synchronized (this) {
+      return states.entrySet().stream()
+          .anyMatch(
+              state -> {
+                Queue queue = queues.get(state.getKey());
+                return queue != null && !queue.predecessors(state.getValue()).isDone();
+              });
+    }
+  }
+
+  /** Joins the queues of the states that an append depends on. */
+  Turn take(String log, AppendRequest request) {
+    Map<State, Boolean> states = states(log, request);
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    synchronized (this) {
+      List<CompletableFuture<Void>> before = new ArrayList<>();
+      states.forEach(
+          (state, writes) ->
+              before.add(queues.computeIfAbsent(state, any -> new Queue()).predecessors(writes)));
+      CompletableFuture<Void> started =
+          CompletableFuture.allOf(before.toArray(CompletableFuture<?>[]::new));
+      CompletableFuture<Void> ended = started.thenCompose(unused -> timeLimit.apply(released));
+      states.forEach((state, writes) -> queues.get(state).add(ended, writes));
+      var unused = ended.thenRun(() -> leave(states));
+      return new Turn(started, released);
+    }
+  }
+
+  private synchronized void leave(Map<State, Boolean> states) {
+    for (State state : states.keySet()) {
+      queues.computeIfPresent(state, (any, queue) -> --queue.members == 0 ? null : queue);
+    }
+  }
+
+  boolean isIdle() {
+    return queues.isEmpty();
+  }
+
+  /** Returns the state of each condition, and whether the append changes that state. */
+  private static Map<State, Boolean> states(String log, AppendRequest request) {
+    Map<State, Boolean> states = new HashMap<>();
+    for (Condition condition : request.conditions()) {
+      if (condition instanceof ConcurrencyScope scope) {
+        states.put(
+            new State(log, scope.filter()),
+            request.events().stream().anyMatch(event -> mayMatch(scope.filter(), event)));
+      } else if (condition instanceof ExpectedVersion version
+          && !version.equals(ExpectedVersion.exists(version.source()))) {
+        states.put(
+            new State(log, version.source()),
+            request.events().stream().anyMatch(event -> event.source().equals(version.source())));
+      }
+    }
+    return states;
+  }
+
+  /** Only a node can match fields. */
+  private static boolean mayMatch(Filter filter, NewEvent event) {
+    return filter.hasFields()
+        ? filter.anyOf().stream()
+            .anyMatch(item -> item.types().isEmpty() || item.types().contains(event.type()))
+        : filter.matches(event.recordedAt(0, 0, Instant.EPOCH));
+  }
+}
