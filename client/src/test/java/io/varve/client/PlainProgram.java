@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The program of {@link PlainProgramTest}. Its arguments are the target and a scenario. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 final class PlainProgram {
   @EventType
   record Moved(long version) {}

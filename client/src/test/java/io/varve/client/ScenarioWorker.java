@@ -27,6 +27,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The group and intent handlers that {@code client/scenarios/README.md} specifies. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 final class ScenarioWorker implements AutoCloseable {
   private static final EventSourceId SEAT = EventSourceId.of("seat");
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * types. The node has a low step limit for scopes, so few events exceed it.
  */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Released calls keep working.
 class TaggedEventsTest {
 
   private static final long STEPS = 1_000;

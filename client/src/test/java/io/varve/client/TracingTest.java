@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client with OpenTelemetry's SDK, and without OpenTelemetry. */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Released calls keep working.
 class TracingTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 

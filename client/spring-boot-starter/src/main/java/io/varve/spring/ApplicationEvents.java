@@ -18,24 +18,32 @@ import org.springframework.util.ClassUtils;
 /** Finds the application's event types, for the codec that the starter supplies. */
 final class ApplicationEvents {
   static final String CODEC_BEAN = "varveEventCodec";
+  static final String TYPES_BEAN = "varveEventTypes";
 
   private ApplicationEvents() {}
 
   /** Whether there is a codec bean other than the starter's. */
   static boolean definesCodec(ListableBeanFactory beans) {
-    return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, EventCodec.class))
-        .anyMatch(name -> !name.equals(CODEC_BEAN));
+    return defines(beans, EventCodec.class, CODEC_BEAN);
   }
 
-  /**
-   * Returns the {@link EventTypes} bean, or else the annotated classes of the application's
-   * packages.
-   */
+  /** Whether there is an {@link EventTypes} bean other than the starter's. */
+  static boolean definesTypes(ListableBeanFactory beans) {
+    return defines(beans, EventTypes.class, TYPES_BEAN);
+  }
+
+  private static boolean defines(ListableBeanFactory beans, Class<?> type, String starterBean) {
+    return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type))
+        .anyMatch(name -> !name.equals(starterBean));
+  }
+
+  /** Returns the application's {@link EventTypes} bean, or else the result of a scan. */
   static EventTypes types(ConfigurableListableBeanFactory beans) {
-    return beans.getBeanProvider(EventTypes.class).getIfAvailable(() -> scan(beans));
+    return definesTypes(beans) ? beans.getBean(EventTypes.class) : scan(beans);
   }
 
-  private static EventTypes scan(ConfigurableListableBeanFactory beans) {
+  /** Returns the annotated classes of the application's packages. */
+  static EventTypes scan(ConfigurableListableBeanFactory beans) {
     var scanner = new ClassPathScanningCandidateComponentProvider(false);
     scanner.setResourceLoader(new DefaultResourceLoader(beans.getBeanClassLoader()));
     scanner.addIncludeFilter(new AnnotationTypeFilter(EventType.class, false));

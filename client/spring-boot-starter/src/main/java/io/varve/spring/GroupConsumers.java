@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -191,15 +190,16 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
 
   /** Prefers the application's beans, which know older generations, to the handlers' classes. */
   private EventCodec codec(List<HandlerMethod> methods) {
-    Supplier<EventTypes> ofHandlers =
-        () ->
-            EventTypes.of(
+    if (ApplicationEvents.definesCodec(beans)) {
+      return beans.getBean(EventCodec.class);
+    }
+    return EventCodec.json(
+        ApplicationEvents.definesTypes(beans)
+            ? beans.getBean(EventTypes.class)
+            : EventTypes.of(
                 methods.stream()
                     .flatMap(method -> method.eventClass().stream())
-                    .toArray(Class<?>[]::new));
-    return ApplicationEvents.definesCodec(beans)
-        ? beans.getBean(EventCodec.class)
-        : EventCodec.json(beans.getBeanProvider(EventTypes.class).getIfAvailable(ofHandlers));
+                    .toArray(Class<?>[]::new)));
   }
 
   /** No newer instance would ever come for a type that this application itself declares. */

@@ -6,10 +6,13 @@ import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.Commands;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
 import io.varve.client.tracing.OpenTelemetryTracing;
-import org.springframework.beans.factory.BeanFactory;
+import java.lang.reflect.Parameter;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,7 +24,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.Ordered;
+import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -32,6 +38,9 @@ import org.springframework.util.ClassUtils;
 @AutoConfiguration
 @EnableConfigurationProperties(VarveProperties.class)
 public class VarveAutoConfiguration {
+  private static final ParameterNameDiscoverer PARAMETER_NAMES =
+      new DefaultParameterNameDiscoverer();
+
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   VarveClient varveClient(
@@ -67,6 +76,14 @@ public class VarveAutoConfiguration {
   /**
    * Lazy, because an application that never uses it may have classes that contradict each other.
    */
+  @Bean(ApplicationEvents.TYPES_BEAN)
+  @Lazy
+  @Fallback
+  @ConditionalOnMissingBean
+  EventTypes varveEventTypes(ConfigurableListableBeanFactory beans) {
+    return ApplicationEvents.scan(beans);
+  }
+
   @Bean(ApplicationEvents.CODEC_BEAN)
   @Lazy
   @Fallback
@@ -84,13 +101,21 @@ public class VarveAutoConfiguration {
       VarveClient client,
       EventCodec codec,
       ObjectProvider<Aggregates<?>> aggregates,
-      BeanFactory beans) {
+      ConfigurableListableBeanFactory beans) {
     return Commands.builder(client)
         .codec(codec)
         .retry(RetryPolicy.forConflicts())
         .aggregates(aggregates.stream().toArray(Aggregates<?>[]::new))
-        .collaboratorsFrom(type -> beans.getBeanProvider(type).getIfAvailable())
+        .collaboratorsFor(parameter -> beanFor(parameter, beans))
         .build();
+  }
+
+  /** Resolves a parameter as Spring does for its own methods: with qualifiers and generics. */
+  private static @Nullable Object beanFor(
+      Parameter parameter, ConfigurableListableBeanFactory beans) {
+    var dependency = new DependencyDescriptor(MethodParameter.forParameter(parameter), false);
+    dependency.initParameterNameDiscovery(PARAMETER_NAMES);
+    return beans.resolveDependency(dependency, null);
   }
 
   @Bean

@@ -49,7 +49,7 @@ public interface Aggregate<S> {
   default S applyGone(S state, Event gone) {
     throw new EventsGoneException(
         gone,
-        "implement Aggregate, and override the aggregate's applyGone to handle erased or expired events");
+        "to handle erased or expired events, define a typed aggregate with onErased or onMissing, or override the aggregate's applyGone");
   }
 
   /** The source type that new events are labelled with; empty = none. */
@@ -82,7 +82,9 @@ public interface Aggregate<S> {
    *
    * @param initial creates a new state at each call
    * @param apply returns the state after an event, usually its argument
+   * @deprecated Use {@link #of(Class, Supplier, BiFunction)} with {@link TypedAggregate#mutable()}.
    */
+  @Deprecated(since = "0.9")
   static <S> Aggregate<S> mutable(
       Supplier<S> initial, BiFunction<? super S, Object, ? extends S> apply) {
     Objects.requireNonNull(initial, "initial");
@@ -125,10 +127,26 @@ public interface Aggregate<S> {
    */
   static <S, E> TypedAggregate<S> of(
       Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> apply) {
-    return new TypedAggregate<>(events, initial, apply);
+    return TypedAggregate.ofData(events, initial, apply);
   }
 
-  /** Creates an aggregate from an immutable initial state, and a fold that returns new states. */
+  /**
+   * Like {@link #of(Class, Supplier, BiFunction)}, for a fold that also needs an event's source,
+   * key, tags or time. An event that the same append is about to add has position 0, the current
+   * time and, in a load by filter, version 0. A command therefore reads its source's own last
+   * events again, instead of taking the state from the cache alone.
+   */
+  static <S, E> TypedAggregate<S> withEvents(
+      Class<E> events, Supplier<S> initial, TypedAggregate.EventStep<S, ? super E> apply) {
+    return TypedAggregate.ofEvent(events, initial, apply);
+  }
+
+  /**
+   * Creates an aggregate from an immutable initial state, and a fold that returns new states.
+   *
+   * @deprecated Use {@link #of(Class, Supplier, BiFunction)}, which does not skip unknown events.
+   */
+  @Deprecated(since = "0.9")
   static <S> Aggregate<S> of(S initial, BiFunction<? super S, Object, ? extends S> apply) {
     Objects.requireNonNull(initial, "initial");
     Objects.requireNonNull(apply, "apply");

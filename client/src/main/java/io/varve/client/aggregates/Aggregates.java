@@ -33,14 +33,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Loads and updates aggregates of one type, with optimistic concurrency. Thread-safe; methods
- * block.
+ * The cache and snapshots of one aggregate, for {@code Commands.Builder.aggregates}, and its
+ * earlier states. Thread-safe; methods block.
  *
- * <p>Recently used immutable states are cached, so {@link #load} reads only newer events. {@link
- * #update} decides on the cached state and appends with its version as the expected version; it
- * catches up and decides again only after a conflict. A decision that yields no events, rejects or
- * throws is repeated on a state read from the log. While other instances often outdate the cached
- * states, it reads first.
+ * <p>Recently used immutable states are cached, so a load reads only newer events. An update runs
+ * as a command does: it decides on the cached state, appends with that version as the expected one,
+ * and decides again after a conflict. A decision that yields no events, rejects or throws is
+ * repeated on a state read from the log.
  *
  * @param <S> the state type
  */
@@ -100,8 +99,9 @@ public final class Aggregates<S> {
   }
 
   /**
-   * Loads a source's state, including every append acknowledged before this call. Inside a command,
-   * the load of a {@link TypedAggregate} is one of that command's decision.
+   * Loads a source's state, including every append acknowledged before this call. Prefer {@code
+   * Commands.load}, unless you need the version. Inside a command, the load of a {@link
+   * TypedAggregate} is one of that command's decision.
    *
    * @throws io.varve.client.VarveException if the read fails
    * @throws io.varve.client.serialization.EventSerializationException if an event cannot be
@@ -161,7 +161,9 @@ public final class Aggregates<S> {
    *     command loads aggregates or returns an effect
    * @throws io.varve.client.VarveException if a read or the append fails
    * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
+   * @deprecated Use a command that loads the aggregate, with {@code Commands.run}.
    */
+  @Deprecated(since = "0.9")
   public UpdateResult<S> update(String source, Function<? super S, ? extends Iterable<?>> decide) {
     return update(source, Optional.empty(), Optional.empty(), decide);
   }
@@ -173,7 +175,10 @@ public final class Aggregates<S> {
    *
    * @param appendId from {@link VarveClient#newAppendId()}, stored before the first attempt
    * @throws IllegalArgumentException if the id belongs to an append to another source
+   * @deprecated Use a command that loads the aggregate, with {@code Commands.run(command,
+   *     appendId)}.
    */
+  @Deprecated(since = "0.9")
   public UpdateResult<S> update(
       String source, AppendId appendId, Function<? super S, ? extends Iterable<?>> decide) {
     try {
@@ -262,7 +267,9 @@ public final class Aggregates<S> {
    * @return empty if there was nothing to append. If a reaction had already committed, the result
    *     is {@link AppendResult.Appended#doneBefore}, even if {@code decide} now throws
    * @throws ConflictException if every attempt conflicted
+   * @deprecated Use a command that loads the aggregate, with {@code Commands.reactingTo}.
    */
+  @Deprecated(since = "0.9")
   public Optional<AppendResult.Appended> react(
       Reaction reaction, String source, Function<? super S, ? extends Iterable<?>> decide) {
     UpdateResult<S> result;

@@ -15,15 +15,53 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the state type
  */
 public final class TypedAggregate<S> implements Aggregate<S> {
+  /**
+   * A fold that also gets each event as it is stored.
+   *
+   * @param <S> the state type
+   * @param <E> the events' type
+   */
+  @FunctionalInterface
+  public interface EventStep<S, E> {
+    /** Returns the state after an event; never null. */
+    S apply(S state, E data, Event event);
+  }
+
   /** Equal definitions share a cache, so one that is created at each use still has one. */
-  private record Fold<S, E>(
-      Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> step) {
-    S apply(S state, Object event) {
-      return events.isInstance(event)
+  private record Fold<S, E>(Class<E> events, Supplier<S> initial, Step<S, E> step) {
+    Fold {
+      Objects.requireNonNull(events, "events");
+      Objects.requireNonNull(initial, "initial");
+    }
+
+    S apply(S state, Object data, @Nullable Event event) {
+      return events.isInstance(data)
           ? Objects.requireNonNull(
-              step.apply(state, events.cast(event)),
-              () -> "the fold returned null for a " + event.getClass().getName())
+              step.apply(state, events.cast(data), event),
+              () -> "the fold returned null for a " + data.getClass().getName())
           : state;
+    }
+  }
+
+  private sealed interface Step<S, E> {
+    S apply(S state, E data, @Nullable Event event);
+  }
+
+  private record OfData<S, E>(BiFunction<? super S, ? super E, ? extends S> function)
+      implements Step<S, E> {
+    @Override
+    public S apply(S state, E data, @Nullable Event event) {
+      return function.apply(state, data);
+    }
+  }
+
+  private record OfEvent<S, E>(EventStep<S, ? super E> function) implements Step<S, E> {
+    @Override
+    public S apply(S state, E data, @Nullable Event event) {
+      if (event == null) {
+        throw new IllegalStateException("this fold needs the stored event: call applyEvent");
+      }
+      return function.apply(state, data, event);
     }
   }
 
@@ -36,14 +74,20 @@ public final class TypedAggregate<S> implements Aggregate<S> {
   private final Fold<S, ?> fold;
   private final Settings<S> settings;
 
-  <E> TypedAggregate(
+  static <S, E> TypedAggregate<S> ofData(
       Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> step) {
-    this(
-        new Fold<>(
-            Objects.requireNonNull(events, "events"),
-            Objects.requireNonNull(initial, "initial"),
-            Objects.requireNonNull(step, "apply")),
-        new Settings<>(null, null, 1, false));
+    return new TypedAggregate<>(
+        new Fold<>(events, initial, new OfData<S, E>(Objects.requireNonNull(step, "apply"))));
+  }
+
+  static <S, E> TypedAggregate<S> ofEvent(
+      Class<E> events, Supplier<S> initial, EventStep<S, ? super E> step) {
+    return new TypedAggregate<>(
+        new Fold<>(events, initial, new OfEvent<S, E>(Objects.requireNonNull(step, "apply"))));
+  }
+
+  private TypedAggregate(Fold<S, ?> fold) {
+    this(fold, new Settings<>(null, null, 1, false));
   }
 
   private TypedAggregate(Fold<S, ?> fold, Settings<S> settings) {
@@ -95,9 +139,24 @@ public final class TypedAggregate<S> implements Aggregate<S> {
         fold.initial.get(), "an initial state must not be null: use an Optional");
   }
 
+  /** Whether it was defined with {@link Aggregate#withEvents}. */
+  public boolean seesEvents() {
+    return fold.step instanceof OfEvent;
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws IllegalStateException if the fold {@linkplain #seesEvents needs the stored event}
+   */
   @Override
   public S apply(S state, Object event) {
-    return fold.apply(state, event);
+    return fold.apply(state, event, null);
+  }
+
+  /** Returns the state after a stored event, whose payload has been decoded as {@code data}. */
+  public S applyEvent(S state, Object data, Event event) {
+    return fold.apply(state, data, event);
   }
 
   @Override

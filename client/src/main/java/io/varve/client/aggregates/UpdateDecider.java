@@ -100,7 +100,7 @@ final class UpdateDecider<S> {
     S after = state;
     timers.replaceAll(timer -> encodeTimer(before.source(), after, timer));
     guard.requireSeparateStates();
-    if (!fold.appliesUnknown() || events.isEmpty()) {
+    if (!fold.seesStoredEvents() || events.isEmpty()) {
       return new Decided<>(events, timers, shares, appended -> after, start);
     }
     // Copied now, because a read that fails after the append would hide its success.

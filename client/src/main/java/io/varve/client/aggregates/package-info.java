@@ -1,6 +1,5 @@
 /**
- * Aggregates: fold one source's events into a state, decide on it, and append with optimistic
- * concurrency.
+ * Aggregates: the states that commands and queries load, as folds of events, and their snapshots.
  */
 @NullMarked
 package io.varve.client.aggregates;

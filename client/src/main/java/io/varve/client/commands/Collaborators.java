@@ -1,5 +1,6 @@
 package io.varve.client.commands;
 
+import java.lang.reflect.Parameter;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -8,16 +9,19 @@ import org.jspecify.annotations.Nullable;
  * Supplies the arguments of {@code handle()}. Thread-safe.
  *
  * @param given objects that are matched by their types
- * @param lookup asked for a type that none of them has; returns null if it has none either
+ * @param lookup asked for a parameter that none of them fits; returns null if it has none either
  */
-record Collaborators(List<Object> given, Function<Class<?>, ? extends @Nullable Object> lookup) {
+record Collaborators(List<Object> given, Function<Parameter, ? extends @Nullable Object> lookup) {
 
   Object[] arguments(CommandModel model, Decision decision, Commands commands) {
     Object[] arguments = new Object[model.parameters().size()];
     for (int i = 0; i < arguments.length; i++) {
-      Class<?> type = model.parameters().get(i);
+      Parameter parameter = model.parameters().get(i);
+      Class<?> type = parameter.getType();
       arguments[i] =
-          type == Decision.class ? decision : type == Commands.class ? commands : find(model, type);
+          type == Decision.class
+              ? decision
+              : type == Commands.class ? commands : find(model, parameter);
     }
     return arguments;
   }
@@ -25,11 +29,12 @@ record Collaborators(List<Object> given, Function<Class<?>, ? extends @Nullable 
   /** Throws {@link CommandDeclarationException} if an argument cannot be supplied. */
   void check(CommandModel model) {
     model.parameters().stream()
-        .filter(type -> type != Decision.class && type != Commands.class)
-        .forEach(type -> find(model, type));
+        .filter(one -> one.getType() != Decision.class && one.getType() != Commands.class)
+        .forEach(one -> find(model, one));
   }
 
-  private Object find(CommandModel model, Class<?> type) {
+  private Object find(CommandModel model, Parameter parameter) {
+    Class<?> type = parameter.getType();
     List<Object> matching = given.stream().filter(type::isInstance).toList();
     if (matching.size() > 1) {
       throw new CommandDeclarationException(
@@ -37,7 +42,7 @@ record Collaborators(List<Object> given, Function<Class<?>, ? extends @Nullable 
           "its handle method takes a %s, and %s collaborators have that type: take a more specific one"
               .formatted(type.getName(), matching.size()));
     }
-    Object found = matching.isEmpty() ? lookup.apply(type) : matching.get(0);
+    Object found = matching.isEmpty() ? lookup.apply(parameter) : matching.get(0);
     if (!type.isInstance(found)) {
       throw new CommandDeclarationException(
           model.type(),

@@ -6,12 +6,16 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Condition;
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
 import io.varve.client.OutcomeUnknownException;
 import io.varve.client.OverloadedException;
 import io.varve.client.Reaction;
 import io.varve.client.UnavailableException;
 import io.varve.client.commands.DecisionMaker.Decided;
 import io.varve.client.internal.aggregates.Run;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +58,7 @@ final class CommandAppend {
                 Optional.empty(),
                 0,
                 0,
-                new VersionsInLog(log, Map.of()),
+                new AppendDetails(log, Map.of(), List::of),
                 Optional.empty(),
                 false))
         : Optional.empty();
@@ -97,7 +101,8 @@ final class CommandAppend {
     }
     AppendResult.Appended appended = (AppendResult.Appended) answer;
     decided.unit().committed(appended);
-    return appended(appended, request.conditions(), decided.unit().firstSource(), log);
+    return appended(
+        appended, request.events(), request.conditions(), decided.unit().firstSource(), log);
   }
 
   /**
@@ -126,12 +131,14 @@ final class CommandAppend {
                 appended(
                     appended,
                     List.of(),
+                    List.of(),
                     appended.versions().keySet().stream().findFirst().map(EventSourceId::of),
                     log));
   }
 
   private static CommandResult appended(
       AppendResult.Appended appended,
+      List<NewEvent> events,
       List<Condition> checks,
       Optional<EventSourceId> source,
       String log) {
@@ -140,8 +147,22 @@ final class CommandAppend {
         source,
         appended.firstPosition(),
         appended.lastPosition(),
-        new VersionsInLog(log, appended.versions()),
+        new AppendDetails(log, appended.versions(), () -> recorded(events, appended)),
         Optional.of(appended.recorded()),
         appended.replayed() || appended.doneBefore());
+  }
+
+  private static List<Event> recorded(List<NewEvent> events, AppendResult.Appended appended) {
+    Map<String, Long> versions = new HashMap<>(appended.versions());
+    events.forEach(event -> versions.merge(event.source(), -1L, Long::sum));
+    List<Event> recorded = new ArrayList<>();
+    for (NewEvent event : events) {
+      recorded.add(
+          event.recordedAt(
+              appended.firstPosition() + recorded.size(),
+              versions.merge(event.source(), 1L, Long::sum),
+              appended.recorded()));
+    }
+    return List.copyOf(recorded);
   }
 }

@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class CommandModel {
   private final boolean sourceFlagged;
 
   private final MethodHandle handle; // (Object, Object[]) Object
-  private final List<Class<?>> parameters;
+  private final List<Parameter> parameters;
   private final boolean returnsEffect;
   private final boolean returnsNothing;
 
@@ -111,7 +112,7 @@ final class CommandModel {
     this.sourceFlagged = command.sourceConcurrency();
 
     Method method = handleMethod();
-    this.parameters = List.of(method.getParameterTypes());
+    this.parameters = List.of(method.getParameters());
     this.returnsEffect = method.getReturnType() == Effect.class;
     this.returnsNothing = method.getReturnType() == void.class;
     ReturnTypes returned = new ReturnTypes(type, types);
@@ -292,8 +293,8 @@ final class CommandModel {
     return sourceTypeFlagged || streamTypeFlagged || streamIdFlagged || sourceFlagged;
   }
 
-  /** The types of the parameters of {@code handle()}. */
-  List<Class<?>> parameters() {
+  /** The parameters of {@code handle()}. */
+  List<Parameter> parameters() {
     return parameters;
   }
 

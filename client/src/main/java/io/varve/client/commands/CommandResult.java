@@ -4,6 +4,7 @@ import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.FailedCondition;
 import io.varve.client.Condition;
 import io.varve.client.ConflictException;
+import io.varve.client.Event;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -85,7 +86,7 @@ public sealed interface CommandResult {
     public Appended {
       checks = List.copyOf(checks);
       Objects.requireNonNull(eventSourceId, "eventSourceId");
-      if (!(versions instanceof VersionsInLog)) {
+      if (!(versions instanceof AppendDetails)) {
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
       }
       Objects.requireNonNull(recorded, "recorded");
@@ -96,7 +97,22 @@ public sealed interface CommandResult {
      * application has created, and takes no part in {@code equals}.
      */
     public Optional<String> log() {
-      return versions instanceof VersionsInLog own ? Optional.of(own.log) : Optional.empty();
+      return versions instanceof AppendDetails own ? Optional.of(own.log) : Optional.empty();
+    }
+
+    /**
+     * Returns the events that the command has appended, in order, with their positions and
+     * versions. Like {@link #log}, they take no part in {@code equals}.
+     *
+     * @throws IllegalStateException if the result is {@link #replayed}, since the earlier attempt
+     *     may have decided otherwise, or if the application has created it
+     */
+    public List<Event> events() {
+      if (replayed || !(versions instanceof AppendDetails own)) {
+        throw new IllegalStateException(
+            "this result does not have the events of its append: read them from the log");
+      }
+      return own.events.get();
     }
   }
 

@@ -17,6 +17,7 @@ import io.varve.client.internal.aggregates.Turns;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.text.WarningPerClass;
+import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -332,7 +333,7 @@ public final class Commands {
     private Supplier<? extends EventSourceId> newSource = EventSourceId::random;
     private final List<Aggregates<?>> aggregates = new ArrayList<>();
     private final List<Object> collaborators = new ArrayList<>();
-    private Function<Class<?>, ? extends @Nullable Object> lookup = type -> null;
+    private Function<Parameter, ? extends @Nullable Object> lookup = parameter -> null;
     private boolean committedOnly;
 
     private Builder(VarveClient client) {
@@ -370,6 +371,15 @@ public final class Commands {
      *     propagate
      */
     public Builder collaboratorsFrom(Function<Class<?>, ? extends @Nullable Object> lookup) {
+      Objects.requireNonNull(lookup, "lookup");
+      return collaboratorsFor(parameter -> lookup.apply(parameter.getType()));
+    }
+
+    /**
+     * Like {@link #collaboratorsFrom}, for a lookup that needs a parameter's annotations, name or
+     * type arguments.
+     */
+    public Builder collaboratorsFor(Function<Parameter, ? extends @Nullable Object> lookup) {
       this.lookup = Objects.requireNonNull(lookup, "lookup");
       return this;
     }

@@ -38,7 +38,7 @@ public interface Decision {
    * runs again on the current state.
    *
    * @throws io.varve.client.EventsGoneException at an erased or expired event, unless the aggregate
-   *     folds those. {@link #includingGone} does not apply
+   *     folds those
    * @throws io.varve.client.serialization.NewerEventException at an event type that is neither the
    *     aggregate's, nor registered or ignored
    * @throws UnsupportedOperationException in the default implementation
@@ -70,23 +70,31 @@ public interface Decision {
   /**
    * A source's events, oldest first. Checked: the source still has exactly this version.
    *
-   * @throws IllegalStateException if there are more than 10,000: use {@link #fold(EventSourceId,
-   *     Object, BiFunction)}
+   * @throws IllegalStateException if there are more than 10,000
+   * @deprecated Use {@link #load(Aggregate, EventSourceId)}, which caches the state. A fold of
+   *     {@link Aggregate#withEvents} sees keys and times.
    */
+  @Deprecated(since = "0.9")
   List<DecodedEvent> events(EventSourceId source);
 
   /**
    * All events that match, oldest first. Checked: no other event that matches exists.
    *
-   * @throws IllegalStateException if there are more than 10,000: use {@link #fold(Filter, Object,
-   *     BiFunction)}
+   * @throws IllegalStateException if there are more than 10,000
+   * @deprecated Use {@link #load(Aggregate, Filter)}, which caches the state. A fold of {@link
+   *     Aggregate#withEvents} sees keys and times.
    */
+  @Deprecated(since = "0.9")
   List<DecodedEvent> events(Filter filter);
 
   /**
    * A source's events folded into a value, oldest first, without holding them in memory. Checked as
    * {@link #events(EventSourceId)}.
+   *
+   * @deprecated Use {@link #load(Aggregate, EventSourceId)}, which caches the state. A fold of
+   *     {@link Aggregate#withEvents} sees keys and times.
    */
+  @Deprecated(since = "0.9")
   <S> S fold(
       EventSourceId source,
       S initial,
@@ -95,7 +103,11 @@ public interface Decision {
   /**
    * All events that match folded into a value, oldest first, without holding them in memory.
    * Checked as {@link #events(Filter)}.
+   *
+   * @deprecated Use {@link #load(Aggregate, Filter)}, which caches the state. A fold of {@link
+   *     Aggregate#withEvents} sees keys and times.
    */
+  @Deprecated(since = "0.9")
   <S> S fold(
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step);
 
@@ -115,7 +127,10 @@ public interface Decision {
    * Returns a view whose reads pass {@linkplain io.varve.client.Event#isErased erased events} and
    * {@linkplain io.varve.client.Event#isMissing gap markers} through undecoded. By default a read
    * throws {@link io.varve.client.EventsGoneException} when it reaches one.
+   *
+   * @deprecated Use {@code load}, with the aggregate's {@code onErased} or {@code onMissing}.
    */
+  @Deprecated(since = "0.9")
   default Decision includingGone() {
     return this;
   }

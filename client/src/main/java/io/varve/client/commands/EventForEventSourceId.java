@@ -3,7 +3,8 @@ package io.varve.client.commands;
 import java.util.Objects;
 
 /**
- * An event with an explicit source, which overrides the command's.
+ * An event with an explicit source, which overrides the command's. In {@code handle()}, prefer
+ * {@link Effect#append}.
  *
  * @param eventSourceId the event source
  * @param event the event

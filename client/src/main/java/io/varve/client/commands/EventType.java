@@ -32,4 +32,10 @@ public @interface EventType {
    * @see io.varve.client.serialization.EventTypes#withFormerNames
    */
   String[] formerly() default {};
+
+  /**
+   * The names of the {@linkplain EventTag tags} of the previous generation that this one omits on
+   * purpose. Any other omission is logged, because loads and erasures by that tag miss new events.
+   */
+  String[] dropsTags() default {};
 }

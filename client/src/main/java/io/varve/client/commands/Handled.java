@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A return value of {@code handle()} that sets the source of its events.
+ * A return value of {@code handle()} that sets the source of its events. Prefer {@link
+ * Effect#append}.
  *
  * @param eventSourceId the event source of these events
  * @param events anything that {@code handle()} may return

@@ -122,6 +122,7 @@ final class LogDecision extends ActiveDecision implements Decision {
     return current().map(decision -> ((LogDecision) decision).unit);
   }
 
+  @Deprecated
   @Override
   public Decision includingGone() {
     requireActive();
@@ -134,7 +135,7 @@ final class LogDecision extends ActiveDecision implements Decision {
           event,
           "command "
               + command.getName()
-              + " would decide on an incomplete history; to allow that, read with includingGone()"
+              + " would decide on an incomplete history; to allow that, load an aggregate with onErased or onMissing"
               + (event.source().isEmpty() ? NARROW : ""));
     }
     DecodedEvent decoded = codec.decodeOrThrow(event);
@@ -248,11 +249,13 @@ final class LogDecision extends ActiveDecision implements Decision {
     }
   }
 
+  @Deprecated
   @Override
   public List<DecodedEvent> events(EventSourceId source) {
     return foldSource(source, new ArrayList<>(), this::add);
   }
 
+  @Deprecated
   @Override
   public List<DecodedEvent> events(Filter filter) {
     return foldFilter(filter, new ArrayList<>(), this::add);
@@ -265,12 +268,13 @@ final class LogDecision extends ActiveDecision implements Decision {
               + command.getName()
               + ": Decision.events returns at most "
               + MAX_EVENTS
-              + " events, and there are more: use fold, or a narrower filter");
+              + " events, and there are more: load an aggregate instead");
     }
     events.add(event);
     return events;
   }
 
+  @Deprecated
   @Override
   public <S> S fold(
       EventSourceId source,
@@ -281,6 +285,7 @@ final class LogDecision extends ActiveDecision implements Decision {
         .fold(over, initial, step, checked -> foldSource(source, initial, checked));
   }
 
+  @Deprecated
   @Override
   public <S> S fold(
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {

@@ -21,4 +21,9 @@ public final class RejectedException extends RuntimeException {
   public Rejection rejection() {
     return rejection;
   }
+
+  /** The rejection's text, or the {@code toString} of a rejection of the application's class. */
+  public String reason() {
+    return rejection instanceof Rejection.Because text ? text.reason() : rejection.toString();
+  }
 }

@@ -148,7 +148,10 @@ public final class Delivered {
   /**
    * Updates the aggregate of the event's own source, in the event's log, also in a group of a
    * prefix. Otherwise like {@link #update(Aggregates, String, Function)}.
+   *
+   * @deprecated Use a command that loads the aggregate, with {@link #execute}.
    */
+  @Deprecated(since = "0.9")
   public <S> Optional<AppendResult.Appended> update(
       Aggregates<S> aggregates, Function<? super S, ? extends Iterable<?>> decide) {
     return update(aggregates.forLog(client.logName()), event.source(), decide);
@@ -165,7 +168,9 @@ public final class Delivered {
    * @throws ConflictException if every attempt conflicted; unless it is caught, the event is
    *     redelivered
    * @throws IllegalStateException if the handler has already reacted in that log
+   * @deprecated Use a command that loads the aggregate, with {@link #execute}.
    */
+  @Deprecated(since = "0.9")
   public <S> Optional<AppendResult.Appended> update(
       Aggregates<S> aggregates, String source, Function<? super S, ? extends Iterable<?>> decide) {
     VarveClient log = aggregates.client();

@@ -3,6 +3,7 @@ package io.varve.client.serialization;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class EventCodec {
   private static final String CONSTRUCTOR_ADVICE =
       ". Make that class a record (in Kotlin, add @JvmRecord), or give it a @JsonCreator (with Lombok, @Builder and @Jacksonized)";
+
+  /** An older event with an unknown property may be from an older release, which is harmless. */
+  private static final Instant STARTED = Instant.now();
 
   private final EventTypes types;
   private final List<EventSerializer> serializers;
@@ -318,7 +322,10 @@ public final class EventCodec {
     if (reader.isEmpty()) {
       return new DecodedEvent.Unknown(event, DecodedEvent.Reason.CONTENT_TYPE_NOT_READ);
     }
-    Object value = reader.get().deserialize(event.data(), type.get());
+    Object value =
+        reader.get() instanceof JsonEventSerializer json && event.recorded().isAfter(STARTED)
+            ? json.deserializeNew(event, type.get())
+            : reader.get().deserialize(event.data(), type.get());
     if (value == null) {
       throw new IllegalArgumentException("the payload is null");
     }

@@ -6,6 +6,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.Index;
 import io.varve.client.commands.EventType;
 import io.varve.client.internal.util.EventClasses;
+import io.varve.client.text.WarningPerClass;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maps classes to event types. Immutable and thread-safe.
@@ -32,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * upcast to the newest generation when read, one generation at a time.
  */
 public final class EventTypes {
+
+  private static final WarningPerClass OMITS_TAGS =
+      new WarningPerClass(
+          LoggerFactory.getLogger(EventTypes.class),
+          "{} omits the tags {} of its previous generation, so loads and erasures by them will miss its events: declare them with @EventTag, or list them in @EventType's dropsTags");
 
   private static final EventTypes NONE = builder().build();
 
@@ -179,6 +186,11 @@ public final class EventTypes {
       return Optional.empty();
     }
     return missedTags.computeIfAbsent(events, type -> new MissedTags(this, type)).by(filter);
+  }
+
+  /** Returns the names of the tags that a class declares with {@code @EventTag}. */
+  public Set<String> tagNames(Class<?> type) {
+    return DeclaredTags.names(type);
   }
 
   /**
@@ -583,9 +595,23 @@ public final class EventTypes {
               entry.getValue(), types.classOf(new EventTypeId(id.name(), newest)).orElseThrow());
         }
       }
+      upcasters.forEach(
+          (id, upcaster) -> checkTags(Objects.requireNonNull(classes.get(id)), upcaster.to));
       requireNewest(types, newer, "newer");
       requireNewest(types, others, "other");
       return types;
+    }
+
+    private static void checkTags(Class<?> previous, Class<?> next) {
+      Set<String> omitted = new TreeSet<>(DeclaredTags.names(previous));
+      omitted.removeAll(DeclaredTags.names(next));
+      EventType annotation = next.getAnnotation(EventType.class);
+      if (annotation != null) {
+        List.of(annotation.dropsTags()).forEach(omitted::remove);
+      }
+      if (!omitted.isEmpty()) {
+        OMITS_TAGS.warn(next, omitted);
+      }
     }
 
     private static void requireNewest(

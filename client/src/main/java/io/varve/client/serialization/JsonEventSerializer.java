@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.varve.client.Bytes;
+import io.varve.client.Event;
 import io.varve.client.commands.EventSourceId;
 import java.util.Arrays;
 import java.util.Objects;
@@ -161,6 +162,16 @@ public final class JsonEventSerializer implements EventSerializer {
       return mapper.readValue("{}", type);
     }
     return mapper.readValue(data.toByteArray(), type);
+  }
+
+  /** Like {@link #deserialize}, but warns of properties that the class lacks. */
+  <T> T deserializeNew(Event event, Class<T> type) throws Exception {
+    return event.data().isEmpty()
+        ? deserialize(event.data(), type)
+        : mapper
+            .readerFor(type)
+            .withAttribute(UnknownPropertyCheck.NEW_EVENT, event)
+            .readValue(event.data().toByteArray());
   }
 
   private static boolean needsNoPayload(Class<?> type) {

@@ -1,22 +1,35 @@
 package io.varve.client.serialization;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import io.varve.client.Event;
+import io.varve.client.text.Printable;
+import io.varve.client.text.WarningPerClass;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rejects an unknown property if ignoring it would lose data: it is a different spelling of a known
- * one, or none of the record's components was found.
+ * one, or none of the record's components was found. It warns of any other in an event that is
+ * newer than this process, since a newer release may rely on it.
  */
 final class UnknownPropertyCheck extends DeserializationProblemHandler {
+  /** The key of a reader's attribute, whose value is the new event that it reads. */
+  static final Object NEW_EVENT = new Object();
+
+  private static final WarningPerClass DROPPED =
+      new WarningPerClass(
+          LoggerFactory.getLogger(EventCodec.class),
+          "{} has no component for the property '{}' of the new {} at position {}, so this process handles the event without it. If a handler needs the property, deploy it like a new type, and rebuild what this process has written. Otherwise name it in @JsonIgnoreProperties");
 
   @Override
   public boolean handleUnknownProperty(
@@ -57,6 +70,10 @@ final class UnknownPropertyCheck extends DeserializationProblemHandler {
               + " has a value, but the unknown property '"
               + property
               + "' does: the payload may have a different structure");
+    }
+    if (context.getAttribute(NEW_EVENT) instanceof Event event
+        && !json.hasToken(JsonToken.VALUE_NULL)) {
+      DROPPED.warn(type, Printable.line(property), Printable.line(event.type()), event.position());
     }
     return false;
   }

@@ -38,6 +38,7 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SuppressWarnings("deprecation") // Released calls keep working.
 class AggregatesTest {
 
   @RegisterExtension static final RealNode NODE = new RealNode();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An aggregate appends only events that it can fold, and its cached state equals a fresh load. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class FoldBeforeAppendTest {
 
   @RegisterExtension static final RealNode NODE = new RealNode();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every style of fold equals a plain one, through conflicts, snapshots and concurrent updates. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class FoldEquivalenceTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SuppressWarnings("deprecation") // Released calls keep working.
 class MutableStateTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 
@@ -68,7 +69,7 @@ class MutableStateTest {
     assertThatThrownBy(
             () -> accounts.update(source, any -> List.of(new Moved(100), new Moved(-100))))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContainingAll(change, "Aggregate.mutable");
+        .hasMessageContainingAll(change, "a supplier and mutable()");
     assertThatThrownBy(() -> accounts.load("other")).hasMessageContaining(change);
     assertThatThrownBy(() -> accounts.loadAsOf("other", 1)).hasMessageContaining(change);
     assertThat(client.version(source)).isZero();

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SuppressWarnings("deprecation") // Released calls keep working.
 class CommandMistakesTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The snippets of {@code docs/commands-reference.md}. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class CommandsReferenceDocTest extends DocTest {
 
   @Override

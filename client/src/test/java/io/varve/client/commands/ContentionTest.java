@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands and loads of one process that meet at a state. */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Released calls keep working.
 class ContentionTest extends CommandTest {
   private static final int CALLERS = 60;
 

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Reads through a {@code Decision} become conditions of the command's append. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class DecisionTest extends CommandTest {
 
   @EventType

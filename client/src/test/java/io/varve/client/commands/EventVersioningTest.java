@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** After each change of an event type, a rule sees the earlier events or is refused. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class EventVersioningTest extends CommandTest {
   /** An IDE's rename has left the old class in the type, and the new one outside it. */
   sealed interface Renamed {}

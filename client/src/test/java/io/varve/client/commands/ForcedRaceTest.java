@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * continues.
  */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Released calls keep working.
 class ForcedRaceTest extends CommandTest {
 
   private static final int TIMES = 1_000;

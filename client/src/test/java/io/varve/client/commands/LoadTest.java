@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.AppendId;
 import io.varve.client.ConflictException;
 import io.varve.client.Erasures;
+import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
@@ -25,6 +26,7 @@ import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.read.ReadsAtLeader;
 import io.varve.client.serialization.DeclaredTag;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
 import io.varve.client.serialization.NewerEventException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -43,11 +45,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that load aggregates: their conditions, cache and retries. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class LoadTest extends CommandTest {
   sealed interface AccountEvent {}
 
@@ -347,6 +351,34 @@ class LoadTest extends CommandTest {
         .isEqualTo(new CommandResult.Rejected(Rejection.because("only 30")));
     assertThat(commands.load(balance, account)).isEqualTo(100);
     assertThat(commands.load(balance, BATCH.filter(batch))).isEqualTo(100);
+  }
+
+  @Test
+  void foldWithEventsAndResultSeeEventsAsTheyAreStored() {
+    Aggregate<List<Event>> history =
+        Aggregate.withEvents(
+            AccountEvent.class,
+            List::of,
+            (before, data, event) -> Stream.concat(before.stream(), Stream.of(event)).toList());
+    EventSourceId other = id("account");
+    Decide command =
+        new Decide(
+            decision -> {
+              assertThat(decision.load(history, account)).isEqualTo(events(account));
+              return Effect.append(account, EventWith.of(new Moved(batch, 1)).key("first"))
+                  .and(Effect.append(other, new Moved(batch, 2)))
+                  .and(Effect.append(account, new Moved(batch, 3)));
+            });
+    commands.run(command);
+
+    List<Event> appended = appended(command).events();
+
+    assertThat(appended).hasSize(3).allMatch(event -> event.equals(at(event.position())));
+    assertThat(commands.load(history, account)).hasSize(4).isEqualTo(events(account));
+    AppendId id = client.newAppendId();
+    commands.run(deposit(1), id);
+    assertThatThrownBy(appended(commands.run(deposit(1), id))::events)
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test

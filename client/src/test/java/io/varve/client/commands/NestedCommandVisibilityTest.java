@@ -14,6 +14,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Nested commands see the uncommitted events of earlier nested commands. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class NestedCommandVisibilityTest extends CommandTest {
 
   @EventType("Moved")

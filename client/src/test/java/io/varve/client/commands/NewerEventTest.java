@@ -17,6 +17,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests commands of an older release that read events written by a newer one. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class NewerEventTest extends CommandTest {
 
   @EventType("SeatTaken")

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two sources grow in step, also between a command's reads. Its result must see them equal. */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Released calls keep working.
 class RejectionConsistencyTest extends CommandTest {
   @EventType("RejectionConsistencyTest.Grown")
   record Grown() {}

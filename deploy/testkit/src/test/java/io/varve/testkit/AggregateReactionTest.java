@@ -21,6 +21,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 @VarveTest(freshLogPerTest = true)
+@SuppressWarnings("deprecation") // Released calls keep working.
 class AggregateReactionTest {
   @EventType
   record Due() {}

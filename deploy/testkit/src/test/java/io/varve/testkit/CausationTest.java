@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 @VarveTest
+@SuppressWarnings("deprecation") // Released calls keep working.
 class CausationTest {
   @EventType
   record Asked() {}

@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** How the Java client's readers handle erased and expired events, against a real node. */
 @VarveTest(freshLogPerTest = true)
 @Timeout(120)
+@SuppressWarnings("deprecation") // Released calls keep working.
 class ErasedAndExpiredEventsTest {
 
   @EventType("Moved")

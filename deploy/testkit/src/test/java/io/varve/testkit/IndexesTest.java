@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @VarveTest(freshLogPerTest = true)
+@SuppressWarnings("deprecation") // Released calls keep working.
 class IndexesTest {
   @EventType(value = "Used", formerly = "Redeemed")
   record Used(String coupon) {}

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.opentest4j.AssertionFailedError;
 
 @VarveTest
+@SuppressWarnings("deprecation") // Released calls keep working.
 class SpecificationTest {
 
   record AccountId(String value) implements EventSourceId {}

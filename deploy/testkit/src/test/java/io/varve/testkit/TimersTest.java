@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
  * Timers through the Java client. The tests share a node whose clock they advance, each in its own
  * log.
  */
+@SuppressWarnings("deprecation") // Released calls keep working.
 class TimersTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static EmbeddedVarve node;

@@ -12,6 +12,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.Effect;
@@ -43,6 +44,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,9 +84,16 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   @Command
   record TakeSeat(String hall, String seat, String client) {
+    static final Aggregate<Set<String>> TAKEN =
+        Aggregate.withEvents(
+            SeatTaken.class,
+            Set::of,
+            (seats, data, event) ->
+                Set.copyOf(Stream.concat(seats.stream(), Stream.of(event.key())).toList()));
+
     Effect handle(Decision decision) {
       EventSourceId source = EventSourceId.of(hall);
-      return decision.events(source).stream().anyMatch(one -> one.event().key().equals(seat))
+      return decision.load(TAKEN, source).contains(seat)
           ? Effect.reject(new AlreadyTaken(seat))
           : Effect.append(source, EventWith.of(new SeatTaken(client)).key(seat));
     }

@@ -1,6 +1,7 @@
 package io.varve.spring.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -10,6 +11,7 @@ import io.varve.client.commands.Commands;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.RejectedException;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.spring.GroupHandler;
@@ -20,9 +22,11 @@ import io.varve.testing.logging.LogCapture;
 import io.varve.testkit.AwaitGroup;
 import java.sql.Connection;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -152,7 +156,8 @@ class DeclarationsTest extends ShopTest {
     application.run(
         context -> {
           assertThat(context.getBean(EventCodec.class).types().names())
-              .containsExactly("Named", "Sold", "Viewed");
+              .containsExactly("Named", "Sold", "Viewed")
+              .isEqualTo(context.getBean(EventTypes.class).names());
           context.getBean(Commands.class).run(new Contended(EventSourceId.of("customer/ada")));
           assertThat(log.version("customer/ada")).isEqualTo(2);
         });
@@ -164,6 +169,50 @@ class DeclarationsTest extends ShopTest {
               assertThat(context.getBean(Commands.class)).isSameAs(commands);
               assertThat(context.getBean(EventCodec.class).types().names()).containsExactly("Sold");
             });
+  }
+
+  record Price(long cents) {}
+
+  static class Prices {
+    @Bean
+    @Primary
+    Price regular() {
+      return new Price(100);
+    }
+
+    @Bean
+    Price reduced() {
+      return new Price(60);
+    }
+
+    @Bean
+    Supplier<Price> surcharge() {
+      return () -> new Price(3);
+    }
+
+    @Bean
+    Supplier<String> greeting() {
+      return () -> "hello";
+    }
+  }
+
+  @Command
+  record Quote() {
+    Effect handle(Price usual, @Qualifier("reduced") Price student, Supplier<Price> extra) {
+      return Effect.reject(usual.cents + " " + student.cents + " " + extra.get().cents);
+    }
+  }
+
+  @Test
+  void commandGetsBeansByQualifierAndTypeArgument() {
+    jdbc()
+        .withUserConfiguration(Prices.class)
+        .run(
+            context ->
+                assertThatThrownBy(() -> context.getBean(Commands.class).run(new Quote()))
+                    .isInstanceOfSatisfying(
+                        RejectedException.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo("100 60 3")));
   }
 
   static class Receipts {

@@ -232,8 +232,8 @@ public final class DecisionStates {
     S after = advance(states, before.state(), before.version(), isOwn, events, later);
     List<Integer> own =
         IntStream.range(0, events.size()).filter(i -> isOwn.test(events.get(i))).boxed().toList();
-    // A fold of raw events sees their positions and times, which only the next read knows.
-    if (own.isEmpty() || states.fold().appliesUnknown() || !states.guard().mayCache()) {
+    // Only the next read knows the events as they are stored.
+    if (own.isEmpty() || states.fold().seesStoredEvents() || !states.guard().mayCache()) {
       return;
     }
     long version = before.version() + own.size();

@@ -30,6 +30,7 @@ public final class EventFold<S> {
   private final EventCodec codec;
   private final boolean defersUnknown;
   private final boolean appliesUnknown;
+  private final StoredTagCheck storedTags;
 
   /** The registered types that a typed aggregate skips without decoding them. */
   private final Set<String> foreignTypes;
@@ -49,6 +50,7 @@ public final class EventFold<S> {
       this.defersUnknown = defersUnknown;
       this.foreignTypes = Set.of();
     }
+    this.storedTags = new StoredTagCheck(this.codec, eventClass());
     try {
       this.appliesUnknown =
           aggregate
@@ -101,9 +103,13 @@ public final class EventFold<S> {
     return codec;
   }
 
-  /** Whether the aggregate overrides {@link Aggregate#applyUnknown}. */
-  public boolean appliesUnknown() {
-    return appliesUnknown;
+  StoredTagCheck storedTags() {
+    return storedTags;
+  }
+
+  /** Whether the aggregate sees positions and times, which only a committed event has. */
+  public boolean seesStoredEvents() {
+    return appliesUnknown || (aggregate instanceof TypedAggregate<S> typed && typed.seesEvents());
   }
 
   public S apply(S state, Event event) {
@@ -127,9 +133,13 @@ public final class EventFold<S> {
     }
     Optional<Object> value =
         appliesUnknown ? codec.decode(event).as(Object.class) : codec.value(event);
-    return value.isPresent()
-        ? applyValue(state, value.get())
-        : guard.fold(state, Event.class, () -> aggregate.applyUnknown(state, event));
+    if (value.isEmpty()) {
+      return guard.fold(state, Event.class, () -> aggregate.applyUnknown(state, event));
+    }
+    Object data = value.get();
+    return aggregate instanceof TypedAggregate<S> typed
+        ? guard.fold(state, data.getClass(), () -> typed.applyEvent(state, data, event))
+        : applyValue(state, data);
   }
 
   private S applyValue(S state, Object event) {

@@ -88,8 +88,10 @@ public final class FilterLoader<S> {
   private FilterEntry<S> fromStart(Optional<UUID> identity, long until) {
     states.cache().remove(filter); // It may hold erased data, and this load may fail.
     S initial = states.aggregate().initial();
-    return read(new FilterEntry<>(initial, 0, false, identity, Optional.empty()), until)
-        .orElseThrow();
+    FilterEntry<S> entry =
+        read(new FilterEntry<>(initial, 0, false, identity, Optional.empty()), until).orElseThrow();
+    states.fold().storedTags().run(states.client(), filter);
+    return entry;
   }
 
   /** Continues a state. Empty if events that it may have folded have been removed since. */

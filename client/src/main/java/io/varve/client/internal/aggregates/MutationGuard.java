@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MutationGuard<S> {
   private static final String REMEDY =
-      "create each source's own state with Aggregate.mutable, or with a supplier and mutable(), or change only copies. If the field holds only a cache or a service, make it transient";
+      "create each source's own state with a supplier and mutable(), or change only copies. If the field holds only a cache or a service, make it transient";
   private static final WarningPerClass UNDECLARED =
       new WarningPerClass(
           StateLoader.LOG,

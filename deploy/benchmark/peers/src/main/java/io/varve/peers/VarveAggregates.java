@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
  * Runs a command that decides on an order and on a product's stock. Answers each line "LOAD COUNT
  * CALLERS SEED" of standard input with the rate and the heap after a full collection, as JSON.
  */
+@SuppressWarnings("deprecation") // It measures the older calls too.
 public final class VarveAggregates {
   /** A short history grows from 90 to 110 events, and is then replaced. */
   private static final int SHORT_EVENTS = 90;

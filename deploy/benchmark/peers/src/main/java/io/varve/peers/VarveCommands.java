@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
  * Varve under a {@link CommandDriver}, with one client for all threads. It is compiled against the
  * client of each measured build, so it may use only released API.
  */
+@SuppressWarnings("deprecation") // It measures the older calls too.
 public class VarveCommands implements CommandDriver.Store {
   private static final int FILL_IN_FLIGHT = 8;
   private static final String LONG_SOURCE = "account-long";

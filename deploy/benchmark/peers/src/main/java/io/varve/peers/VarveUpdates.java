@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /** Updates hot sources from several instances of a service, which outdate each other's caches. */
+@SuppressWarnings("deprecation") // It measures the older calls too.
 final class VarveUpdates {
   private static final int INSTANCES = 4;
 

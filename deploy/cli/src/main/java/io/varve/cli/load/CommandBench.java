@@ -133,6 +133,7 @@ public final class CommandBench {
   @Command
   @EventSourceType(SOURCE_TYPE)
   record Measure(EventSourceId source, Meter meter) {
+    @SuppressWarnings("deprecation") // It measures reads of the whole history, which a load caches.
     Measured handle(Decision decision) {
       // A retention rule may have expired a part of the history.
       meter.events(decision.includingGone().fold(source, 0L, (count, event) -> count + 1));

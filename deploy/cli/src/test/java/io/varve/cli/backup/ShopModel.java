@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * from the log. Its events and rejections contain the states that it saw. Purchases are also
  * nested, run in a rush, and rejected while both states change.
  */
+@SuppressWarnings("deprecation") // Released calls keep working.
 final class ShopModel {
   enum Bug {
     NONE,

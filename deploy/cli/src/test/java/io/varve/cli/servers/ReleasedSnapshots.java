@@ -17,6 +17,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /** Checks the tables that {@link SnapshotFixture} has written with a released client. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 final class ReleasedSnapshots {
   private ReleasedSnapshots() {}
 

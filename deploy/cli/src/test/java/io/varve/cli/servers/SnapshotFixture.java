@@ -22,6 +22,7 @@ import org.h2.tools.Script;
  * ReleasedSnapshots}. {@code deploy/tests/released/store} runs this source file with the jars of a
  * release, so it can use no other test class.
  */
+@SuppressWarnings("deprecation") // Released calls keep working.
 public final class SnapshotFixture {
   static final String LOG = "accounts";
   static final String KEPT = "kept";

@@ -1,19 +1,19 @@
 package io.varve.demo.theatre;
 
+import io.varve.client.Event;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
-import io.varve.client.commands.Key;
 import io.varve.client.commands.Rejection;
 import io.varve.client.intents.IntentHandlers;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Visitors' intents and their handlers. Each seat is a key of the source {@code seats}. */
 final class BoxOffice {
@@ -42,11 +42,13 @@ final class BoxOffice {
   @EventType("ErasureWanted")
   record ErasureWanted() {}
 
+  sealed interface SeatEvent {}
+
   @EventType("SeatTaken")
-  record SeatTaken(String client, String name) {}
+  record SeatTaken(String client, String name) implements SeatEvent {}
 
   @EventType("SeatReturned")
-  record SeatReturned() {}
+  record SeatReturned() implements SeatEvent {}
 
   @EventType("VisitorLeft")
   record VisitorLeft(String client) {}
@@ -58,42 +60,49 @@ final class BoxOffice {
 
   record NotYours(String seat) implements Rejection {}
 
+  /** Which client has each taken seat. Erased events do not matter: their seats were returned. */
+  private static final Aggregate<Map<String, String>> HOLDERS =
+      Aggregate.withEvents(SeatEvent.class, Map::<String, String>of, BoxOffice::apply)
+          .onErased(holders -> holders)
+          .onMissing(holders -> holders);
+
+  private static final EventSourceId HALL = EventSourceId.of(SEATS);
+
   @Command
-  record TakeSeat(@Key String source, SeatWanted wish, String client) {
-    Object handle(Decision decision) {
-      Map<String, String> holders = holders(decision);
-      if (holders.containsKey(wish.seat())) {
-        return new AlreadyTaken(wish.seat());
+  record TakeSeat(SeatWanted wanted, String client) {
+    Effect handle(Decision decision) {
+      Map<String, String> holders = decision.load(HOLDERS, HALL);
+      if (holders.containsKey(wanted.seat())) {
+        return Effect.reject(new AlreadyTaken(wanted.seat()));
       }
       if (Collections.frequency(holders.values(), client) >= MAX_SEATS) {
-        return new TooManySeats(MAX_SEATS);
+        return Effect.reject(new TooManySeats(MAX_SEATS));
       }
-      return EventWith.of(new SeatTaken(client, wish.name()))
-          .key(wish.seat())
-          .tags(VISITOR_TAG + client);
+      return Effect.append(
+          HALL,
+          EventWith.of(new SeatTaken(client, wanted.name()))
+              .key(wanted.seat())
+              .tags(VISITOR_TAG + client));
     }
   }
 
   @Command
-  record ReturnSeat(@Key String source, String seat, String client) {
-    Object handle(Decision decision) {
-      return client.equals(holders(decision).get(seat)) ? returned(seat) : new NotYours(seat);
+  record ReturnSeat(String seat, String client) {
+    Effect handle(Decision decision) {
+      return client.equals(decision.load(HOLDERS, HALL).get(seat))
+          ? returned(seat)
+          : Effect.reject(new NotYours(seat));
     }
   }
 
   @Command
-  record Leave(@Key String source, String client) {
-    List<Object> handle(Decision decision) {
-      List<Object> events = new ArrayList<>();
-      holders(decision)
-          .forEach(
-              (seat, holder) -> {
-                if (holder.equals(client)) {
-                  events.add(returned(seat));
-                }
-              });
-      events.add(new VisitorLeft(client));
-      return events;
+  record Leave(String client) {
+    Effect handle(Decision decision) {
+      return decision.load(HOLDERS, HALL).entrySet().stream()
+          .filter(seat -> seat.getValue().equals(client))
+          .map(seat -> returned(seat.getKey()))
+          .reduce(Effect.none(), Effect::and)
+          .and(Effect.append(HALL, new VisitorLeft(client)));
     }
   }
 
@@ -101,30 +110,23 @@ final class BoxOffice {
 
   static IntentHandlers handlers() {
     return IntentHandlers.builder(TYPES)
-        .on(SeatWanted.class, (wish, intent) -> new TakeSeat(SEATS, wish, intent.client()))
-        .on(
-            ReturnWanted.class,
-            (wish, intent) -> new ReturnSeat(SEATS, wish.seat(), intent.client()))
-        .on(ErasureWanted.class, (wish, intent) -> new Leave(SEATS, intent.client()))
+        .on(SeatWanted.class, (wanted, intent) -> new TakeSeat(wanted, intent.client()))
+        .on(ReturnWanted.class, (wanted, intent) -> new ReturnSeat(wanted.seat(), intent.client()))
+        .on(ErasureWanted.class, (wanted, intent) -> new Leave(intent.client()))
         .build();
   }
 
-  private static EventWith returned(String seat) {
-    return EventWith.of(new SeatReturned()).removing(seat);
+  private static Effect returned(String seat) {
+    return Effect.append(HALL, EventWith.of(new SeatReturned()).removing(seat));
   }
 
-  /** Which client has each taken seat. Erased events do not matter: their seats were returned. */
-  private static Map<String, String> holders(Decision decision) {
-    return decision
-        .includingGone()
-        .fold(
-            EventSourceId.of(SEATS),
-            new HashMap<>(),
-            (holders, decoded) -> {
-              String seat = decoded.event().key();
-              holders.remove(seat);
-              decoded.as(SeatTaken.class).ifPresent(taken -> holders.put(seat, taken.client()));
-              return holders;
-            });
+  private static Map<String, String> apply(
+      Map<String, String> before, SeatEvent data, Event event) {
+    Map<String, String> holders = new TreeMap<>(before);
+    holders.remove(event.key());
+    if (data instanceof SeatTaken taken) {
+      holders.put(event.key(), taken.client());
+    }
+    return Collections.unmodifiableMap(holders);
   }
 }

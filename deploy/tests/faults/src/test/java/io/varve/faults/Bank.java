@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The bank workload: transfers between accounts must preserve the total balance. */
+@SuppressWarnings("deprecation") // Released calls keep working.
 final class Bank {
 
   static final EventCodec CODEC =

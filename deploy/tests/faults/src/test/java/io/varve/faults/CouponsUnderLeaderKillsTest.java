@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Commands race for coupons through an index that was created after some were used. */
 @Tag("faults")
+@SuppressWarnings("deprecation") // Released calls keep working.
 class CouponsUnderLeaderKillsTest {
   private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Index INDEX = Index.data("coupon", "/coupon");

@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Visitors in Java and JavaScript compete for a few seats by intents, which two services decide.
  */
+@SuppressWarnings("deprecation") // Released calls keep working.
 final class SeatBookingLoad implements AutoCloseable {
   static final String SOURCE = "seats";
   static final int SEATS = 4;

@@ -1,19 +1,24 @@
 package io.varve.client.commands;
 
+import io.varve.client.Event;
 import java.util.AbstractMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A result's versions with the name of their log, for which the released record has no place. */
-final class VersionsInLog extends AbstractMap<String, Long> {
+/** A result's versions with its log and events, for which the released record has no place. */
+final class AppendDetails extends AbstractMap<String, Long> {
   final String log;
+  final Supplier<List<Event>> events;
   private final Map<String, Long> versions;
 
   /** The versions must be unmodifiable. */
-  VersionsInLog(String log, Map<String, Long> versions) {
+  AppendDetails(String log, Map<String, Long> versions, Supplier<List<Event>> events) {
     this.log = log;
     this.versions = versions;
+    this.events = events;
   }
 
   @Override
