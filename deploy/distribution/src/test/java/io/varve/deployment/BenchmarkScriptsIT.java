@@ -59,6 +59,7 @@ class BenchmarkScriptsIT {
         run(
             "commands --sources 100 --operations 50 --rounds 1 --memory 1GiB 768MiB --callers 32 1 --baseline",
             LAUNCHER),
+        "a rush on one source ÷ 1 caller",
         "load a hot source: Varve ÷ PostgreSQL",
         "load any source: Varve ÷ baseline",
         "load by tag: baseline ÷ PostgreSQL",
