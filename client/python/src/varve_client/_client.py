@@ -212,6 +212,7 @@ class AsyncClient(AsyncLog):
             if appends := [result for log in list(self._handles.values()) for result in log._appender.open]:
                 await asyncio.wait(appends)
         finally:
+            self._states.turns.close()
             await self._cluster.close()
         if tasks := [log._appender.task for log in list(self._handles.values()) if log._appender.task]:
             await asyncio.wait(tasks)

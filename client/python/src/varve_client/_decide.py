@@ -1,7 +1,9 @@
 """Decisions: appends that are conditional on everything that was read for them."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Hashable
+from dataclasses import dataclass
+from enum import Enum, auto
 from typing import Any, Literal, TypeAlias, TypeVar
 
 from ._append.causation import Reaction
@@ -21,7 +23,8 @@ from ._events import ERASED, MISSING, Entries, Entry, Event
 from ._filters import Filter, index_names
 from ._log_base import LogBase
 from ._model.aggregate import Aggregate
-from ._model.states import Loaded, fold_new_events
+from ._model.states import Loaded, fold_new_events, state_name
+from ._model.turns import Turn
 from ._protocol import pb
 from ._values import integer
 from ._waiting import Backoff, resolve
@@ -44,8 +47,13 @@ def _is_failed_call(error: Exception) -> bool:
     return isinstance(error, VarveError) and error.code not in _REFUSALS
 
 
-class _UnprovenError(Exception):
-    """A run has appended nothing, and its states may have been stale. It is repeated, and is not an attempt."""
+class _Repeat(Enum):
+    """Why a run that has appended nothing is repeated, without counting as an attempt."""
+
+    #: Its states may have been stale.
+    UNPROVEN = auto()
+    #: It has lost a conflict on such states, or other commands are queued at one of its states.
+    CONTENDED = auto()
 
 
 class Unfinished:
@@ -79,6 +87,8 @@ class AsyncDecision:
         #: Whether a state may be stale, so that only a committed append proves it.
         self._is_unproven = False
         self._conditions: list[Condition] = []
+        #: The names of the sources and filters that it has read.
+        self._states: set[Hashable] = set()
         self._reads = Unfinished()
         self._loads: list[Loaded[Any]] = []
 
@@ -133,7 +143,7 @@ class AsyncDecision:
         guess = await self._guess(aggregate, what) if self._may_guess and isinstance(what, str) else None
         loaded = guess or await self._log._load(aggregate, what, self._timeout, "decision")
         if isinstance(loaded.selected, str):
-            self._require(ExpectedVersion(loaded.selected, loaded.reached))
+            self._require_version(loaded.selected, loaded.reached)
         else:
             self._require_scope(loaded.selected, loaded.reached)
         self._loads.append(loaded)
@@ -158,7 +168,7 @@ class AsyncDecision:
         if filter:
             self._require_scope(filter, read.head or 0)
         elif source is not None:
-            self._require(ExpectedVersion(source, events[-1].version if events else 0))
+            self._require_version(source, events[-1].version if events else 0)
         gone = [event for event in events if event.type in (ERASED, MISSING)]
         if gone and not include_gone:
             how = "is erased" if gone[0].is_erased else "has expired"
@@ -174,7 +184,7 @@ class AsyncDecision:
 
     async def _version(self, source: str) -> int:
         version = await self._log.version(source, timeout=self._timeout)
-        self._require(ExpectedVersion(source, version))
+        self._require_version(source, version)
         return version
 
     async def _has_share(self, source: str, access: str, user: str | None, client: str | None) -> bool:
@@ -185,7 +195,12 @@ class AsyncDecision:
             self._require(condition)
         return check.access in (access, "read_and_append")
 
+    def _require_version(self, source: str, version: int) -> None:
+        self._states.add(state_name(self._log._state, source))
+        self._require(ExpectedVersion(source, version))
+
     def _require_scope(self, filter: Filter, after: int) -> None:
+        self._states.add(state_name(self._log._state, filter))
         self._require(Scope(filter, after))
         # A scope after position 0 does not conflict with the drop of an index.
         if not after and index_names(filter):
@@ -213,58 +228,90 @@ async def decide(
     reaction: Reaction | None,
     timeout: float | None,
 ) -> Appended | None:
-    async def attempt(log: LogBase, may_guess: bool) -> Appended | None:
-        decision = AsyncDecision(log, timeout, may_guess)
+    return await log._cluster.tracing._decide(_Execution(log, decider, attempts, append_id, reaction, timeout).run)
 
-        async def committed() -> Appended | None:
-            return await log.get_append(append_id, timeout=timeout) if append_id else None
 
-        # Several reads may show different moments, and a repeated request or reaction may have read its own events.
-        # An append without events shows whether a rejection rests on either.
-        async def check_reads() -> Appended | None:
-            if decision._is_unproven:
-                raise _UnprovenError
-            if len(decision._conditions) > (0 if reaction else 1):
-                checked = await log._append([], decision._conditions, None, reaction, timeout)
-                if checked.done_before:
-                    return checked
-            return await committed()
+@dataclass
+class _Execution:
+    """The runs of one command."""
 
-        if earlier := await committed():
+    log: LogBase
+    decider: AsyncDecider
+    attempts: int
+    append_id: AppendId | None
+    reaction: Reaction | None
+    timeout: float | None
+    #: From then on it appends even if its turn has ended. Otherwise a slow command would queue for ever.
+    has_had_turn: bool = False
+
+    async def run(self) -> Appended | None:
+        turn = Turn(self.log._states.turns)
+        try:
+            return await self._retry(turn)
+        finally:
+            turn.leave()
+
+    async def _retry(self, turn: Turn) -> Appended | None:
+        left = integer("attempts", self.attempts, 1)
+        may_guess, backoff = left > 1, Backoff()
+        while True:
+            decision = AsyncDecision(self.log._pinned(), self.timeout, may_guess)
+            try:
+                if not isinstance(outcome := await self._attempt(decision), _Repeat):
+                    return outcome
+            # The id is in use if the same request, decided elsewhere, has just committed.
+            except (ConflictError, AppendIdReusedError, LogIdentityMismatchError) as error:
+                is_final = isinstance(error, LogIdentityMismatchError) and not decision._log._state.is_forgotten
+                if is_final or (left := left - 1) == 0:
+                    raise
+                outcome = _Repeat.CONTENDED
+                if left < self.attempts - 1:
+                    turn.leave()
+                    await asyncio.sleep(backoff.next())
+            may_guess = False
+            if outcome is _Repeat.CONTENDED:
+                has_waited = await turn.take(decision._states, self.log._cluster.timeout(self.timeout))
+                # The command before it has just updated the cache. Only once, because a wrong guess is not counted.
+                may_guess, self.has_had_turn = has_waited and not self.has_had_turn, True
+
+    async def _attempt(self, decision: AsyncDecision) -> Appended | _Repeat | None:
+        log = decision._log
+        if earlier := await self._committed(log):
             return earlier
         try:
-            events, cache_states = await decision._run(decider)
+            events, cache_states = await decision._run(self.decider)
         except Exception as refusal:
-            if (decision._is_unproven or not _is_failed_call(refusal)) and (earlier := await check_reads()):
-                return earlier
+            if (decision._is_unproven or not _is_failed_call(refusal)) and (other := await self._check(decision)):
+                return other
             raise
         if not events:
-            return await check_reads()
+            return await self._check(decision)
+        if self.attempts > 1 and not self.has_had_turn and log._states.turns.has_queue(decision._states):
+            return _Repeat.CONTENDED
         try:
-            appended = await log._append(events, decision._conditions, append_id, reaction, timeout)
+            appended = await log._append(events, decision._conditions, self.append_id, self.reaction, self.timeout)
         except VarveError as error:
-            if decision._is_unproven and (isinstance(error, ConflictError) or error.code in _REFUSALS):
-                raise _UnprovenError from None
+            if decision._is_unproven and isinstance(error, ConflictError):
+                return _Repeat.CONTENDED
+            if decision._is_unproven and error.code in _REFUSALS:
+                return _Repeat.UNPROVEN
             raise
         cache_states(appended)
         return appended
 
-    async def retry_conflicts() -> Appended | None:
-        left = integer("attempts", attempts, 1)
-        may_guess, backoff = left > 1, Backoff()
-        while True:
-            pinned = log._pinned()
-            try:
-                return await attempt(pinned, may_guess)
-            except _UnprovenError:
-                pass
-            # The id is in use if the same request, decided elsewhere, has just committed.
-            except (ConflictError, AppendIdReusedError, LogIdentityMismatchError) as error:
-                is_final = isinstance(error, LogIdentityMismatchError) and not pinned._state.is_forgotten
-                if is_final or (left := left - 1) == 0:
-                    raise
-            may_guess = False
-            if left < attempts - 1:
-                await asyncio.sleep(backoff.next())
+    async def _check(self, decision: AsyncDecision) -> Appended | _Repeat | None:
+        """Returns None if the outcome of a run without events stands.
 
-    return await log._cluster.tracing._decide(retry_conflicts)
+        Several reads may show different moments, and a repeated request or reaction may have read its own events. An
+        append without events shows whether the outcome rests on either.
+        """
+        if decision._is_unproven:
+            return _Repeat.UNPROVEN
+        if len(decision._conditions) > (0 if self.reaction else 1):
+            checked = await decision._log._append([], decision._conditions, None, self.reaction, self.timeout)
+            if checked.done_before:
+                return checked
+        return await self._committed(decision._log)
+
+    async def _committed(self, log: LogBase) -> Appended | None:
+        return await log.get_append(self.append_id, timeout=self.timeout) if self.append_id else None

@@ -34,8 +34,9 @@ class AsyncLog(LogBase):
         """Appends what the `decider` returns, if nothing that its decision has loaded or read has changed.
 
         After a conflict it runs again, so it must have no other effect. Returns None if it returns nothing, and raises
-        what it raises. If `append_id` has committed, returns that result. The timeout applies to each read and append.
-        After `attempts` runs that all conflict, it raises `ConflictError`.
+        what it raises. If `append_id` has committed, returns that result. After `attempts` runs that all conflict, it
+        raises `ConflictError`. Once this client's deciders conflict on a state, they take turns at it. The timeout
+        applies to each read, append and wait for a turn.
         """
         self._warn_if_deciding("decide", APPENDS_APART)
         return await decide(self, decider, attempts, append_id, None, timeout)

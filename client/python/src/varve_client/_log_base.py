@@ -339,7 +339,7 @@ class LogBase:
                 request.consistency.local, request.consistency.at_least = True, self._state.head or 0
             return self._read(selected, None, request, timeout, at_leader=True)
 
-        return await self._states.load(self._state, read, aggregate, what, purpose)
+        return await self._states.load(self._state, read, aggregate, what, purpose, self._cluster.timeout(timeout))
 
     def _read(
         self,

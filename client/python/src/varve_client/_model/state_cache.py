@@ -3,6 +3,7 @@
 from typing import Any, NamedTuple
 
 from .._protocol import pb
+from .running_folds import RunningFolds
 
 # Deciding on a current state saves a read, but on a stale one wastes an append.
 _MAX_STALE_SHARE = 0.3
@@ -25,6 +26,7 @@ class StateCache:
         # In the order of their last use.
         self._entries: dict[object, Cached] = {}
         self._stale_share = 0.0
+        self.folds = RunningFolds()
 
     def get(self, key: object) -> Cached | None:
         return self._entries.get(key)

@@ -3,6 +3,7 @@
 from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Generic, Literal, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
@@ -26,6 +27,7 @@ from .._transport.log_state import LogState
 from .._values import non_empty
 from .aggregate import Aggregate
 from .state_cache import Cached, StateCache
+from .turns import Turns
 
 S = TypeVar("S")
 #: What a state is for. That of a guess may be stale, so only a committed append proves it.
@@ -109,9 +111,10 @@ def _pending(field: str, entry: Entry) -> Event | None:
 
 
 class States:
-    """A client's cached states. Only its event loop uses them."""
+    """A client's cached states, and its commands' turns at them. Only its event loop uses them."""
 
     def __init__(self) -> None:
+        self.turns = Turns()
         self._caches: WeakKeyDictionary[Aggregate[Any], StateCache] = WeakKeyDictionary()
 
     async def load(
@@ -121,6 +124,7 @@ class States:
         aggregate: Aggregate[S],
         what: str | Filter,
         purpose: Purpose = "query",
+        timeout: float = 10,
     ) -> Loaded[S]:
         """Loads a state from a pinned log.
 
@@ -129,15 +133,21 @@ class States:
         selected = _select(aggregate, what)
         is_source = isinstance(selected, str)
         cache = self._caches.setdefault(aggregate, StateCache(aggregate._cache_size))
-        name = (log.name, selected if isinstance(selected, str) else to_filter(selected).SerializeToString())
+        name = state_name(log, selected)
         entry = cached = cache.get((log.identity, name))
         skips_read = purpose == "guess" and is_source and cached is not None and cache.is_optimistic
         if cached and not skips_read:
             entry = await _catch_up(read, aggregate, selected, cached)
-        while not entry:
+        if not entry and aggregate._cache_size:
             # The cached state may hold erased data, and the next read may fail.
             cache.remove((log.identity, name))
-            entry = await _catch_up(read, aggregate, selected, None)
+            await cache.folds.wait(name, timeout)
+            # The other load's read may have been served before this call.
+            if shared := cache.get((log.identity, name)):
+                entry = await _catch_up(read, aggregate, selected, shared)
+        while not entry:
+            cache.remove((log.identity, name))
+            entry = await cache.folds.run(name, partial(_catch_up, read, aggregate, selected, None))
         if cached and not skips_read and purpose != "query" and is_source:
             cache.record(entry.reached != cached.reached)
         if log.identity and (entry.reached > 0 if is_source else entry.removals is not None):
@@ -152,6 +162,10 @@ class States:
         return Loaded(aggregate, selected, entry.state, entry.reached, committed)
 
 
+def state_name(log: LogState, selected: str | Filter) -> tuple[str, str | bytes]:
+    return log.name, selected if isinstance(selected, str) else to_filter(selected).SerializeToString()
+
+
 def _select(aggregate: Aggregate[Any], what: str | Filter) -> str | Filter:
     if not isinstance(aggregate, Aggregate):
         raise invalid("aggregate", f"must be an Aggregate, but is {type(aggregate).__name__}")
@@ -163,7 +177,11 @@ def _select(aggregate: Aggregate[Any], what: str | Filter) -> str | Filter:
 
 
 async def _catch_up(
-    read: Callable[[str | Filter, int], Reading], aggregate: Aggregate[S], selected: str | Filter, cached: Cached | None
+    read: Callable[[str | Filter, int], Reading],
+    aggregate: Aggregate[S],
+    selected: str | Filter,
+    cached: Cached | None,
+    on_page: Callable[[], None] = lambda: None,
 ) -> Cached | None:
     """Continues a cached state, or folds all events. Returns None if events in the cached state may be gone."""
     source = selected if isinstance(selected, str) else None
@@ -172,6 +190,7 @@ async def _catch_up(
     state, version = start.state, start.reached
     async with aclosing(reading.pages()) as pages:
         async for page in pages:
+            on_page()
             # Neither an erasure nor an expiry adds an event that a filter matches, but both change the log's counts.
             if cached and ((not source and reading.removals != start.removals) or any(map(_is_removal, page))):
                 return None
