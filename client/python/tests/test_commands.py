@@ -283,3 +283,45 @@ def test_decision_is_repeated_if_another_log_is_accepted_meanwhile(client, reads
 
     client.decide(command)
     assert (len(attempts), client.head()) == (2, 0)
+
+
+def test_rejection_on_busy_states_runs_again_at_one_position_without_using_an_attempt(client):
+    seen = []
+
+    def move():
+        with ThreadPoolExecutor() as other:
+            other.submit(client.append, [deposit("ada", -1), deposit("bob", 1), deposit("cy", 0)]).result()
+
+    def audit(decision):
+        ada = decision.load(BALANCE, Filter(source="account/ada"))
+        move()
+        bob = decision.load(BALANCE, Filter(source="account/bob"))
+        seen.append((ada, bob, decision.version("account/cy"), decision.has_share("account/", "read", user="ada")))
+        raise Rejection("audited")
+
+    client.append(deposit("ada", 100))
+    with pytest.raises(Rejection):
+        client.decide(audit, attempts=2)
+    assert seen == [(100, 1, 1, False), (99, 1, 1, False)]
+    with pytest.raises(ConflictError):
+        client.decide(audit, attempts=1)
+
+
+def test_reaction_that_rejects_on_one_busy_state_does_not_conflict(client):
+    outcomes = []
+
+    def overtaken(decision):
+        decision.load(BALANCE, "busy")
+        with ThreadPoolExecutor() as other:
+            other.submit(client.append, NewEvent.of("busy", Deposited(1))).result()
+        raise Rejection("no")
+
+    def handler(event: Deposited, recorded, context):
+        try:
+            context.decide(overtaken, attempts=2)
+        except Exception as error:
+            outcomes.append(type(error))
+
+    client.append(deposit("ada", 1))
+    client.group("g").handle([handler], sources=["account/"], until_idle=True).run()
+    assert outcomes == [Rejection]

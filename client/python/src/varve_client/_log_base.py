@@ -30,7 +30,7 @@ from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_r
 from ._filters import Filter, index_names, unset_restriction, write_selection
 from ._indexes import AsyncIndexes
 from ._model.aggregate import Aggregate
-from ._model.states import Loaded, Purpose, States
+from ._model.states import AsOf, Loaded, Purpose, States
 from ._protocol import pb, rpc
 from ._protocol.rpc import Method
 from ._read.batches import ReadBatches
@@ -329,7 +329,7 @@ class LogBase:
         return view
 
     async def _load(
-        self, aggregate: Aggregate[_S], what: str | Filter, timeout: float | None, purpose: Purpose = "query"
+        self, aggregate: Aggregate[_S], what: str | Filter, timeout: float | None, purpose: Purpose | AsOf = "query"
     ) -> Loaded[_S]:
         def read(selected: str | Filter, start: int) -> Read:
             if not isinstance(selected, str):

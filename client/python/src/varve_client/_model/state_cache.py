@@ -16,13 +16,15 @@ class Cached(NamedTuple):
     #: A source's version, or the head of a filter's read.
     reached: int
     removals: pb.RemovalCounts | None = None
+    #: The position at which a read has shown it, if any.
+    head: int = 0
 
 
 class StateCache:
     """Also tracks how often other writers have outdated the states. It must not refer to its aggregate."""
 
     def __init__(self, capacity: int) -> None:
-        self._capacity = capacity
+        self.capacity = capacity
         # In the order of their last use.
         self._entries: dict[object, Cached] = {}
         self._stale_share = 0.0
@@ -35,7 +37,7 @@ class StateCache:
         """Keeps the cached state if it is newer."""
         cached = self._entries.pop(key, entry)
         self._entries[key] = cached if cached.reached > entry.reached else entry
-        if len(self._entries) > self._capacity:
+        if len(self._entries) > self.capacity:
             del self._entries[next(iter(self._entries))]
 
     def remove(self, key: object) -> None:

@@ -1,10 +1,10 @@
 """Loads the states of aggregates, through a cache."""
 
-from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Hashable, Iterable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
 from functools import partial
-from typing import Any, Generic, Literal, Protocol, TypeVar
+from typing import Any, Generic, Literal, NamedTuple, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
 from .._append.types import Appended
@@ -33,6 +33,8 @@ S = TypeVar("S")
 #: What a state is for. That of a guess may be stale, so only a committed append proves it.
 Purpose = Literal["query", "decision", "guess"]
 
+_CatchUp = Callable[..., Awaitable[Cached | None]]
+
 # A stub counts too, because its notice may have expired.
 _REMOVALS = (ERASED, NOTICE, MISSING)
 
@@ -50,23 +52,21 @@ class Loaded(Generic[S]):
 
     aggregate: Aggregate[S]
     selected: str | Filter
-    original: S
-    #: A source's version, or the head of a filter's read.
-    reached: int
+    entry: Cached
     #: Hears that an append has proved the state, with the source's new state if it has appended there.
     committed: Callable[[Cached | None], None]
 
     def state(self) -> S:
-        return self.aggregate._copy(self.original)
+        return self.aggregate._copy(self.entry.state)
 
     def _fold(self, pending: Iterable[tuple[str, Entry, Event]]) -> Cached:
-        state, reached = self.original, self.reached
+        state, reached = self.entry.state, self.entry.reached
         for field, entry, event in pending:
             if not self._selects(event):
                 continue
             try:
                 if isinstance(entry, NewEvent):
-                    state = self.aggregate._apply(state if reached > self.reached else self.state(), event)
+                    state = self.aggregate._apply(state if reached > self.entry.reached else self.state(), event)
                     reached += 1
                 elif declared := self.aggregate._known.type_of(event):
                     declared.decode(event)
@@ -80,6 +80,19 @@ class Loaded(Generic[S]):
             return event.source == self.selected
         # Only a node can match fields.
         return not index_names(self.selected) and matches_labels(self.selected, event)
+
+
+class AsOf(NamedTuple):
+    """Asks for the state at a position, although the log and the cache may be further."""
+
+    position: int
+    #: States from before that position, to continue from.
+    earlier: Sequence[Loaded[Any]]
+
+
+def up_to(position: int, events: list[Event]) -> list[Event]:
+    """A gap may begin before its marker's position."""
+    return [event for event in events if event.position <= position or event.is_missing]
 
 
 def fold_new_events(loads: Sequence[Loaded[Any]], entries: Sequence[Entry]) -> Callable[[Appended], None]:
@@ -123,7 +136,7 @@ class States:
         read: Callable[[str | Filter, int], Reading],
         aggregate: Aggregate[S],
         what: str | Filter,
-        purpose: Purpose = "query",
+        purpose: Purpose | AsOf = "query",
         timeout: float = 10,
     ) -> Loaded[S]:
         """Loads a state from a pinned log.
@@ -134,24 +147,18 @@ class States:
         is_source = isinstance(selected, str)
         cache = self._caches.setdefault(aggregate, StateCache(aggregate._cache_size))
         name = state_name(log, selected)
-        entry = cached = cache.get((log.identity, name))
+        catch_up: _CatchUp = partial(_catch_up, read, aggregate, selected)
+        cached = cache.get((log.identity, name))
         skips_read = purpose == "guess" and is_source and cached is not None and cache.is_optimistic
-        if cached and not skips_read:
-            entry = await _catch_up(read, aggregate, selected, cached)
-        if not entry and aggregate._cache_size:
-            # The cached state may hold erased data, and the next read may fail.
-            cache.remove((log.identity, name))
-            await cache.folds.wait(name, timeout)
-            # The other load's read may have been served before this call.
-            if shared := cache.get((log.identity, name)):
-                entry = await _catch_up(read, aggregate, selected, shared)
-        while not entry:
-            cache.remove((log.identity, name))
-            entry = await cache.folds.run(name, partial(_catch_up, read, aggregate, selected, None))
-        if cached and not skips_read and purpose != "query" and is_source:
-            cache.record(entry.reached != cached.reached)
-        if log.identity and (entry.reached > 0 if is_source else entry.removals is not None):
-            cache.put((log.identity, name), entry)
+        if isinstance(purpose, AsOf):
+            entry = await _fold_as_of(purpose, catch_up, aggregate, selected)
+        else:
+            found = cached if skips_read or not cached else await catch_up(cached)
+            entry = found or await _fold_all(cache, log, name, catch_up, timeout)
+            if cached and not skips_read and purpose != "query" and is_source:
+                cache.record(entry.reached != cached.reached)
+            if log.identity and _can_continue(selected, entry):
+                cache.put((log.identity, name), entry)
 
         def committed(after: Cached | None) -> None:
             if skips_read:
@@ -159,7 +166,34 @@ class States:
             if after and log.identity:
                 cache.put((log.identity, name), after)
 
-        return Loaded(aggregate, selected, entry.state, entry.reached, committed)
+        return Loaded(aggregate, selected, entry, committed)
+
+
+async def _fold_all(cache: StateCache, log: LogState, name: Hashable, catch_up: _CatchUp, timeout: float) -> Cached:
+    """Folds a state's whole history, or waits for another load that does."""
+    # The cached state may hold erased data, and the next read may fail.
+    cache.remove((log.identity, name))
+    if cache.capacity:
+        await cache.folds.wait(name, timeout)
+    # The other load's read may have been served before this call.
+    shared = cache.get((log.identity, name))
+    entry = shared and await catch_up(shared)
+    while not entry:
+        cache.remove((log.identity, name))
+        entry = await cache.folds.run(name, partial(catch_up, None))
+    return entry
+
+
+async def _fold_as_of(as_of: AsOf, catch_up: _CatchUp, aggregate: Aggregate[Any], selected: str | Filter) -> Cached:
+    earlier = (one.entry for one in as_of.earlier if one.aggregate is aggregate and one.selected == selected)
+    start = next((one for one in earlier if _can_continue(selected, one)), None)
+    while not (entry := await catch_up(start, position=as_of.position)):
+        start = None
+    return entry
+
+
+def _can_continue(selected: str | Filter, entry: Cached) -> bool:
+    return entry.reached > 0 if isinstance(selected, str) else entry.removals is not None
 
 
 def state_name(log: LogState, selected: str | Filter) -> tuple[str, str | bytes]:
@@ -182,6 +216,7 @@ async def _catch_up(
     selected: str | Filter,
     cached: Cached | None,
     on_page: Callable[[], None] = lambda: None,
+    position: int | None = None,
 ) -> Cached | None:
     """Continues a cached state, or folds all events. Returns None if events in the cached state may be gone."""
     source = selected if isinstance(selected, str) else None
@@ -196,7 +231,7 @@ async def _catch_up(
                 return None
             if cached and page and version == start.reached:
                 state = aggregate._copy(state)
-            for event in page:
+            for event in page if position is None else up_to(position, page):
                 try:
                     state = _fold(aggregate, source, state, event)
                 except Exception:
@@ -205,7 +240,8 @@ async def _catch_up(
                         return None
                     raise
                 version = event.version if source else event.position
-    return Cached(state, version if source else reading.head or 0, reading.removals)
+    head = reading.head or 0 if position is None else position
+    return Cached(state, version if source else head, reading.removals, head)
 
 
 def _fold(aggregate: Aggregate[S], source: str | None, state: S, event: Event) -> S:

@@ -1,0 +1,140 @@
+"""The reads of one run of a command, and the conditions that they add to its append."""
+
+import contextlib
+from collections.abc import Hashable
+from typing import Any, TypeVar
+
+from ._conditions import Condition, ExpectedVersion, Scope
+from ._errors import EventsGoneError, PermissionDeniedError, VarveError, invalid
+from ._events import ERASED, MISSING, Event
+from ._filters import Filter, index_names
+from ._log_base import LogBase
+from ._model.aggregate import Aggregate
+from ._model.states import AsOf, Loaded, state_name, up_to
+from ._protocol import pb, rpc
+from ._values import text
+
+S = TypeVar("S")
+
+#: These calls have committed nothing, for a reason that other events could have avoided.
+REFUSALS = (
+    "EVENTS_GONE",
+    "INVALID_ARGUMENT",
+    "PERMISSION_DENIED",
+    "FAILED_PRECONDITION",
+    "SCOPE_TOO_WIDE",
+    "STORAGE_FULL",
+)
+
+
+def is_failed_call(error: Exception) -> bool:
+    return isinstance(error, VarveError) and error.code not in REFUSALS
+
+
+class DecisionReads:
+    def __init__(self, log: LogBase, timeout: float | None, may_guess: bool = False) -> None:
+        self.log, self._timeout, self._may_guess = log, timeout, may_guess
+        #: Whether a state may be stale, so that only a committed append proves it.
+        self.is_unproven = False
+        self.conditions: list[Condition] = []
+        #: The names of the sources and filters that it has read.
+        self.states: set[Hashable] = set()
+        self.loads: list[Loaded[Any]] = []
+        #: If set, all reads show the log at one position.
+        self.as_of: AsOf | None = None
+        self._earlier_conditions: list[Condition] = []
+        # The position of each read, or a new object if that is unknown.
+        self._moments: set[object] = set()
+
+    @property
+    def show_one_moment(self) -> bool:
+        return len(self._moments) <= 1 or len(self.conditions) <= 1
+
+    async def again_at_one_position(self) -> "DecisionReads":
+        again = DecisionReads(self.log, self._timeout)
+        again.as_of = AsOf(await self.log.head(timeout=self._timeout), self.loads)
+        again._earlier_conditions = self.conditions
+        return again
+
+    async def load(self, aggregate: Aggregate[S], what: str | Filter) -> Loaded[S]:
+        guess = await self._guess(aggregate, what) if self._may_guess and isinstance(what, str) else None
+        loaded = guess or await self.log._load(aggregate, what, self._timeout, self.as_of or "decision")
+        self._record(loaded.selected, loaded.entry.reached, loaded.entry.head)
+        self.loads.append(loaded)
+        return loaded
+
+    async def read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
+        if source is None and filter is None:
+            raise invalid("source", "a decision reads a source or a filter")
+        read = self.log._read(source, filter, pb.ReadRequest(tell_missing=True), self._timeout)
+        events, position = await read.all(), read.head or 0
+        if self.as_of:
+            events, position = up_to(self.as_of.position, events), self.as_of.position
+        if filter:
+            self._record(filter, position, position)
+        elif source is not None:
+            self._record(source, events[-1].version if events else 0, position)
+        gone = [event for event in events if event.type in (ERASED, MISSING)]
+        if gone and not include_gone:
+            how = "is erased" if gone[0].is_erased else "has expired"
+            advice = "pass include_gone=True to decide anyway"
+            if filter and gone[0].is_missing:
+                advice += (
+                    ". An expired event may have matched the filter: it had a tag of the same name or a value in the "
+                    "index, or it expired before the index was ready or format level 8 was active"
+                    ". To narrow the filter, add its types, source type or source"
+                )
+            raise EventsGoneError(f"the decision reads position {gone[0].position}, which {how}; {advice}")
+        return events
+
+    async def version(self, source: str) -> int:
+        found = await self.log._call(rpc.GetSource, pb.GetSourceRequest(source=text("source", source)), self._timeout)
+        version, position = found.version, found.head
+        if self.as_of and found.last_position <= self.as_of.position:
+            position = self.as_of.position
+        elif self.as_of:
+            # A token may get a version without the right to read.
+            with contextlib.suppress(PermissionDeniedError):
+                version, position = await self._version_at(source, self.as_of.position), self.as_of.position
+        self._record(source, version, position)
+        return version
+
+    async def has_share(self, source: str, access: str, user: str | None, client: str | None) -> bool:
+        if access not in ("read", "read_and_append"):
+            raise invalid("access", f"must be 'read' or 'read_and_append', but is {access!r}")
+        check = await self.log.check_share(source, user=user, client=client, timeout=self._timeout)
+        for condition in check.conditions:
+            self._require(condition)
+        # Shares cannot be read at a position, but those that are the same before and after it held there too.
+        is_unchanged = all(condition in self._earlier_conditions for condition in check.conditions)
+        self._moments.add(self.as_of.position if self.as_of and is_unchanged else object())
+        return check.access in (access, "read_and_append")
+
+    async def _guess(self, aggregate: Aggregate[S], source: str) -> Loaded[S] | None:
+        """Returns None if stale events may have failed the load: a decider may catch that, and no append proves it."""
+        try:
+            loaded = await self.log._load(aggregate, source, self._timeout, "guess")
+        except Exception as error:
+            if is_failed_call(error):
+                raise
+            return None
+        self.is_unproven = True
+        return loaded
+
+    async def _version_at(self, source: str, position: int) -> int:
+        request = pb.ReadRequest(from_position=position, backward=True, limit=1, tell_missing=True)
+        newest = await self.log._read(source, None, request, self._timeout).all() if position else []
+        return newest[0].version if newest else 0
+
+    def _record(self, selected: str | Filter, reached: int, position: int) -> None:
+        """`reached` is a source's version, or a filter's position."""
+        self.states.add(state_name(self.log._state, selected))
+        self._moments.add(position)
+        self._require(ExpectedVersion(selected, reached) if isinstance(selected, str) else Scope(selected, reached))
+        # A scope after position 0 does not conflict with the drop of an index.
+        if isinstance(selected, Filter) and not reached and index_names(selected):
+            self._require(ExpectedVersion("_varve/indexes", 0))
+
+    def _require(self, condition: Condition) -> None:
+        if condition not in self.conditions:
+            self.conditions.append(condition)

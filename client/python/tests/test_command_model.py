@@ -1,0 +1,156 @@
+"""Concurrent commands of a caching client, against the same commands run one at a time on folds. Needs no cluster."""
+
+import asyncio
+import random
+from collections import Counter
+from dataclasses import dataclass
+from typing import Annotated
+
+import pytest
+from simulated_log import SimulatedLog, simulate
+
+from varve_client import Aggregate, ConflictError, EventTag, NewEvent, Rejection, _decide, event_type
+from varve_client._decision_reads import DecisionReads
+from varve_client._model import states, turns
+
+ACCOUNTS = "xyz"
+ACCOUNT = EventTag[str]("account")
+
+
+@event_type("Booked")
+@dataclass
+class Booked:
+    account: Annotated[str, ACCOUNT]
+    amount: int
+
+
+def book(account, amount):
+    return NewEvent.of(account, Booked(account, amount))
+
+
+def balance_after(balance, event: Booked):
+    return balance + event.amount
+
+
+def facts(events):
+    """What each way of reading must return for each account. Only bookings of 0 are erased."""
+    found = Counter()
+    for event in events:
+        found["version", event.source] += 1
+        for way in ("source", "tag", "events") if event.type == "Booked" else ():
+            found[way, event.source] += amount(event)
+    return found
+
+
+def amount(event):
+    return int(event.data.rpartition(b":")[2][:-1])
+
+
+class World:
+    def __init__(self, seed):
+        self.chance, self.log, self.runs = random.Random(seed), SimulatedLog(seed), 0
+        self.client = self.log.client()
+        size = self.chance.choice([1, 10])
+        self.balance = Aggregate(int, balance_after, on_erased=lambda balance, stub: balance, cache_size=size)
+        self.log.add(*(book(account, 20) for account in ACCOUNTS))
+
+    async def read(self, decision, way, account):
+        if way == "version":
+            return await decision.version(account)
+        if way == "events":
+            return sum(amount(e) for e in await decision.read(account, include_gone=True) if e.type == "Booked")
+        return await decision.load(self.balance, account if way == "source" else ACCOUNT.filter(account))
+
+    def command(self):
+        """A command, as what it reads and a function from those values to its events or a rejection."""
+        ways = ["source", "source", "tag", "events", "version"]
+        reads = [(self.chance.choice(ways), one) for one in self.chance.sample(ACCOUNTS, self.chance.randint(1, 3))]
+        payee, most = self.chance.choice(ACCOUNTS), self.chance.choice([0, 5, 15, 1000])
+
+        def decide(seen):
+            if seen[0] < most or not most:
+                return Rejection(seen) if most else []
+            # The amount depends on every value, so that each stale one shows.
+            moved = 1 + hash(tuple(seen)) % most
+            return [book(reads[0][1], -moved), book(payee, moved)]
+
+        return reads, decide
+
+    async def check_command(self):
+        (reads, decide), seen = self.command(), []
+
+        async def command(decision):
+            self.runs += 1
+            seen[:] = [await self.read(decision, *one) for one in reads]
+            return decide(list(seen))
+
+        await asyncio.sleep(self.chance.uniform(0, 0.05 if self.has_rival else 0.005))
+        earliest = len(self.log.events)
+        try:
+            appended = await self.client.decide(command, attempts=self.attempts)
+        except Rejection:
+            appended = None
+        except ConflictError:
+            assert self.has_rival and (events := decide(seen)) and isinstance(events, list), "needless conflict"
+            return
+        moments = [appended.first_position - 1] if appended else range(earliest, len(self.log.events) + 1)
+        held = ([found[one] for one in reads] for found in (facts(self.log.events[:at]) for at in moments))
+        assert seen in held, "the states never held together"
+
+    async def rival(self):
+        while True:
+            await asyncio.sleep(self.chance.uniform(0, 0.01))
+            payer, payee = self.chance.sample(ACCOUNTS, 2)
+            self.log.add(book(payer, -1), book(payee, 1), book(payee, 0))
+            if self.chance.random() < 0.1:
+                self.log.erase(self.log.events[-1])
+
+    async def play(self, commands=30):
+        self.has_rival = self.chance.random() < 0.5
+        self.attempts = 2 if self.has_rival else 4
+        if self.has_rival:
+            asyncio.ensure_future(self.rival())
+        await asyncio.gather(*(self.check_command() for _ in range(commands)))
+        assert self.has_rival or self.runs <= 3 * commands, "too many runs"
+        for account in ACCOUNTS:
+            earliest = len(self.log.events)
+            loaded = await self.client.load(self.balance, account)
+            moments = range(earliest, len(self.log.events) + 1)
+            assert loaded in (facts(self.log.events[:at])["source", account] for at in moments), "wrong cache"
+
+
+def play_all():
+    for seed in range(30):
+        simulate(World(seed).play())
+
+
+def test_commands_end_as_they_would_one_at_a_time_and_do_not_conflict_with_each_other():
+    play_all()
+
+
+async def no_turn(*arguments):
+    return False
+
+
+async def no_check(*arguments):
+    return None
+
+
+async def newest_version(reads, source, position):
+    return await reads.log.version(source)
+
+
+BUGS = {
+    "no turns": (turns.Turn, "take", no_turn, "needless conflict|too many runs"),
+    "rejections are not checked": (_decide._Execution, "_check", no_check, "never held"),
+    "a repeated run folds past its position": (states, "up_to", lambda position, events: events, "never held"),
+    "a repeated run gets the newest version": (DecisionReads, "_version_at", newest_version, "never held"),
+}
+
+
+@pytest.mark.parametrize("bug", BUGS)
+def test_model_finds_a_seeded_bug(bug, monkeypatch):
+    *target, symptom = BUGS[bug]
+    monkeypatch.setattr(*target)
+    with pytest.raises(AssertionError, match=symptom):
+        play_all()
