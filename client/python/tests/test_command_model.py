@@ -1,15 +1,18 @@
 """Concurrent commands of a caching client, against the same commands run one at a time on folds. Needs no cluster."""
 
 import asyncio
+import contextlib
 import random
 from collections import Counter
 from dataclasses import dataclass
+from functools import partial
+from types import SimpleNamespace
 from typing import Annotated
 
 import pytest
 from simulated_log import SimulatedLog, simulate
 
-from varve_client import Aggregate, ConflictError, EventTag, NewEvent, Rejection, _decide, event_type
+from varve_client import Aggregate, ConflictError, EventTag, NewEvent, Rejection, _decide, _decision, event_type
 from varve_client._decision_reads import DecisionReads
 from varve_client._model import states, turns
 
@@ -61,7 +64,7 @@ class World:
             return sum(amount(e) for e in await decision.read(account, include_gone=True) if e.type == "Booked")
         return await decision.load(self.balance, account if way == "source" else ACCOUNT.filter(account))
 
-    def command(self):
+    def step(self):
         """A command, as what it reads and a function from those values to its events or a rejection."""
         ways = ["source", "source", "tag", "events", "version"]
         reads = [(self.chance.choice(ways), one) for one in self.chance.sample(ACCOUNTS, self.chance.randint(1, 3))]
@@ -70,19 +73,44 @@ class World:
         def decide(seen):
             if seen[0] < most or not most:
                 return Rejection(seen) if most else []
-            # The amount depends on every value, so that each stale one shows.
-            moved = 1 + hash(tuple(seen)) % most
+            moved = 1 + sum(seen) % most
             return [book(reads[0][1], -moved), book(payee, moved)]
 
         return reads, decide
 
     async def check_command(self):
-        (reads, decide), seen = self.command(), []
+        """Runs one step, or composes several. Some go on after a step's rejection, and some start all steps at once."""
+        steps, seen = [self.step() for _ in range(self.chance.choice([1, 1, 2, 3]))], []
+        is_lenient, at_once = self.chance.random() < 0.5, self.chance.random() < 0.5
+
+        async def run_step(reads, decide, decision):
+            seen.append([await self.read(decision, *one) for one in reads])
+            return decide(seen[-1])
 
         async def command(decision):
             self.runs += 1
-            seen[:] = [await self.read(decision, *one) for one in reads]
-            return decide(list(seen))
+            seen.clear()
+            first, *later = [partial(run_step, *step) for step in steps]
+            if not later:
+                return await first(decision)
+            if is_lenient and at_once:
+                await asyncio.gather(*map(decision.run, [first, *later]), return_exceptions=True)
+                return None
+            for step in (first, *later):
+                with contextlib.suppress(Rejection if is_lenient else ()):
+                    await decision.run(step)
+
+        def alone(position):
+            """What the steps see and append if nothing else runs."""
+            values, events = [], []
+            for reads, decide in steps:
+                found = facts([*self.log.events[:position], *events])
+                values.append([found[one] for one in reads])
+                if isinstance(decided := decide(values[-1]), list):
+                    events += decided
+                elif not is_lenient:
+                    return values, []
+            return values, [event.data for event in events]
 
         await asyncio.sleep(self.chance.uniform(0, 0.05 if self.has_rival else 0.005))
         earliest = len(self.log.events)
@@ -91,11 +119,15 @@ class World:
         except Rejection:
             appended = None
         except ConflictError:
-            assert self.has_rival and (events := decide(seen)) and isinstance(events, list), "needless conflict"
+            decided = [decide(values) for (_, decide), values in zip(steps, seen, strict=False)]
+            assert self.has_rival and any(one and isinstance(one, list) for one in decided), "needless conflict"
             return
-        moments = [appended.first_position - 1] if appended else range(earliest, len(self.log.events) + 1)
-        held = ([found[one] for one in reads] for found in (facts(self.log.events[:at]) for at in moments))
-        assert seen in held, "the states never held together"
+        if appended:
+            stored = [event.data for event in self.log.events[appended.first_position - 1 : appended.last_position]]
+            assert (seen, stored) == alone(appended.first_position - 1), "wrong commit"
+        else:
+            moments = range(earliest, len(self.log.events) + 1)
+            assert (seen, []) in map(alone, moments), "the states never held together"
 
     async def rival(self):
         while True:
@@ -145,6 +177,8 @@ BUGS = {
     "rejections are not checked": (_decide._Execution, "_check", no_check, "never held"),
     "a repeated run folds past its position": (states, "up_to", lambda position, events: events, "never held"),
     "a repeated run gets the newest version": (DecisionReads, "_version_at", newest_version, "never held"),
+    "a load misses earlier commands": (_decision, "fold_pending", lambda loaded, _: loaded.entry, "wrong commit|never"),
+    "nested commands run at once": (_decision, "asyncio", SimpleNamespace(Lock=contextlib.nullcontext), "wrong|never"),
 }
 
 

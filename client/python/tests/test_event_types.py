@@ -22,7 +22,7 @@ from varve_client import (
     event_type,
 )
 from varve_client._event_types import declaration
-from varve_client._model.states import _pending
+from varve_client._model.pending_events import as_recorded
 
 PERSON = EventTag[int]("person")
 
@@ -45,7 +45,7 @@ class Moved(BaseModel):
 
 
 def stored(event):
-    return _pending("event", event)
+    return as_recorded("event", event)
 
 
 def test_event_has_its_declared_tags_and_its_generation_from_2_on():

@@ -10,7 +10,8 @@ import pytest
 
 from varve_client import Aggregate, EventTag, FailedPreconditionError, NewEvent, Rejection, event_type
 from varve_client._events import ERASED, MISSING, NOTICE
-from varve_client._model.states import States, _pending
+from varve_client._model.pending_events import as_recorded
+from varve_client._model.states import States
 from varve_client._transport.log_state import LogState
 
 PARITY = EventTag[int]("parity")
@@ -35,7 +36,7 @@ class ModelLog:
         return [row for row in self.rows if row.event.source == source]
 
     def add(self, source, value, fate=None):
-        event = _pending("event", NewEvent.of(source, Added(value, value % 2)))
+        event = as_recorded("event", NewEvent.of(source, Added(value, value % 2)))
         event.position, event.version = len(self.rows) + 1, len(self.of(source)) + 1
         self.rows.append(SimpleNamespace(event=event, value=value, fate=fate))
 

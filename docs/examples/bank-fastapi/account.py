@@ -39,11 +39,6 @@ class Transfer(BaseModel):
     payee: AccountId
     amount: PositiveInt
 
-    def decide(self, decision: Decision) -> list[NewEvent]:
-        balance = decision.load(BALANCE, self.payer)
-        if self.amount > balance:
-            raise Rejection(f"{self.amount - balance} missing")
-        return [
-            NewEvent.of(self.payer, MoneyWithdrawn(account=self.payer, amount=self.amount)),
-            NewEvent.of(self.payee, MoneyDeposited(account=self.payee, amount=self.amount)),
-        ]
+    def decide(self, decision: Decision) -> None:
+        decision.run(Withdraw(account=self.payer, amount=self.amount).decide)
+        decision.run(Deposit(account=self.payee, amount=self.amount).decide)

@@ -6,7 +6,7 @@ from ._blocking.api import Client, Consumer, Context, Decision, Group, Indexes, 
 from ._blocking.wrappers import ReadStream, Stream
 from ._client import AsyncClient
 from ._conditions import Condition, ConflictError, ExpectedVersion, FailedCondition, Scope, SourceExists
-from ._decide import AsyncDecision
+from ._decision import AsyncDecision
 from ._erasure import ErasureReport
 from ._errors import (
     AppendIdReusedError,

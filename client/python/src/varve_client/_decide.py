@@ -1,35 +1,21 @@
-"""Decisions: appends that are conditional on everything that was read for them."""
+"""Runs a command until its append commits, conditional on everything that it has read."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Coroutine
 from dataclasses import dataclass
 from enum import Enum, auto
-from typing import Any, Literal, TypeAlias, TypeVar
 
 from ._append.causation import Reaction
-from ._append.types import Appended, to_entries
+from ._append.types import Appended
 from ._append_id import AppendId
 from ._conditions import ConflictError
-from ._deciding import Deciding
+from ._decision import AsyncDecider, AsyncDecision
 from ._decision_reads import REFUSALS, DecisionReads, is_failed_call
-from ._errors import (
-    AppendIdReusedError,
-    LogIdentityMismatchError,
-    Rejection,
-    VarveError,
-    invalid,
-)
-from ._events import Entries, Entry, Event
-from ._filters import Filter
+from ._errors import AppendIdReusedError, LogIdentityMismatchError, VarveError
 from ._log_base import LogBase
-from ._model.aggregate import Aggregate
-from ._model.states import fold_new_events
+from ._model.pending_events import fold_new_events
 from ._model.turns import Turn
 from ._values import integer
-from ._waiting import Backoff, resolve
-
-S = TypeVar("S")
-T = TypeVar("T")
+from ._waiting import Backoff
 
 
 class _Repeat(Enum):
@@ -41,96 +27,6 @@ class _Repeat(Enum):
     CONTENDED = auto()
     #: Its outcome rests on states that may never have held together.
     INCONSISTENT = auto()
-
-
-class Unfinished:
-    """Counts a callback's calls that have not finished, so that a missing `await` is an error and not a lost step."""
-
-    def __init__(self) -> None:
-        self.count = 0
-        #: How many of those nobody has begun to await.
-        self.unstarted = 0
-
-    def track(self, call: Callable[[], Awaitable[T]]) -> Coroutine[Any, Any, T]:
-        async def run() -> T:
-            self.unstarted -= 1
-            try:
-                # A decision's own calls of the client are not its decider's.
-                with Deciding(None):
-                    return await call()
-            finally:
-                self.count -= 1
-
-        self.count += 1
-        self.unstarted += 1
-        return run()
-
-
-class AsyncDecision:
-    """Reads for one attempt of a decision. Everything that it reads becomes a condition of the append."""
-
-    def __init__(self, reads: DecisionReads) -> None:
-        self._reads, self._log = reads, reads.log
-        self._calls = Unfinished()
-
-    def load(self, aggregate: Aggregate[S], what: str | Filter) -> Coroutine[Any, Any, S]:
-        """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
-
-        The state is the caller's own copy, and does not include the events that this decision will append. In a
-        decider's first run, a source's state may be stale. Unless that run commits, it is repeated on current states.
-        Raises `NewerEventError` at a type or generation that the aggregate does not know.
-        """
-        return self._calls.track(lambda: self._load(aggregate, what))
-
-    def read(
-        self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
-    ) -> Coroutine[Any, Any, list[Event]]:
-        """Returns all events of a `source`, or all that match a `filter`, oldest first.
-
-        Erased or expired events raise `EventsGoneError`; with `include_gone`, their stubs and gap markers are returned.
-        """
-        return self._calls.track(lambda: self._reads.read(source, filter, include_gone))
-
-    def version(self, source: str) -> Coroutine[Any, Any, int]:
-        """Returns the version of a `source` without reading its events; 0 if it has none."""
-        return self._calls.track(lambda: self._reads.version(source))
-
-    def has_share(
-        self,
-        source: str,
-        access: Literal["read", "read_and_append"],
-        *,
-        user: str | None = None,
-        client: str | None = None,
-    ) -> Coroutine[Any, Any, bool]:
-        """Returns whether a caller's shares give at least this `access`. Otherwise as `AsyncLog.check_share`."""
-        return self._calls.track(lambda: self._reads.has_share(source, access, user, client))
-
-    async def _run(self, decider: "AsyncDecider") -> tuple[list[Entry], Callable[[Appended], None]]:
-        """Returns the decider's entries, which later loads can fold, and what to call once they have committed."""
-        try:
-            with Deciding(self):
-                entries = decided_entries(await resolve(decider(self)))
-        except Rejection:
-            # A coroutine counts as true.
-            if self._calls.unstarted:
-                raise invalid("decider", "rejected without awaiting one of its reads") from None
-            raise
-        if self._calls.count:
-            raise invalid("decider", "returned before all of its reads had finished; await them")
-        return entries, fold_new_events(self._reads.loads, entries)
-
-    async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
-        return (await self._reads.load(aggregate, what)).state()
-
-
-AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | Entries | None]
-
-
-def decided_entries(decided: Entries | None) -> list[Entry]:
-    if isinstance(decided, Rejection):
-        raise decided
-    return [] if decided is None else to_entries(decided)
 
 
 async def decide(
@@ -200,7 +96,8 @@ class _Execution:
         if earlier := await self._committed(log):
             return earlier
         try:
-            events, cache_states = await AsyncDecision(reads)._run(self.decider)
+            events = await AsyncDecision(reads)._decide(self.decider)
+            cache_states = fold_new_events(reads.loads, events)
         except Exception as refusal:
             if (reads.is_unproven or not is_failed_call(refusal)) and (other := await self._check(reads)):
                 return other

@@ -57,6 +57,10 @@ class DecisionReads:
         return again
 
     async def load(self, aggregate: Aggregate[S], what: str | Filter) -> Loaded[S]:
+        """A second load gets the same state, because a newer one could only fail the first one's condition."""
+        for earlier in self.loads:
+            if earlier.aggregate is aggregate and earlier.selected == what:
+                return earlier
         guess = await self._guess(aggregate, what) if self._may_guess and isinstance(what, str) else None
         loaded = guess or await self.log._load(aggregate, what, self._timeout, self.as_of or "decision")
         self._record(loaded.selected, loaded.entry.reached, loaded.entry.head)

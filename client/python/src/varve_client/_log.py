@@ -5,8 +5,9 @@ from typing import Any, TypeVar
 
 from ._append.types import Appended
 from ._append_id import AppendId
-from ._decide import AsyncDecider, AsyncDecision, decide
+from ._decide import decide
 from ._deciding import current_decision
+from ._decision import AsyncDecider, AsyncDecision
 from ._erasure import ErasureReport, erase
 from ._filters import Filter
 from ._log_base import APPENDS_APART, LogBase

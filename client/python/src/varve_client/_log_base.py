@@ -49,7 +49,7 @@ _READS_PAST_DECISION = (
     "which adds no condition to its append, so two deciders can act on the same state:"
     " load and read through its decision"
 )
-APPENDS_APART = "which appends at every attempt, whatever the decision: return the events instead"
+APPENDS_APART = "which appends at every attempt, whatever the decision: return the events, or use decision.run"
 
 _S = TypeVar("_S")
 _Method = TypeVar("_Method", bound=Callable[..., object])

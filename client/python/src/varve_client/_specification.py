@@ -10,8 +10,8 @@ from typing import Any, TypeAlias
 from ._blocking.api import Client, Decision, _on_caller
 from ._blocking.bridge import run
 from ._conditions import ConflictError
-from ._decide import AsyncDecider, AsyncDecision, decided_entries
 from ._deciding import Deciding
+from ._decision import AsyncDecider, AsyncDecision, decided_entries
 from ._errors import Rejection
 from ._events import Entry, write_entry
 from ._protocol import pb
@@ -83,11 +83,12 @@ class Specification:
         others = list(self._others)
 
         async def interrupted(decision: AsyncDecision) -> list[Entry]:
-            decided.extend(decided_entries(await resolve(_to_async(command)(decision))))
+            own = decided_entries(await resolve(_to_async(command)(decision)))
+            decided.extend([*decision._entries, *own])
             with Deciding(None):
                 while others:
                     await _perform(self._client, others.pop(0))
-            return decided
+            return own
 
         try:
             run(self._client._core.decide(interrupted, attempts=1))

@@ -11,8 +11,8 @@ from uuid import UUID
 from .._append.types import Appended
 from .._append_id import AppendId
 from .._client import AsyncClient
-from .._decide import AsyncDecider, AsyncDecision, decided_entries
 from .._deciding import Deciding
+from .._decision import AsyncDecider, AsyncDecision, decided_entries
 from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
@@ -53,6 +53,10 @@ class Decision:
     def load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
         """As `AsyncDecision.load`."""
         return run(self._core.load(aggregate, what))
+
+    def run(self, command: "Decider") -> None:
+        """As `AsyncDecision.run`. The command runs on the calling thread."""
+        run(self._core.run(_on_caller(command) if callable(command) else command))
 
     read = blocking(AsyncDecision.read)
     version = blocking(AsyncDecision.version)

@@ -8,7 +8,8 @@ from .._append.causation import Reaction
 from .._append.types import Appended
 from .._clock import monotonic
 from .._conditions import Condition
-from .._decide import AsyncDecider, Unfinished, decide
+from .._decide import decide
+from .._decision import AsyncDecider, Unfinished
 from .._errors import FailedPreconditionError, FateUnknownError, OutcomeUnknownError
 from .._events import Entries, Event
 from .._log import AsyncLog

@@ -1,27 +1,21 @@
 """Loads the states of aggregates, through a cache."""
 
-from collections.abc import AsyncGenerator, Awaitable, Callable, Hashable, Iterable, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Hashable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Generic, Literal, NamedTuple, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
-from .._append.types import Appended
 from .._errors import FailedPreconditionError, Rejection, invalid
 from .._events import (
     ERASED,
     MISSING,
     NOTICE,
     SYSTEM_PREFIXES,
-    Entry,
     Event,
-    NewEvent,
-    Timer,
-    from_recorded,
-    write_entry,
 )
-from .._filters import Filter, index_names, matches_labels, to_filter, unset_restriction
+from .._filters import Filter, to_filter, unset_restriction
 from .._protocol import pb
 from .._transport.log_state import LogState
 from .._values import non_empty
@@ -59,28 +53,6 @@ class Loaded(Generic[S]):
     def state(self) -> S:
         return self.aggregate._copy(self.entry.state)
 
-    def _fold(self, pending: Iterable[tuple[str, Entry, Event]]) -> Cached:
-        state, reached = self.entry.state, self.entry.reached
-        for field, entry, event in pending:
-            if not self._selects(event):
-                continue
-            try:
-                if isinstance(entry, NewEvent):
-                    state = self.aggregate._apply(state if reached > self.entry.reached else self.state(), event)
-                    reached += 1
-                elif declared := self.aggregate._known.type_of(event):
-                    declared.decode(event)
-            except Exception as error:
-                # Without a cause: a consumer would leave a NewerEventError to another instance, which would fail too.
-                raise invalid(field, f"would stop later loads: {error!r}") from None
-        return Cached(state, reached)
-
-    def _selects(self, event: Event) -> bool:
-        if isinstance(self.selected, str):
-            return event.source == self.selected
-        # Only a node can match fields.
-        return not index_names(self.selected) and matches_labels(self.selected, event)
-
 
 class AsOf(NamedTuple):
     """Asks for the state at a position, although the log and the cache may be further."""
@@ -93,34 +65,6 @@ class AsOf(NamedTuple):
 def up_to(position: int, events: list[Event]) -> list[Event]:
     """A gap may begin before its marker's position."""
     return [event for event in events if event.position <= position or event.is_missing]
-
-
-def fold_new_events(loads: Sequence[Loaded[Any]], entries: Sequence[Entry]) -> Callable[[Appended], None]:
-    """Folds a decision's events into a copy of each state, and refuses one that would stop later loads.
-
-    Returns the function that caches those copies once the events have committed.
-    """
-    fields = {f"append.events[{index}]": entry for index, entry in enumerate(entries if loads else ())}
-    pending = [(field, entry, event) for field, entry in fields.items() if (event := _pending(field, entry))]
-    folded = [(loaded, loaded._fold(pending)) for loaded in loads]
-
-    def committed(appended: Appended) -> None:
-        # A replayed append may be an earlier attempt's, with other events.
-        for loaded, after in () if appended.replayed or appended.done_before else folded:
-            is_exact = isinstance(loaded.selected, str) and appended.versions.get(loaded.selected) == after.reached
-            loaded.committed(after if is_exact else None)
-
-    return committed
-
-
-def _pending(field: str, entry: Entry) -> Event | None:
-    """The event that an entry appends, now or when its timer fires."""
-    event = entry.event if isinstance(entry, Timer) else entry
-    if not isinstance(event, NewEvent):
-        return None
-    write_entry(field, event, message := pb.NewEvent())
-    names = "source type data tags metadata source_type stream_type stream_id content_type".split()
-    return from_recorded(pb.RecordedEvent(**{name: getattr(message, name) for name in names}))
 
 
 class States:

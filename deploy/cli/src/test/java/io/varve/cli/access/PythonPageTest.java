@@ -55,6 +55,7 @@ class PythonPageTest {
           .isEqualTo(
               """
               20 left
+              only 30 left
               [Addressed(city='Oslo', country='NO')]
               [('Ada',)]
               0 waiting; 1 queued
@@ -68,7 +69,7 @@ class PythonPageTest {
               bob may read
               Opened {'owner': 'Ada'}
               followed version 4
-              3 erased
+              4 erased
               []
               ['order-7']
               1 erased; 0 not covered

@@ -1,0 +1,171 @@
+"""What a command can do: read, and run other commands."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Coroutine
+from dataclasses import replace
+from typing import Any, Literal, TypeAlias, TypeVar
+
+from ._append.types import to_entries
+from ._deciding import Deciding, current_decision
+from ._decision_reads import DecisionReads
+from ._errors import Rejection, invalid
+from ._events import Entries, Entry, Event, NewEvent
+from ._filters import Filter
+from ._model.aggregate import Aggregate
+from ._model.pending_events import Pending, fold_pending, require_matchable, selects, to_pending
+from ._model.states import Loaded
+from ._waiting import resolve
+
+S = TypeVar("S")
+T = TypeVar("T")
+
+
+class Unfinished:
+    """Counts a callback's calls that have not finished, so that a missing `await` is an error and not a lost step."""
+
+    def __init__(self) -> None:
+        self.count = 0
+        #: How many of those nobody has begun to await.
+        self.unstarted = 0
+
+    def track(self, call: Callable[[], Awaitable[T]]) -> Coroutine[Any, Any, T]:
+        async def run() -> T:
+            self.unstarted -= 1
+            try:
+                # A decision's own calls of the client are not its decider's.
+                with Deciding(None):
+                    return await call()
+            finally:
+                self.count -= 1
+
+        self.count += 1
+        self.unstarted += 1
+        return run()
+
+
+class AsyncDecision:
+    """Reads for one attempt of a decision. Everything that it reads becomes a condition of the append."""
+
+    def __init__(self, reads: DecisionReads, outer: "AsyncDecision | None" = None) -> None:
+        self._reads, self._log = reads, reads.log
+        self._calls = Unfinished()
+        #: The entries of the commands that this one has run.
+        self._entries: list[Entry] = []
+        #: Their events, after those of the commands that ran before this one.
+        self._pending: list[Pending] = [*outer._pending] if outer else []
+        self._one_command = asyncio.Lock()
+        # The states that it has loaded since it last ran a command, once per load.
+        self._loaded: list[Loaded[Any]] = []
+
+    def load(self, aggregate: Aggregate[S], what: str | Filter) -> Coroutine[Any, Any, S]:
+        """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
+
+        The state is the caller's own copy, and includes the events of the commands that this decision has `run`. In a
+        decider's first run, a source's state may be stale. Unless that run commits, it is repeated on current states.
+        Raises `NewerEventError` at a type or generation that the aggregate does not know.
+        """
+        return self._track(lambda own: own._load(aggregate, what))
+
+    def run(self, command: "AsyncDecider") -> Coroutine[Any, Any, None]:
+        """Runs another `command` as a part of this decision. Later loads see its events, and all commit together.
+
+        It raises what the command raises, and then keeps none of its events. Commands run one at a time.
+        """
+        return self._track(lambda own: own._run(command))
+
+    def read(
+        self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
+    ) -> Coroutine[Any, Any, list[Event]]:
+        """Returns all events of a `source`, or all that match a `filter`, oldest first.
+
+        Erased or expired events raise `EventsGoneError`; with `include_gone`, their stubs and gap markers are returned.
+        """
+        return self._track(lambda own: own._read(source, filter, include_gone))
+
+    def version(self, source: str) -> Coroutine[Any, Any, int]:
+        """Returns the version of a `source` without reading its events; 0 if it has none."""
+        return self._track(lambda own: own._version(source))
+
+    def has_share(
+        self,
+        source: str,
+        access: Literal["read", "read_and_append"],
+        *,
+        user: str | None = None,
+        client: str | None = None,
+    ) -> Coroutine[Any, Any, bool]:
+        """Returns whether a caller's committed shares give at least this `access`; see `AsyncLog.check_share`."""
+        return self._track(lambda own: own._reads.has_share(source, access, user, client))
+
+    def _track(self, call: Callable[["AsyncDecision"], Awaitable[T]]) -> Coroutine[Any, Any, T]:
+        """A nested command may use the outer one's decision, as in `decision.run(lambda _: pay(decision))`."""
+        current = current_decision()
+        own: AsyncDecision = current if current and current._reads is self._reads else self
+        return own._calls.track(lambda: call(own))
+
+    async def _decide(self, decider: "AsyncDecider") -> list[Entry]:
+        """Returns the entries of the commands that the decider has run, and then its own."""
+        try:
+            with Deciding(self):
+                entries = decided_entries(await resolve(decider(self)))
+        except Rejection:
+            # A coroutine counts as true.
+            if self._calls.unstarted:
+                raise invalid("decider", "rejected without awaiting one of its reads or commands") from None
+            raise
+        if self._calls.count:
+            raise invalid("decider", "returned before all of its reads and commands had finished; await them")
+        self._warn_of_called_commands(entries)
+        return [*self._entries, *entries]
+
+    async def _run(self, command: "AsyncDecider") -> None:
+        if not callable(command):
+            raise invalid("command", f"must be a function of a decision, but is {type(command).__name__}")
+        async with self._one_command:
+            entries = await AsyncDecision(self._reads, self)._decide(command)
+            self._pending += to_pending(entries)
+            self._entries += entries
+            self._loaded.clear()
+
+    async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
+        loaded = await self._reads.load(aggregate, what)
+        self._loaded.append(loaded)
+        folded = (event for event in self._pending_events() if event.type not in aggregate._known.ignored)
+        require_matchable(loaded.selected, folded)
+        after = fold_pending(loaded, self._pending)
+        state: S = loaded.state() if after.reached == loaded.entry.reached else after.state
+        return state
+
+    async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
+        events, selected = await self._reads.read(source, filter, include_gone), filter or source or ""
+        require_matchable(selected, self._pending_events())
+        for event in self._pending_events():
+            if selects(selected, event):
+                events.append(replace(event, version=0 if filter else events[-1].version + 1 if events else 1))
+        return events
+
+    async def _version(self, source: str) -> int:
+        return await self._reads.version(source) + sum(event.source == source for event in self._pending_events())
+
+    def _pending_events(self) -> list[Event]:
+        return [one.event for one in self._pending if not one.is_timed]
+
+    def _warn_of_called_commands(self, entries: list[Entry]) -> None:
+        """Two commands that are called as plain functions load the same state, and each adds an event to it."""
+        for loaded in self._loaded if len(entries) > 1 else ():
+            if sum(one is loaded for one in self._loaded) > 1:
+                events = [one.event for one in to_pending(one for one in entries if isinstance(one, NewEvent))]
+                if len(types := [event.type for event in events if selects(loaded.selected, event)]) > 1:
+                    return self._log._cluster.warn_once(
+                        f"a decider loads one state twice, and then adds {types[0]} and {types[1]} to it. If it calls"
+                        " several commands, none sees the others' events: pass each to decision.run"
+                    )
+
+
+AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | Entries | None]
+
+
+def decided_entries(decided: Entries | None) -> list[Entry]:
+    if isinstance(decided, Rejection):
+        raise decided
+    return [] if decided is None else to_entries(decided)

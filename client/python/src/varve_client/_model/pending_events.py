@@ -1,0 +1,91 @@
+"""The events that a decision is going to append, as its loads see them."""
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from .._append.types import Appended
+from .._errors import invalid
+from .._events import Entry, Event, NewEvent, Timer, from_recorded, write_entry
+from .._filters import Filter, index_names, matches_labels
+from .._protocol import pb
+from .state_cache import Cached
+from .states import Loaded
+
+_STORED = "source type data tags metadata source_type stream_type stream_id content_type key tombstone id".split()
+
+
+class Pending(NamedTuple):
+    #: Its entry, for error messages.
+    field: str
+    event: Event
+    #: Whether it is appended only when a timer fires.
+    is_timed: bool
+
+
+def as_recorded(field: str, event: NewEvent) -> Event:
+    """Its position and version are 0, and its recorded time is now."""
+    write_entry(field, event, message := pb.NewEvent())
+    recorded = pb.RecordedEvent(**{name: getattr(message, name) for name in _STORED})
+    recorded.recorded.GetCurrentTime()
+    if message.HasField("occurred"):
+        recorded.occurred.CopyFrom(message.occurred)
+    return from_recorded(recorded)
+
+
+def to_pending(entries: Iterable[Entry]) -> list[Pending]:
+    found = []
+    for index, entry in enumerate(entries):
+        field, event = f"append.events[{index}]", entry.event if isinstance(entry, Timer) else entry
+        if isinstance(event, NewEvent):
+            found.append(Pending(field, as_recorded(field, event), event is not entry))
+    return found
+
+
+def selects(selected: str | Filter, event: Event) -> bool:
+    if isinstance(selected, str):
+        return event.source == selected
+    # Only a node can match fields.
+    return not index_names(selected) and matches_labels(selected, event)
+
+
+def require_matchable(selected: str | Filter, events: Iterable[Event]) -> None:
+    """Refuses a filter that might miss the events of the decision's earlier commands."""
+    if isinstance(selected, Filter) and index_names(selected):
+        for event in (event for event in events if matches_labels(selected, event)):
+            remedy = "select by a tag, or load before running that command"
+            raise invalid("filter.fields", f"cannot be matched with the pending event {event.type}: {remedy}")
+
+
+def fold_pending(loaded: Loaded[Any], pending: Iterable[Pending]) -> Cached:
+    """Folds into a copy of the state, and refuses an event that would stop later loads."""
+    state, version = loaded.entry.state, loaded.entry.reached
+    for field, event, is_timed in pending:
+        if not selects(loaded.selected, event):
+            continue
+        try:
+            if not is_timed:
+                state = state if version > loaded.entry.reached else loaded.state()
+                version += 1
+                numbered = replace(event, version=version) if isinstance(loaded.selected, str) else event
+                state = loaded.aggregate._apply(state, numbered)
+            elif declared := loaded.aggregate._known.type_of(event):
+                declared.decode(event)
+        except Exception as error:
+            # Without a cause: a consumer would leave a NewerEventError to another instance, which would fail too.
+            raise invalid(field, f"would stop later loads: {error!r}") from None
+    return Cached(state, version)
+
+
+def fold_new_events(loads: Sequence[Loaded[Any]], entries: Sequence[Entry]) -> Callable[[Appended], None]:
+    """Folds a decision's events into each state, and returns the function that caches the results after the commit."""
+    pending = to_pending(entries) if loads else []
+    folded = [(loaded, fold_pending(loaded, pending)) for loaded in loads]
+
+    def committed(appended: Appended) -> None:
+        # A replayed append may be an earlier attempt's, with other events.
+        for loaded, after in () if appended.replayed or appended.done_before else folded:
+            is_exact = isinstance(loaded.selected, str) and appended.versions.get(loaded.selected) == after.reached
+            loaded.committed(after if is_exact else None)
+
+    return committed
