@@ -18,22 +18,22 @@ class Rush:
         self.log, self.runs = SimulatedLog(), 0
         self.client = self.log.client()
 
-    def start(self, *sources, seconds=0, **options):
+    def start(self, *sources, reads="", seconds=0, **options):
         async def command(decision):
             self.runs += 1
-            for source in sources:
+            for source in (*reads, *sources):
                 await decision.load(BALANCE, source)
             await asyncio.sleep(seconds)
             return map(deposit, sources)
 
         return asyncio.ensure_future(self.client.decide(command, **options))
 
-    async def hang_in_turn(self, source):
+    async def hang_in_turn(self, source, reads=""):
         """Returns a command that has lost a conflict, and hangs in its turn."""
         runs, hanging = [], asyncio.Event()
 
         async def command(decision):
-            runs.append(await decision.load(BALANCE, source))
+            runs.append([await decision.load(BALANCE, one) for one in (*reads, source)])
             if len(runs) > 1:
                 hanging.set()
                 await asyncio.sleep(3600)
@@ -92,6 +92,28 @@ def test_commands_stay_concurrent_without_conflicts_and_beside_another_queue(rus
 
     simulate(main())
     assert rush.runs == 50
+
+
+def test_commands_that_only_read_a_common_state_stay_concurrent_after_a_conflict(rush):
+    async def main():
+        await rush.hang_in_turn("busy", reads="p")
+        await asyncio.gather(*(rush.start(f"s{number}", reads="p", seconds=0.1) for number in range(50)))
+        assert now() < 0.3 and rush.runs == 50
+        await asyncio.gather(*(rush.start(f"s{number // 2}", reads="p", seconds=0.1) for number in range(50)))
+        assert now() < 0.8
+
+    simulate(main())
+
+
+def test_writer_waits_for_readers_and_the_readers_behind_it_start_together(rush):
+    async def main():
+        await rush.hang_in_turn("busy", reads="p")
+        writer = rush.start("p")
+        await asyncio.gather(*(rush.start(f"s{number}", reads="p", seconds=0.1) for number in range(20)))
+        assert 1.1 < now() < 1.3
+        assert (await writer).first_position == 2
+
+    simulate(main())
 
 
 def test_new_command_joins_the_queue_instead_of_appending_and_waits_a_second_at_most(rush):

@@ -1,7 +1,7 @@
 """Runs a command until its append commits, conditional on everything that it has read."""
 
 import asyncio
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum, auto
 
 from ._append.causation import Reaction
@@ -13,7 +13,7 @@ from ._decision_reads import REFUSALS, DecisionReads, is_failed_call
 from ._errors import AppendIdReusedError, LogIdentityMismatchError, VarveError
 from ._log_base import LogBase
 from ._model.pending_events import fold_new_events
-from ._model.turns import Turn
+from ._model.turns import Claims, Turn
 from ._values import integer
 from ._waiting import Backoff
 
@@ -23,7 +23,7 @@ class _Repeat(Enum):
 
     #: Its states may have been stale.
     UNPROVEN = auto()
-    #: It has lost a conflict on such states, or other commands are queued at one of its states.
+    #: It has lost a conflict on such states, or it could conflict with a command that is queued.
     CONTENDED = auto()
     #: Its outcome rests on states that may never have held together.
     INCONSISTENT = auto()
@@ -52,6 +52,8 @@ class _Execution:
     timeout: float | None
     #: From then on it appends even if its turn has ended. Otherwise a slow command would queue for ever.
     has_had_turn: bool = False
+    #: Those of its latest run that has returned events.
+    claims: Claims = field(default_factory=dict)
 
     async def run(self) -> Appended | None:
         turn = Turn(self.log._states.turns)
@@ -80,16 +82,16 @@ class _Execution:
                     await asyncio.sleep(backoff.next())
             if not isinstance(outcome, _Repeat):
                 return outcome
-            reads = self._new_reads(may_guess=outcome is _Repeat.CONTENDED and await self._take(turn, reads))
+            reads = self._new_reads(may_guess=outcome is _Repeat.CONTENDED and await self._take(turn))
 
     def _new_reads(self, may_guess: bool) -> DecisionReads:
         return DecisionReads(self.log._pinned(), self.timeout, may_guess)
 
-    async def _take(self, turn: Turn, reads: DecisionReads) -> bool:
+    async def _take(self, turn: Turn) -> bool:
         """Returns whether to trust the cache, which the command before has just updated."""
         # Only once, because a wrong guess is not counted.
         is_first, self.has_had_turn = not self.has_had_turn, True
-        return await turn.take(reads.states, self.log._cluster.timeout(self.timeout)) and is_first
+        return await turn.take(self.claims, self.log._cluster.timeout(self.timeout)) and is_first
 
     async def _attempt(self, reads: DecisionReads) -> Appended | _Repeat | None:
         log = reads.log
@@ -104,7 +106,8 @@ class _Execution:
             raise
         if not events:
             return await self._check(reads)
-        if self.attempts > 1 and not self.has_had_turn and log._states.turns.has_queue(reads.states):
+        self.claims = reads.claims(events)
+        if self.attempts > 1 and not self.has_had_turn and log._states.turns.would_wait(self.claims):
             return _Repeat.CONTENDED
         try:
             appended = await log._append(events, reads.conditions, self.append_id, self.reaction, self.timeout)

@@ -1,16 +1,17 @@
 """The reads of one run of a command, and the conditions that they add to its append."""
 
 import contextlib
-from collections.abc import Hashable
+from collections.abc import Sequence
 from typing import Any, TypeVar
 
 from ._conditions import Condition, ExpectedVersion, Scope
 from ._errors import EventsGoneError, PermissionDeniedError, VarveError, invalid
-from ._events import ERASED, MISSING, Event
-from ._filters import Filter, index_names
+from ._events import ERASED, MISSING, Entry, Event, NewEvent
+from ._filters import Filter, index_names, matches_labels
 from ._log_base import LogBase
 from ._model.aggregate import Aggregate
 from ._model.states import AsOf, Loaded, state_name, up_to
+from ._model.turns import Claims
 from ._protocol import pb, rpc
 from ._values import text
 
@@ -37,8 +38,7 @@ class DecisionReads:
         #: Whether a state may be stale, so that only a committed append proves it.
         self.is_unproven = False
         self.conditions: list[Condition] = []
-        #: The names of the sources and filters that it has read.
-        self.states: set[Hashable] = set()
+        self._selected: list[str | Filter] = []
         self.loads: list[Loaded[Any]] = []
         #: If set, all reads show the log at one position.
         self.as_of: AsOf | None = None
@@ -49,6 +49,16 @@ class DecisionReads:
     @property
     def show_one_moment(self) -> bool:
         return len(self._moments) <= 1 or len(self.conditions) <= 1
+
+    def claims(self, entries: Sequence[Entry]) -> Claims:
+        """A filter's fields are assumed to match, because only a node can tell."""
+        events = [entry for entry in entries if isinstance(entry, NewEvent)]
+        return {
+            state_name(self.log._state, one): any(
+                event.source == one if isinstance(one, str) else matches_labels(one, event) for event in events
+            )
+            for one in self._selected
+        }
 
     async def again_at_one_position(self) -> "DecisionReads":
         again = DecisionReads(self.log, self._timeout)
@@ -132,7 +142,7 @@ class DecisionReads:
 
     def _record(self, selected: str | Filter, reached: int, position: int) -> None:
         """`reached` is a source's version, or a filter's position."""
-        self.states.add(state_name(self.log._state, selected))
+        self._selected.append(selected)
         self._moments.add(position)
         self._require(ExpectedVersion(selected, reached) if isinstance(selected, str) else Scope(selected, reached))
         # A scope after position 0 does not conflict with the drop of an index.

@@ -1,26 +1,43 @@
 """Lets one client's commands take turns at a state, instead of conflicting with each other."""
 
 import asyncio
-from collections.abc import Hashable, Set
+import itertools
+from collections import defaultdict
+from collections.abc import Hashable, Mapping
+from typing import TypeAlias
 
 from .._errors import ClientClosedError, DeadlineExceededError
 
+#: The states that a command has read, and for each whether its events change it.
+Claims: TypeAlias = Mapping[Hashable, bool]
+
 # A slow or hung command delays the next one by at most so many seconds.
-MAX_TURN_SECONDS = 1.0
+_MAX_TURN_SECONDS = 1.0
+_arrivals = itertools.count()
+
+
+class _Queue:
+    """A fair read-write lock. Its dicts keep the order of arrival, and let a command leave from the middle."""
+
+    def __init__(self) -> None:
+        self.everyone: dict[Turn, None] = {}
+        self.writers: dict[Turn, None] = {}
+
+    def first_rival(self, writes: bool) -> "Turn | None":
+        return next(iter(self.everyone if writes else self.writers), None)
 
 
 class Turns:
-    """A queue for each state that commands have conflicted on, until the last of them leaves it."""
+    """A queue for each state of the commands that have conflicted, until the last of them leaves it."""
 
     def __init__(self) -> None:
-        # A dict keeps the order, and lets a command leave from the middle.
-        self._queues: dict[Hashable, dict[Turn, None]] = {}
+        self._queues: defaultdict[Hashable, _Queue] = defaultdict(_Queue)
 
-    def has_queue(self, states: Set[Hashable]) -> bool:
-        return any(state in self._queues for state in states)
+    def would_wait(self, claims: Claims) -> bool:
+        return any(self._queues[state].first_rival(claims[state]) for state in claims if state in self._queues)
 
     def close(self) -> None:
-        for turn in [turn for queue in self._queues.values() for turn in queue]:
+        for turn in [turn for queue in self._queues.values() for turn in queue.everyone]:
             turn._fail(ClientClosedError("the client is closed"))
 
 
@@ -29,20 +46,23 @@ class Turn:
 
     def __init__(self, turns: Turns) -> None:
         self._queues = turns._queues
-        self._states: Set[Hashable] = frozenset()
+        self._claims: Claims = {}
+        self._arrival = 0
         self._started: asyncio.Future[None] | None = None
         self._timer: asyncio.TimerHandle | None = None
 
-    async def take(self, states: Set[Hashable], timeout: float) -> bool:
-        """Waits until the command is first at all these states. Returns whether another command was before it."""
-        if states <= self._states:
+    async def take(self, claims: Claims, timeout: float) -> bool:
+        """Waits until no command before it could conflict with it. Returns whether there was one."""
+        if claims.items() <= self._claims.items():
             return False
         self.leave()
         loop = asyncio.get_running_loop()
-        self._states, self._started = frozenset(states), loop.create_future()
-        for state in states:
-            self._queues.setdefault(state, {})[self] = None
-        self._start_if_first()
+        self._claims, self._arrival, self._started = claims, next(_arrivals), loop.create_future()
+        for state, writes in claims.items():
+            self._queues[state].everyone[self] = None
+            if writes:
+                self._queues[state].writers[self] = None
+        self._start_if_due()
         if waits := not self._started.done():
             problem = f"the command has waited {timeout:g} s for others at the same state; nothing was appended"
             self._timer = loop.call_later(timeout, self._fail, DeadlineExceededError(problem))
@@ -50,24 +70,28 @@ class Turn:
         return waits
 
     def leave(self) -> None:
-        states, self._states = self._states, frozenset()
+        claims, self._claims = self._claims, {}
         if self._timer:
             self._timer.cancel()
-        for state in states:
+        for state, writes in claims.items():
             queue = self._queues[state]
-            del queue[self]
-            if queue:
-                next(iter(queue))._start_if_first()
-            else:
+            del queue.everyone[self]
+            queue.writers.pop(self, None)
+            if not queue.everyone:
                 del self._queues[state]
+            # A writer may free all readers before the next writer, and a reader only that writer.
+            for turn in queue.everyone:
+                turn._start_if_due()
+                if not writes or turn in queue.writers:
+                    break
 
-    def _start_if_first(self) -> None:
-        is_first = all(next(iter(self._queues[state])) is self for state in self._states)
-        if is_first and self._started and not self._started.done():
+    def _start_if_due(self) -> None:
+        rivals = (self._queues[state].first_rival(writes) for state, writes in self._claims.items())
+        if self._started and not self._started.done() and all(one._arrival >= self._arrival for one in rivals if one):
             self._started.set_result(None)
             if self._timer:
                 self._timer.cancel()
-            self._timer = asyncio.get_running_loop().call_later(MAX_TURN_SECONDS, self.leave)
+            self._timer = asyncio.get_running_loop().call_later(_MAX_TURN_SECONDS, self.leave)
 
     def _fail(self, error: Exception) -> None:
         if self._started and not self._started.done():
