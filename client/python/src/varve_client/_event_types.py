@@ -1,8 +1,8 @@
 """Classes that are declared as event types, and their stored form."""
 
 import json
+import logging
 import re
-import time
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import is_dataclass
 from decimal import Decimal
@@ -15,9 +15,10 @@ from uuid import UUID
 from ._annotations import field_metadata, parameter_types
 from ._collections import texts
 from ._errors import FailedPreconditionError, NewerEventError, invalid
+from ._json.classes import is_model
 from ._json.decode import convert
 from ._json.encode import to_bytes
-from ._json.models import is_model
+from ._json.generated_defaults import first_generated, generated_fields
 from ._json.round_trip import difference
 from ._metadata import parse_object
 from ._values import integer, non_empty
@@ -27,6 +28,7 @@ C = TypeVar("C", bound=type)
 GENERATION = "eventGeneration"
 MAX_GENERATION = 2**31 - 1
 _DECLARATION = "__varve_event_type__"
+_STORE_IT = "store it, or give it a constant default"
 _JSON_MEDIA_TYPE = re.compile(r"$|\s*(application/|text/|[^;]*\+)json\s*(;|$)", re.IGNORECASE)
 
 
@@ -94,6 +96,7 @@ class EventType:
         self.previous = self._previous(names) if hasattr(kind, "upcast") else None
         #: Its name, then its former names.
         self.names: list[str] = list(dict.fromkeys([*names, *(self.previous.names if self.previous else ())]))
+        self._warned: set[str] = set()
 
     def _previous(self, names: list[str]) -> "EventType":
         field = f"{self.kind.__name__}.upcast"
@@ -117,13 +120,6 @@ class EventType:
                     tags.append((field, tag))
         return list(dict.fromkeys(tags))
 
-    @cached_property
-    def _generated(self) -> list[str]:
-        """The fields whose default is another value each time, such as an id or the time."""
-        declared = getattr(self.kind, "model_fields", None) or getattr(self.kind, "__fields__", None)
-        factories = {name: one.default_factory for name, one in (declared or self.kind.__dataclass_fields__).items()}
-        return [name for name, factory in factories.items() if callable(factory) and _varies(factory)]
-
     def generations(self) -> list["EventType"]:
         return [self, *(self.previous.generations() if self.previous else ())]
 
@@ -131,11 +127,14 @@ class EventType:
         """Returns the payload and the tags. Refuses a value that would not be read back as it is."""
         data = to_bytes("data", value)
         try:
-            changed = difference(value, convert(_parse(data), self.kind, "data"), "data")
+            changed = difference(value, read := convert(members := _parse(data), self.kind, "data"), "data")
         except (ValueError, TypeError) as error:
             raise invalid("data", f"cannot be read back as a {self.kind.__name__}: {_problem(error)}") from None
         if changed:
-            raise invalid(changed, f"would change when the {self.kind.__name__} is read back from JSON")
+            problem = f"would change when the {self.kind.__name__} is read back from JSON, {changed.describe()}"
+            raise invalid(changed.path, problem)
+        for field in generated_fields(read, members):
+            raise invalid(f"data.{field.name}", f"is not stored, and its default differs at each read: {_STORE_IT}")
         return data, [tag._tag(one) for field, tag in self.tags for one in _values(getattr(value, field))]
 
     def decode(self, event: Stored) -> Any:
@@ -157,10 +156,19 @@ class EventType:
             value = convert(members := _parse(event.data or b"{}"), self.kind, "data")
         except ValueError as error:
             raise _unreadable(event, _problem(error)) from None
-        for name in self._generated:
-            if name not in (_fields_set(value) if hasattr(value, "parse_obj") else members):
-                raise _unreadable(event, f"it lacks {name}, whose default differs at each read: add a generation")
+        for field in generated_fields(value, members):
+            remedy = _STORE_IT if field.is_excluded else "add a generation"
+            raise _unreadable(event, f"it lacks {field.name}, whose default differs at each read: {remedy}")
+        # Earlier releases have read these.
+        if path := first_generated(value, members, lambda: convert(members, self.kind, "data")):
+            remedy = "add a generation, or use a constant default"
+            self._warn_once("generated", f"{_describe(event)} lacks a value in {path}, so its reads differ: {remedy}")
         return value
+
+    def _warn_once(self, topic: str, message: str) -> None:
+        if topic not in self._warned:
+            self._warned.add(topic)
+            logging.getLogger("varve_client").warning("%s", message)
 
     def check_generation(self, event: Stored) -> int:
         """Returns an event's generation, unless it is newer than this one."""
@@ -184,20 +192,6 @@ def newer_event(event: Stored, generation: int, problem: str) -> NewerEventError
 
 def _has_fields(kind: object) -> bool:
     return isinstance(kind, type) and not isinstance(kind, GenericAlias) and (is_dataclass(kind) or is_model(kind))
-
-
-def _fields_set(model: Any) -> Collection[str]:
-    names: Collection[str] = model.model_fields_set if hasattr(model, "model_fields_set") else model.__fields_set__
-    return names
-
-
-def _varies(factory: Callable[[], object]) -> bool:
-    try:
-        first = factory()
-    except TypeError:  # It takes the other fields.
-        return False
-    time.sleep(0.001)  # Once per field, so that a clock advances.
-    return difference(first, factory(), "default") is not None
 
 
 def _values(value: object) -> list[object]:

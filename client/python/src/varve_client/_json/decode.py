@@ -6,7 +6,7 @@ import math
 import re
 from collections.abc import Collection, Mapping, Sequence, Set
 from dataclasses import MISSING, fields, is_dataclass
-from datetime import date, datetime, time
+from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
@@ -14,8 +14,11 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, Final, Literal, Union, get_args, get_origin, get_type_hints
 from uuid import UUID
 
-from .ignored_fields import normalize, require_none_ignored
-from .models import is_model, load_model
+from .classes import fields_of, is_model, normalize
+from .durations import parse_duration
+from .ignored_fields import require_none_ignored
+from .models import load_model
+from .round_trip import UNION_ADVICE
 
 _ARRAYS = {list: list, tuple: tuple, set: set, frozenset: frozenset, Sequence: list, Collection: list, Set: set}
 _type_hints = lru_cache(1024)(get_type_hints)
@@ -74,6 +77,8 @@ def _to_scalar(value: Any, kind: Any, path: str) -> Any:
             return number
         if kind is UUID:
             return UUID(_expect(value, path, str))
+        if kind is timedelta:
+            return parse_duration(_expect(value, path, str))
         if issubclass(kind, datetime) and len(_expect(value, path, str)) <= len("2000-01-01"):
             raise ValueError("a date has no time")
         if issubclass(kind, (date, time)):
@@ -122,8 +127,14 @@ def _to_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
         with contextlib.suppress(ValueError):
             if (match := convert(value, kind, path)) not in matches:
                 matches.append(match)
+    are_classes = len(matches) > 1 and isinstance(value, dict) and not any(isinstance(one, dict) for one in matches)
+    if are_classes:
+        # A class ignores unknown properties, so one without fields fits every object.
+        written = [{field.written_as for field in fields_of(type(one))} for one in matches]
+        matches = [one for one, keys in zip(matches, written, strict=True) if keys == value.keys()] or matches
     if len(matches) != 1:
-        raise ValueError(f"{path}: must fit exactly one type of its union, but fits {len(matches)}")
+        advice = f"; {UNION_ADVICE}" if are_classes else ""
+        raise ValueError(f"{path}: must fit exactly one type of its union, but fits {len(matches)}{advice}")
     return matches[0]
 
 

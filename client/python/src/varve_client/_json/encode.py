@@ -3,14 +3,16 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import Field, fields, is_dataclass
-from datetime import date, time
+from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from typing import Any, ClassVar, Protocol, TypeAlias
 from uuid import UUID
 
 from .._errors import invalid
-from .models import Model, Unordered, dump_model, is_model
+from .classes import is_model
+from .durations import write_duration
+from .models import Model, Unordered, dump_model
 
 
 class _Dataclass(Protocol):
@@ -54,6 +56,8 @@ def _write(value: Any) -> str:
         return f'"{value}"'
     if isinstance(value, (date, time)):
         return f'"{value.isoformat()}"'.replace('+00:00"', 'Z"')
+    if isinstance(value, timedelta):
+        return f'"{write_duration(value)}"'
     if isinstance(value, Enum):
         return _write(value.value)
     if isinstance(value, Mapping):

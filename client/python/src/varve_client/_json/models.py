@@ -10,6 +10,8 @@ from decimal import Decimal
 from functools import partial
 from typing import Any, Protocol
 
+from .classes import extra_of, fields_of, is_model, root_of
+
 
 class Model(Protocol):
     @classmethod
@@ -20,11 +22,6 @@ class Unordered(list[object]):
     """The items of a set, whose JSON forms need not be hashable."""
 
 
-def is_model(kind: type) -> bool:
-    """Includes the dataclasses of pydantic 2."""
-    return hasattr(kind, "model_validate") or hasattr(kind, "parse_obj") or "__pydantic_validator__" in vars(kind)
-
-
 def dump_model(model: Any) -> object:
     """Returns the model's JSON form, except for the values that pydantic would not write faithfully."""
     if hasattr(model, "model_dump"):
@@ -32,9 +29,30 @@ def dump_model(model: Any) -> object:
     elif hasattr(model, "__pydantic_serializer__"):
         dump = partial(model.__pydantic_serializer__.to_python, model)
     else:
-        members = model.dict(by_alias=True)
-        return _apply_encoders(members.get("__root__", members), model.__config__.json_encoders)
-    return _restore(dump(mode="json", by_alias=True, round_trip=True), dump(by_alias=True, round_trip=True))
+        members = _python_form(model, lambda: (found := model.dict(by_alias=True)).get("__root__", found))
+        return _apply_encoders(members, model.__config__.json_encoders)
+    dump = partial(dump, by_alias=True, round_trip=True)
+    return _restore(dump(mode="json"), _python_form(model, dump))
+
+
+def _python_form(model: Any, dump: Callable[[], object]) -> object:
+    try:
+        return dump()
+    except TypeError:  # pydantic turns the objects in a set into dicts, which a set cannot hold.
+        return _unpack(model)
+
+
+def _unpack(value: Any) -> object:
+    if (root := root_of(value)) is not value:
+        return _unpack(root)
+    if is_dataclass(kind := value.__class__) or is_model(kind):
+        stored = {one.written_as: getattr(value, one.name) for one in fields_of(kind) if not one.is_excluded}
+        return _unpack(stored | extra_of(value))
+    if isinstance(value, dict):
+        return {key: _unpack(item) for key, item in value.items()}
+    if isinstance(value, (list, tuple, set, frozenset)):
+        return (list if isinstance(value, (list, tuple)) else Unordered)(map(_unpack, value))
+    return value
 
 
 def _apply_encoders(value: Any, encoders: dict[type, Callable[[Any], object]]) -> object:
@@ -45,7 +63,7 @@ def _apply_encoders(value: Any, encoders: dict[type, Callable[[Any], object]]) -
         return {key: _apply_encoders(item, encoders) for key, item in value.items()}
     if isinstance(value, (list, tuple, set, frozenset)):
         items = [_apply_encoders(item, encoders) for item in value]
-        return items if isinstance(value, (list, tuple)) else Unordered(items)
+        return Unordered(items) if isinstance(value, (set, frozenset, Unordered)) else items
     for base in type(value).__mro__:
         if base in encoders:
             return encoders[base](value)
@@ -64,7 +82,7 @@ def _restore(dumped: Any, original: Any) -> object:
         originals = {str(item): item for item in original}
         return Unordered(_restore(item, originals.get(str(item))) for item in dumped)
     if isinstance(dumped, list) and isinstance(original, Sequence) and len(dumped) == len(original):
-        return list(map(_restore, dumped, original))
+        return (Unordered if isinstance(original, Unordered) else list)(map(_restore, dumped, original))
     quoted = isinstance(original, Decimal) and dumped == str(original)
     masked = hasattr(original, "get_secret_value") and dumped == "**********"
     nulled = isinstance(original, float) and not math.isfinite(original) and dumped is None

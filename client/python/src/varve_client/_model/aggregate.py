@@ -9,6 +9,7 @@ from .._annotations import parameter_types
 from .._errors import EventsGoneError, invalid
 from .._events import Event
 from .._values import integer
+from .copying import copy_state
 from .known_events import KnownEvents
 
 S = TypeVar("S")
@@ -44,7 +45,7 @@ class Aggregate(Generic[S]):
             raise invalid("initial", "must be a function or class that returns the initial state")
         if inspect.iscoroutinefunction(evolve):
             raise invalid("evolve", "must not be async")
-        self._initial, self._evolve, self._copy = initial, evolve, copy
+        self._initial, self._evolve, self._copy = initial, evolve, copy_state if copy is deepcopy else copy
         self._on_erased, self._on_missing = on_erased, on_missing
         self._cache_size = integer("cache_size", cache_size)
         self._original: S | None = None

@@ -1,0 +1,47 @@
+"""Finds the fields that a payload lacks, and whose default is another value each time, such as an id or the time."""
+
+import time
+from collections.abc import Callable, Iterator
+from functools import lru_cache
+from typing import Any
+
+from .classes import Field, fields_of, fields_set, normalize, paired
+from .round_trip import difference
+
+
+def generated_fields(decoded: Any, members: Any) -> Iterator[Field]:
+    """Those of the object itself."""
+    for field in fields_of(decoded.__class__):
+        if field.factory and not _is_given(decoded, field, members) and _varies(decoded.__class__, field.name):
+            yield field
+
+
+def first_generated(decoded: Any, members: Any, decode_again: Callable[[], object]) -> str | None:
+    """Returns the path of one at any depth."""
+    has_set_of_objects = False
+    for one, value, path in paired(decoded, members, "data"):
+        if isinstance(value, list):
+            has_set_of_objects |= any(isinstance(item, (dict, list)) for item in value)
+        elif field := next(generated_fields(one, value), None):
+            return f"{path}.{field.name}"
+    found = difference(decoded, decode_again(), "data") if has_set_of_objects else None
+    return found.path if found else None
+
+
+def _is_given(decoded: Any, field: Field, members: Any) -> bool:
+    if (names := fields_set(decoded)) is not None:
+        return field.name in names
+    # A dataclass inside a model follows the model's alias generator.
+    spellings = {field.name, *field.read_as}
+    return not spellings.isdisjoint(members) or normalize(field.name) in map(normalize, members)
+
+
+@lru_cache(1024)
+def _varies(kind: Any, name: str) -> bool:
+    factory = next(field.factory for field in fields_of(kind) if field.name == name and field.factory)
+    try:
+        first = factory()
+    except TypeError:  # It takes the other fields.
+        return False
+    time.sleep(0.001)  # Once per field, so that a clock advances.
+    return difference(first, factory(), "default") is not None
