@@ -216,6 +216,7 @@ class AsyncClient(AsyncLog):
             await self._cluster.close()
         if tasks := [log._appender.task for log in list(self._handles.values()) if log._appender.task]:
             await asyncio.wait(tasks)
+        await self._states.tag_checks.wait()
 
     async def __aenter__(self) -> "AsyncClient":
         return self

@@ -1,5 +1,6 @@
 """Classes that are declared as event types, and their stored form."""
 
+import contextlib
 import json
 import logging
 import re
@@ -14,11 +15,12 @@ from uuid import UUID
 
 from ._annotations import field_metadata, parameter_types
 from ._collections import texts
-from ._errors import FailedPreconditionError, NewerEventError, invalid
+from ._errors import FailedPreconditionError, InvalidArgumentError, NewerEventError, invalid
 from ._json.classes import is_model
 from ._json.decode import convert
 from ._json.encode import to_bytes
 from ._json.generated_defaults import first_generated, generated_fields
+from ._json.ignored_fields import first_dropped
 from ._json.round_trip import difference
 from ._metadata import parse_object
 from ._values import integer, non_empty
@@ -60,19 +62,23 @@ class TagName:
         return f"{self.name}:{value}"
 
 
-def event_type(name: str, *, generation: int = 1, formerly: Iterable[str] = ()) -> Callable[[C], C]:
+def event_type(
+    name: str, *, generation: int = 1, formerly: Iterable[str] = (), drops_tags: Iterable[str] = ()
+) -> Callable[[C], C]:
     """Declares a dataclass or a pydantic model as the type of the events that are stored under a `name`.
 
     `formerly` has other names under which they are stored, as before a rename. From `generation` (schema version) 2
-    on, a class method `upcast(cls, old: PreviousClass)` converts the events of the previous generation.
+    on, a class method `upcast(cls, old: PreviousClass)` converts the events of the previous generation. A generation
+    that lacks one of the previous one's tags is warned of, unless `drops_tags` has the tag's name.
     """
     names = [non_empty("name", name), *texts("formerly", formerly)]
     integer("generation", generation, 1, MAX_GENERATION)
+    dropped = texts("drops_tags", drops_tags)
 
     def declare(kind: C) -> C:
         if not _has_fields(kind):
             raise invalid(name, "must be a pydantic model, or have @dataclass below @event_type")
-        setattr(kind, _DECLARATION, EventType(kind, names, generation))
+        setattr(kind, _DECLARATION, EventType(kind, names, generation, dropped))
         return kind
 
     return declare
@@ -91,11 +97,12 @@ def require_declared(field: str, kind: object) -> "EventType":
 
 
 class EventType:
-    def __init__(self, kind: Any, names: list[str], generation: int) -> None:
+    def __init__(self, kind: Any, names: list[str], generation: int, dropped_tags: list[str]) -> None:
         self.kind, self.name, self.generation = kind, names[0], generation
         self.previous = self._previous(names) if hasattr(kind, "upcast") else None
         #: Its name, then its former names.
         self.names: list[str] = list(dict.fromkeys([*names, *(self.previous.names if self.previous else ())]))
+        self._dropped_tags = dropped_tags
         self._warned: set[str] = set()
 
     def _previous(self, names: list[str]) -> "EventType":
@@ -120,6 +127,16 @@ class EventType:
                     tags.append((field, tag))
         return list(dict.fromkeys(tags))
 
+    @cached_property
+    def _lost_tags(self) -> list[str]:
+        """The tags of earlier generations that this one lacks, although none has said that it drops them."""
+        if not self.previous:
+            return []
+        earlier = [*self.previous._lost_tags]
+        with contextlib.suppress(InvalidArgumentError, NameError):  # That class need not be fit for writing.
+            earlier += [tag.name for _, tag in self.previous.tags]
+        return sorted(set(earlier) - {tag.name for _, tag in self.tags} - set(self._dropped_tags))
+
     def generations(self) -> list["EventType"]:
         return [self, *(self.previous.generations() if self.previous else ())]
 
@@ -135,19 +152,36 @@ class EventType:
             raise invalid(changed.path, problem)
         for field in generated_fields(read, members):
             raise invalid(f"data.{field.name}", f"is not stored, and its default differs at each read: {_STORE_IT}")
-        return data, [tag._tag(one) for field, tag in self.tags for one in _values(getattr(value, field))]
+        for name in self._lost_tags:
+            self._warn_once(
+                f"tag {name}",
+                f"{self.kind.__name__} lacks the tag '{name}' of an earlier generation, so reads and erasures by that"
+                f" tag miss its events: declare the tag, or pass drops_tags=['{name}'] to @event_type",
+            )
+        return data, self._tags_of(value)
 
-    def decode(self, event: Stored) -> Any:
+    def _tags_of(self, value: object) -> list[str]:
+        return [tag._tag(one) for field, tag in self.tags for one in _values(getattr(value, field))]
+
+    def missing_tags(self, event: Stored) -> set[str]:
+        """The tags that the class of an event's generation declares for it, but that it was stored without."""
+        own = self.generations()[self.generation - self.check_generation(event)]
+        return set(own._tags_of(own._decode(event, own.generation))) - set(event.tags)
+
+    def decode(self, event: Stored, warns_of_dropped: bool = False) -> Any:
         """Returns an object of this class, also for an older generation."""
         if event.type not in self.names:
             raise _unreadable(event, f"it is not a {self.name}")
-        return self._decode(event, self.check_generation(event))
+        return self._decode(event, self.check_generation(event), warns_of_dropped)
 
-    def _decode(self, event: Stored, generation: int) -> Any:
+    def _decode(self, event: Stored, generation: int, warns_of_dropped: bool = False) -> Any:
         if generation < self.generation:
             if not self.previous:
                 raise _unreadable(event, f"{self.kind.__name__} has no upcast for its generation {generation}")
-            if type(value := self.kind.upcast(self.previous._decode(event, generation))) is not self.kind:
+            if (
+                type(value := self.kind.upcast(self.previous._decode(event, generation, warns_of_dropped)))
+                is not self.kind
+            ):
                 raise _unreadable(event, f"{self.kind.__name__}.upcast has returned a {type(value).__name__}")
             return value
         if not _JSON_MEDIA_TYPE.match(event.content_type):
@@ -163,6 +197,12 @@ class EventType:
         if path := first_generated(value, members, lambda: convert(members, self.kind, "data")):
             remedy = "add a generation, or use a constant default"
             self._warn_once("generated", f"{_describe(event)} lacks a value in {path}, so its reads differ: {remedy}")
+        if warns_of_dropped and (path := first_dropped(value, members)):
+            self._warn_once(
+                "dropped",
+                f"{_describe(event)} has {path}, which {self.kind.__name__} lacks, so its handler does not get it. If"
+                " a newer release handles that field, deploy readers before writers, and rebuild read models",
+            )
         return value
 
     def _warn_once(self, topic: str, message: str) -> None:

@@ -1,7 +1,7 @@
 """Appends to one log, and reads it."""
 
 import asyncio
-from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial, wraps
@@ -45,6 +45,8 @@ from ._values import at_most_one, from_timestamp, integer, text, to_timestamp
 
 # What commits between two reads of a scope is not what makes it too wide, so more would not help.
 _MAX_NARROWINGS = 3
+# Gap markers may come before the oldest event.
+_OLDEST_EVENTS = 8
 _READS_PAST_DECISION = (
     "which adds no condition to its append, so two deciders can act on the same state:"
     " load and read through its decision"
@@ -339,7 +341,13 @@ class LogBase:
                 request.consistency.local, request.consistency.at_least = True, self._state.head or 0
             return self._read(selected, None, request, timeout, at_leader=True)
 
-        return await self._states.load(self._state, read, aggregate, what, purpose, self._cluster.timeout(timeout))
+        def read_oldest(filter: Filter) -> Awaitable[list[Event]]:
+            return self._read(None, filter, pb.ReadRequest(limit=_OLDEST_EVENTS, tell_missing=True), None).all()
+
+        loaded = await self._states.load(self._state, read, aggregate, what, purpose, self._cluster.timeout(timeout))
+        if isinstance(loaded.selected, Filter):
+            self._states.tag_checks.start(self.name, aggregate._known, loaded.selected, read_oldest)
+        return loaded
 
     def _read(
         self,

@@ -1,11 +1,23 @@
-"""Finds the fields that pydantic has left at their defaults, although the payload has a value for them."""
+"""Finds the properties of a payload that decoding has ignored."""
 
 from typing import Any
 
-from .classes import fields_of, fields_set, normalize, paired
+from .classes import extra_of, fields_of, fields_set, normalize, paired
+
+
+def first_dropped(decoded: Any, value: Any) -> str | None:
+    """Returns the path of a property that has a value, but no field."""
+    for one, members, path in paired(decoded, value, "data"):
+        names = [name for field in fields_of(type(one)) for name in (field.name, field.written_as, *field.read_as)]
+        for key in sorted(members.keys() - names - extra_of(one).keys()) if isinstance(members, dict) else ():
+            # A dataclass inside a model follows the model's alias generator.
+            if members[key] is not None and normalize(key) not in map(normalize, names):
+                return f"{path}.{key}"
+    return None
 
 
 def require_none_ignored(decoded: Any, value: Any, path: str) -> None:
+    """Refuses a field that pydantic has left at its default, although the payload has a value for it."""
     for one, members, where in paired(decoded, value, path):
         if isinstance(members, dict):
             _check_fields(one, members, where)

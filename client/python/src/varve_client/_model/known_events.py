@@ -1,6 +1,6 @@
 """The event types of a reader: an aggregate, a consumer or a read model."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import cached_property
 
@@ -46,6 +46,14 @@ class KnownEvents:
             self._check_tags(declared, items)
         return replace(filter, any_of=tuple(items)) if filter.any_of else items[0]
 
+    def declared_tags(self, filter: Filter) -> Iterator[tuple[EventType, str]]:
+        """The types that a filter selects by a tag which they declare, each with the tag's name."""
+        for item in filter.any_of or [filter]:
+            for declared in self.by_name.values() if item.tags else ():
+                if not item.types or declared.name in item.types:
+                    names = (tag.name for _, tag in declared.tags)
+                    yield from ((declared, name) for name in names if _has_tag(item, name))
+
     def _with_former_names(self, item: Filter) -> Filter:
         if not item.types:
             return item
@@ -67,7 +75,7 @@ class KnownEvents:
     def _check_tags(self, declared: EventType, items: list[Filter]) -> None:
         lacking = self._tag_names - {tag.name for _, tag in declared.tags}
         lacked = [
-            next((name for name in lacking if any(tag.startswith(f"{name}:") for tag in item.tags or ())), None)
+            next((name for name in lacking if _has_tag(item, name)), None)
             for item in items
             if not item.types or declared.name in item.types
         ]
@@ -78,3 +86,7 @@ class KnownEvents:
                 " load an aggregate of only the tagged classes, or use a field index."
                 " Declare the tag there only if no such event is stored yet",
             )
+
+
+def _has_tag(item: Filter, name: str) -> bool:
+    return any(tag.startswith(f"{name}:") for tag in item.tags or ())

@@ -21,6 +21,7 @@ from .._transport.log_state import LogState
 from .._values import non_empty
 from .aggregate import Aggregate
 from .state_cache import Cached, StateCache
+from .tag_checks import TagChecks
 from .turns import Turns
 
 S = TypeVar("S")
@@ -71,7 +72,7 @@ class States:
     """A client's cached states, and its commands' turns at them. Only its event loop uses them."""
 
     def __init__(self) -> None:
-        self.turns = Turns()
+        self.turns, self.tag_checks = Turns(), TagChecks()
         self._caches: WeakKeyDictionary[Aggregate[Any], StateCache] = WeakKeyDictionary()
 
     async def load(

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import inspect
 from collections.abc import Awaitable, Callable, Iterable
+from datetime import datetime, timezone
 from typing import Any, Literal, TypeAlias
 
 from .._annotations import members, parameter_types, signature
@@ -22,6 +23,7 @@ Sources: TypeAlias = Iterable[str] | Literal["all"]
 
 _MAX_FILTER_TYPES = 64
 _MAX_CHECK_INTERVAL = 60
+_PROCESS_START = datetime.now(timezone.utc)
 
 
 def with_optional_log(field: str, handler: Callable[..., object], *names: str) -> Callable[..., object]:
@@ -91,7 +93,8 @@ class TypedHandlers:
             # A newer release may have a handler for a newer generation.
             declared.check_generation(event)
             return None
-        value = declared.decode(event)
+        # An older event may have a property that the class has given up on purpose.
+        value = declared.decode(event, warns_of_dropped=event.recorded > _PROCESS_START)
         return lambda last, log: _checked(handler(value, event, last, log))
 
     async def check_sources(self, read: Callable[..., AsyncStream[Event]], reader: str) -> None:
