@@ -34,6 +34,11 @@ def parameter_types(field: str, function: Callable[..., object], index: int) -> 
     return list(members(hints["event"]))
 
 
+def requires_parameter(function: Callable[..., object], index: int) -> bool:
+    parameters = list(signature(function).parameters.values())[index : index + 1]
+    return any(one.default is one.empty and one.kind <= one.POSITIONAL_OR_KEYWORD for one in parameters)
+
+
 def members(kind: Any) -> Iterator[Any]:
     """The members of a union, or else the type itself."""
     if hasattr(kind, "__value__"):  # The alias of a type statement

@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any, TypeVar
 from uuid import UUID
 
+from ._deprecation import deprecated
 from ._errors import invalid
 from ._events import ErasureNotice, Event
 from ._filters import Filter, unset_restriction
@@ -84,6 +85,7 @@ class AsyncClient(AsyncLog):
         )
         return AsyncGroup(self._cluster, self.log, group)
 
+    @deprecated("Use read_model.")
     def projection(
         self,
         name: str,
@@ -98,18 +100,14 @@ class AsyncClient(AsyncLog):
         query: Callable[[C, str], Any] | None = None,
         idempotent: bool = False,
     ) -> AsyncProjection:
-        """Returns a projection to `run`, which applies each event exactly once to PostgreSQL or SQLite.
+        """Deprecated: use `read_model`. Returns a projection to `run`, which applies each event exactly once to SQL.
 
-        `transaction()` returns a context manager that yields a connection, and then commits, or rolls back after an
-        exception. The `handler` gets an event, that connection and the log's name, and must not commit or roll back.
+        The `handler` gets an event that matches `filter` (by default, any), the connection and the log's name.
         `on_erased` and `on_missing` get erasure notices and gap markers in the same way. The checkpoint commits with
         their writes, under the `name`, in the table of `CHECKPOINT_DDL`.
 
-        It applies the events that match `filter` (by default, all) in the client's log, in another `log`, or in all
-        with a `log_prefix`. A failing event is retried until it succeeds, and holds up
-        only its log; so do expired events without `on_missing`. For a connection without DB-API cursors,
-        `query(connection, sql)` returns a statement's rows. Set `idempotent` if the handler may repeat its effects,
-        and so need not write on the connection.
+        A failing event is retried until it succeeds, and holds up only its log; so do expired events without
+        `on_missing`. `transaction`, `log`, `log_prefix`, `query` and `idempotent` are as in `read_model`.
         """
         options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
         return self._projection(options, handler, filter, log, log_prefix)
@@ -146,7 +144,11 @@ class AsyncClient(AsyncLog):
 
         Raise the `generation` to rebuild, as other sources or a handler for skipped events need. `on_reset(connection)`
         then empties the tables, as it does at the first start under this `name`, which warns without it.
-        `transaction`, `log`, `log_prefix`, `query` and `idempotent` are as in `projection`.
+
+        `transaction()` returns a context manager that yields a connection, and then commits, or rolls back after an
+        exception; a handler must do neither. For a connection without DB-API cursors, `query(connection, sql)` returns
+        a statement's rows. Set `idempotent` if the handlers may repeat their effects, and so need not write on the
+        connection. The events are those of the client's log, of another `log`, or of all with a `log_prefix`.
         """
         options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
         typed = TypedHandlers(handlers, sources, events, ignore, "connection")

@@ -8,6 +8,7 @@ from typing import Any, Literal, TypeAlias, TypeVar
 from ._append.types import to_entries
 from ._deciding import Deciding, current_decision
 from ._decision_reads import DecisionReads
+from ._deprecation import deprecated
 from ._errors import Rejection, invalid
 from ._events import Entries, Entry, Event, NewEvent
 from ._filters import Filter
@@ -73,10 +74,11 @@ class AsyncDecision:
         """
         return self._track(lambda own: own._run(command))
 
+    @deprecated("Use load. For undeclared events, annotate the fold's event with Event.")
     def read(
         self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
     ) -> Coroutine[Any, Any, list[Event]]:
-        """Returns all events of a `source`, or all that match a `filter`, oldest first.
+        """Deprecated: use `load`. Returns all events of a `source`, or all that match a `filter`, oldest first.
 
         Erased or expired events raise `EventsGoneError`; with `include_gone`, their stubs and gap markers are returned.
         """

@@ -48,8 +48,7 @@ _MAX_NARROWINGS = 3
 # Gap markers may come before the oldest event.
 _OLDEST_EVENTS = 8
 _READS_PAST_DECISION = (
-    "which adds no condition to its append, so two deciders can act on the same state:"
-    " load and read through its decision"
+    "which adds no condition to its append, so two deciders can act on the same state: load through its decision"
 )
 APPENDS_APART = "which appends at every attempt, whatever the decision: return the events, or use decision.run"
 

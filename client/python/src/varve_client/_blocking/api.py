@@ -13,6 +13,7 @@ from .._append_id import AppendId
 from .._client import AsyncClient
 from .._deciding import Deciding
 from .._decision import AsyncDecider, AsyncDecision, decided_entries
+from .._deprecation import deprecated
 from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
@@ -58,7 +59,13 @@ class Decision:
         """As `AsyncDecision.run`. The command runs on the calling thread."""
         run(self._core.run(_on_caller(command) if callable(command) else command))
 
-    read = blocking(AsyncDecision.read)
+    @deprecated("Use load. For undeclared events, annotate the fold's event with Event.")
+    def read(
+        self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
+    ) -> list[Event]:
+        """Deprecated: use `load`. As `AsyncDecision.read`."""
+        return run(self._core.read(source, filter=filter, include_gone=include_gone))  # type: ignore[deprecated]
+
     version = blocking(AsyncDecision.version)
     has_share = blocking(AsyncDecision.has_share)
 
@@ -227,6 +234,7 @@ class Group:
     def __init__(self, core: AsyncGroup) -> None:
         self._core = core
 
+    @deprecated("Use handle.")
     def consumer(
         self,
         handler: Callable[[Event, Context], object],
@@ -239,7 +247,7 @@ class Group:
         name: str | None = None,
         on_confirmed: Callable[[int], object] | None = None,
     ) -> Consumer:
-        """As `AsyncGroup.consumer`."""
+        """Deprecated: use `handle`. As `AsyncGroup.consumer`."""
         threads, tracing = HandlerThreads(), self._core._cluster.tracing
 
         def on_thread(function: Callable[[Any, Context], object]) -> Callable[[Any, AsyncContext], object]:
@@ -249,7 +257,7 @@ class Group:
                 tracing._bind(lambda: run_inline(run_handler(require_blocking(function(item, Context(context))))))
             )
 
-        core = self._core.consumer(
+        core = self._core.consumer(  # type: ignore[deprecated]
             on_thread(handler),
             on_erased=on_thread(on_erased) if on_erased else None,
             on_missing=on_thread(on_missing) if on_missing else None,
@@ -278,7 +286,7 @@ class Group:
     ) -> Consumer:
         """As `AsyncGroup.handle`."""
         typed = self._core._typed(handlers, sources, events, ignore, settings)
-        consumer = self.consumer(
+        consumer = self.consumer(  # type: ignore[deprecated]
             typed.handle,
             on_erased=on_erased or typed.acknowledge,
             on_missing=on_missing or typed.warn_of_gap,
@@ -384,6 +392,7 @@ class Client(Log):
         """As `AsyncClient.group`."""
         return Group(self._core.group(name, log=log, log_prefix=log_prefix))
 
+    @deprecated("Use read_model.")
     def projection(
         self,
         name: str,
@@ -398,7 +407,7 @@ class Client(Log):
         query: Callable[[C, str], Any] | None = None,
         idempotent: bool = False,
     ) -> Projection:
-        """As `AsyncClient.projection`."""
+        """Deprecated: use `read_model`. As `AsyncClient.projection`."""
         options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
         return Projection(self._core._projection(options, handler, filter, log, log_prefix))
 

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, Literal, TypeAlias
 
+from .._deprecation import deprecated
 from .._errors import invalid
 from .._events import ErasureNotice, Event
 from .._filters import Filter, to_filter, unset_restriction
@@ -108,6 +109,7 @@ class AsyncGroup:
         if result.wider_filter:
             logger.warning("the group %s keeps its wider filter, so its handlers get other events too", self._name.name)
 
+    @deprecated("Use handle.")
     def consumer(
         self,
         handler: Callable[[Event, AsyncContext], object],
@@ -120,13 +122,11 @@ class AsyncGroup:
         name: str | None = None,
         on_confirmed: Callable[[int], object] | None = None,
     ) -> AsyncConsumer:
-        """Returns a consumer to `run`. The `handler` acknowledges its event by returning, and fails it by raising.
+        """Deprecated: use `handle`. Returns a consumer to `run`, whose `handler` gets each `Event` undecoded.
 
-        `on_erased` and `on_missing` get erasure notices and gap markers; without them, the handler does. Up to
-        `concurrency` (1 to 1,024) handlers run at a time, each for another source. A delivery has up to `batch_events`
-        (1 to 1,000) events of one source. With `until_idle`, it stops once all events are acknowledged or parked.
-        Operators see the `name`. `on_confirmed` gets the number of each durably acknowledged delivery; it must not
-        block.
+        `on_erased` and `on_missing` get erasure notices and gap markers; without them, the handler does. `on_confirmed`
+        gets the number of each durably acknowledged delivery; it must not block. `concurrency`, `batch_events`,
+        `until_idle` and `name` are as in `handle`.
         """
         if not callable(handler):
             raise invalid("handler", "must be callable")
@@ -163,10 +163,14 @@ class AsyncGroup:
 
         It creates the group if that is missing, with `settings` as in `create`, and ends if the group's filter omits
         some of the handlers' events. `on_erased` and `on_missing` get erasure notices and gap markers, which are
-        otherwise acknowledged. `concurrency`, `batch_events`, `until_idle` and `name` are as in `consumer`.
+        otherwise acknowledged.
+
+        A handler acknowledges its event by returning, and fails it by raising. Up to `concurrency` (1 to 1,024)
+        handlers run at a time, each for another source. A delivery has up to `batch_events` (1 to 1,000) events of one
+        source. With `until_idle`, it stops once all events are acknowledged or parked. Operators see the `name`.
         """
         typed = self._typed(handlers, sources, events, ignore, settings)
-        consumer = self.consumer(
+        consumer = self.consumer(  # type: ignore[deprecated]
             typed.handle,
             on_erased=on_erased or typed.acknowledge,
             on_missing=on_missing or typed.warn_of_gap,

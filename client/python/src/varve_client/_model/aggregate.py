@@ -5,12 +5,12 @@ from collections.abc import Callable, Iterable
 from copy import deepcopy
 from typing import Any, Generic, TypeVar
 
-from .._annotations import parameter_types
+from .._annotations import parameter_types, requires_parameter
 from .._errors import EventsGoneError, invalid
 from .._events import Event
 from .._values import integer
 from .copying import copy_state
-from .known_events import KnownEvents
+from .known_events import AnyEvents, KnownEvents
 
 S = TypeVar("S")
 
@@ -22,6 +22,9 @@ class Aggregate(Generic[S]):
     annotation of `event` names the event classes, as a union. `evolve` may change and return `state`, but must depend
     only on its arguments. The types in `ignore`, by class or name, are skipped; any other raises `NewerEventError`.
 
+    For an event's source, key or time, give `evolve` a third parameter without a default, which gets the `Event`. To
+    fold undeclared events of any type, annotate `event` with `Event`.
+
     `on_erased` and `on_missing` return the state after the stub of an erased event, and after a gap marker. Without
     them, the load raises `EventsGoneError`.
 
@@ -32,7 +35,7 @@ class Aggregate(Generic[S]):
     def __init__(
         self,
         initial: Callable[[], S],
-        evolve: Callable[[S, Any], S],
+        evolve: Callable[[S, Any], S] | Callable[[S, Any, Event], S],
         *,
         ignore: Iterable[object] = (),
         on_erased: Callable[[S, Event], S] | None = None,
@@ -40,12 +43,18 @@ class Aggregate(Generic[S]):
         copy: Callable[[S], S] = deepcopy,
         cache_size: int = 1000,
     ) -> None:
-        self._known = KnownEvents("evolve", parameter_types("evolve", evolve, 1), ignore)
+        classes = parameter_types("evolve", evolve, 1)
+        self._is_untyped = classes == [Event]
+        self._known = AnyEvents(ignore) if self._is_untyped else KnownEvents("evolve", classes, ignore)
+        self._takes_recorded = requires_parameter(evolve, 2)
+        #: Whether its states may depend on what the log assigns to an event, such as its position and time.
+        self._sees_recorded = self._is_untyped or self._takes_recorded
         if not callable(initial):
             raise invalid("initial", "must be a function or class that returns the initial state")
         if inspect.iscoroutinefunction(evolve):
             raise invalid("evolve", "must not be async")
-        self._initial, self._evolve, self._copy = initial, evolve, copy_state if copy is deepcopy else copy
+        self._evolve: Callable[..., S] = evolve
+        self._initial, self._copy = initial, copy_state if copy is deepcopy else copy
         self._on_erased, self._on_missing = on_erased, on_missing
         self._cache_size = integer("cache_size", cache_size)
         self._original: S | None = None
@@ -56,9 +65,11 @@ class Aggregate(Generic[S]):
         return self._copy(self._original)
 
     def _apply(self, state: S, event: Event) -> S:
-        if not (declared := self._known.type_of(event)):
+        if event.type in self._known.ignored:
             return state
-        return self._checked("evolve", state, self._evolve(state, declared.decode(event)), event)
+        value = declared.decode(event) if (declared := self._known.type_of(event)) else event
+        after = self._evolve(state, value, event) if self._takes_recorded else self._evolve(state, value)
+        return self._checked("evolve", state, after, event)
 
     def _apply_gone(self, state: S, event: Event, what: str | None) -> S:
         name, fold = ("on_erased", self._on_erased) if event.is_erased else ("on_missing", self._on_missing)

@@ -88,5 +88,18 @@ class KnownEvents:
             )
 
 
+class AnyEvents(KnownEvents):
+    """For a fold of undeclared events."""
+
+    def __init__(self, ignore: Iterable[object]) -> None:
+        super().__init__("evolve", [], ignore)
+
+    def type_of(self, event: Event) -> None:
+        return None
+
+    def complete(self, filter: Filter) -> Filter:
+        return filter
+
+
 def _has_tag(item: Filter, name: str) -> bool:
     return any(tag.startswith(f"{name}:") for tag in item.tags or ())

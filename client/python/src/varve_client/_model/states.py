@@ -94,7 +94,9 @@ class States:
         name = state_name(log, selected)
         catch_up: _CatchUp = partial(_catch_up, read, aggregate, selected)
         cached = cache.get((log.identity, name))
-        skips_read = purpose == "guess" and is_source and cached is not None and cache.is_optimistic
+        # A fold before the append has not seen the position and time that the log then gave the events.
+        follows_appends = is_source and not aggregate._sees_recorded
+        skips_read = purpose == "guess" and follows_appends and cached is not None and cache.is_optimistic
         if isinstance(purpose, AsOf):
             entry = await _fold_as_of(purpose, catch_up, aggregate, selected)
         else:
@@ -108,7 +110,7 @@ class States:
         def committed(after: Cached | None) -> None:
             if skips_read:
                 cache.record(False)
-            if after and log.identity:
+            if after and follows_appends and log.identity:
                 cache.put((log.identity, name), after)
 
         return Loaded(aggregate, selected, entry, committed)

@@ -56,6 +56,7 @@ class PythonPageTest {
               """
               20 left
               only 30 left
+              3 moves
               [Addressed(city='Oslo', country='NO')]
               [('Ada',)]
               0 waiting; 1 queued
