@@ -62,8 +62,9 @@ class DecisionReads:
 
     async def again_at_one_position(self) -> "DecisionReads":
         again = DecisionReads(self.log, self._timeout)
-        again.as_of = AsOf(await self.log.head(timeout=self._timeout), self.loads)
-        again._earlier_conditions = self.conditions
+        # Copies, because a read that the command has abandoned may still end, after that position.
+        earlier, again._earlier_conditions = [*self.loads], [*self.conditions]
+        again.as_of = AsOf(await self.log.head(timeout=self._timeout), earlier)
         return again
 
     async def load(self, aggregate: Aggregate[S], what: str | Filter) -> Loaded[S]:

@@ -8,13 +8,7 @@ from typing import Any, Generic, Literal, NamedTuple, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
 from .._errors import FailedPreconditionError, Rejection, invalid
-from .._events import (
-    ERASED,
-    MISSING,
-    NOTICE,
-    SYSTEM_PREFIXES,
-    Event,
-)
+from .._events import ERASED, MISSING, NOTICE, SYSTEM_PREFIXES, Event
 from .._filters import Filter, to_filter, unset_restriction
 from .._protocol import pb
 from .._transport.log_state import LogState
@@ -187,7 +181,7 @@ async def _catch_up(
                         return None
                     raise
                 version = event.version if source else event.position
-    head = reading.head or 0 if position is None else position
+    head = (reading.head or 0) if position is None else position
     return Cached(state, version if source else head, reading.removals, head)
 
 
