@@ -23,8 +23,9 @@ def test_fold_sees_what_the_log_has_recorded_also_for_the_clients_own_events(evo
     async def command(decision):
         seen.append(await decision.load(aggregate, what))
         await decision.run(lambda _: NewEvent.of("a", Deposited(1), key=f"k{len(seen[-1])}"))
-        [*_, (source, key, _, position, year)] = await decision.load(aggregate, what)
+        [*_, (source, key, version, position, year)] = await decision.load(aggregate, what)
         assert (source, key, position) == ("a", f"k{len(seen[-1])}", 0) and year > 2000
+        assert version == (len(seen[-1]) + 1 if what == "a" else 0)
 
     async def main():
         for _ in range(3):

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
 from .._append.types import Appended
@@ -27,10 +28,11 @@ def as_recorded(field: str, event: NewEvent) -> Event:
     """Its position and version are 0, and its recorded time is now."""
     write_entry(field, event, message := pb.NewEvent())
     recorded = pb.RecordedEvent(**{name: getattr(message, name) for name in _STORED})
-    recorded.recorded.GetCurrentTime()
     if message.HasField("occurred"):
         recorded.occurred.CopyFrom(message.occurred)
-    return from_recorded(recorded)
+    pending = from_recorded(recorded)
+    pending.recorded = datetime.now(timezone.utc)
+    return pending
 
 
 def to_pending(entries: Iterable[Entry]) -> list[Pending]:
@@ -60,6 +62,7 @@ def require_matchable(selected: str | Filter, events: Iterable[Event]) -> None:
 def fold_pending(loaded: Loaded[Any], pending: Iterable[Pending]) -> Cached:
     """Folds into a copy of the state, and refuses an event that would stop later loads."""
     state, version = loaded.entry.state, loaded.entry.reached
+    is_numbered = isinstance(loaded.selected, str) and loaded.aggregate._sees_recorded
     for field, event, is_timed in pending:
         if not selects(loaded.selected, event):
             continue
@@ -67,8 +70,7 @@ def fold_pending(loaded: Loaded[Any], pending: Iterable[Pending]) -> Cached:
             if not is_timed:
                 state = state if version > loaded.entry.reached else loaded.state()
                 version += 1
-                numbered = replace(event, version=version) if isinstance(loaded.selected, str) else event
-                state = loaded.aggregate._apply(state, numbered)
+                state = loaded.aggregate._apply(state, replace(event, version=version) if is_numbered else event)
             elif declared := loaded.aggregate._known.type_of(event):
                 declared.decode(event)
         except Exception as error:

@@ -84,7 +84,7 @@ class States:
         """
         selected = _select(aggregate, what)
         is_source = isinstance(selected, str)
-        cache = self._caches.setdefault(aggregate, StateCache(aggregate._cache_size))
+        cache = self._caches.get(aggregate) or self._caches.setdefault(aggregate, StateCache(aggregate._cache_size))
         name = state_name(log, selected)
         catch_up: _CatchUp = partial(_catch_up, read, aggregate, selected)
         cached = cache.get((log.identity, name))
