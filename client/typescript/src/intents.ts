@@ -1,6 +1,6 @@
 import { integer, invalid, record } from './checks.js';
 import type { ClientContext } from './client-context.js';
-import type { Decider, Decision } from './decide.js';
+import type { Decider, Decision } from './decisions/types.js';
 import { Rejection, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent, SHARE, TIMER, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';

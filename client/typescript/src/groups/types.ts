@@ -1,5 +1,5 @@
 import type { Appended, AppendOptions } from '../append/types.js';
-import type { Command, DecideOptions, Decider } from '../decide.js';
+import type { Command, DecideOptions, Decider } from '../decisions/types.js';
 import type { ErasureNotice, NewEvent, RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
 import type { ReadableEventType } from '../model/event-type.js';

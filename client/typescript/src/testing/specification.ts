@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Command } from '../decide.js';
+import type { Command } from '../decisions/types.js';
 import { ConflictError, Rejection } from '../errors.js';
 import { type NewEvent, toNewEvent } from '../events.js';
 import { parseWithoutRounding } from '../json-numbers.js';

@@ -1,0 +1,71 @@
+import type { Appended, AppendId, AppendOptions } from '../append/types.js';
+import type { NewEvent, RecordedEvent } from '../events.js';
+import type { Filter } from '../filters.js';
+import type { Aggregate, StateSelection } from '../model/aggregate.js';
+import type { ReadableEventType } from '../model/event-type.js';
+import type { StateLog } from '../model/state-loader.js';
+import type { CallOptions } from '../options.js';
+import type { Caller, ShareCheck } from '../shares.js';
+import type { Signals } from '../waiting.js';
+
+/**
+ * Reads for one attempt of a decision. All that it reads becomes a condition of the append.
+ * @sealed
+ */
+export interface Decision {
+  /** Counts the attempts, from 1. */
+  readonly attempt: number;
+  /** All events of a source, or all that match a filter of `anyOf`, oldest first. */
+  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]>;
+  /** A source's version, without reading its events; `0n` if it has none. */
+  version(source: string): Promise<bigint>;
+  /** Whether the shares of a caller, such as an intent, give at least this access. See `Log.checkShare`. */
+  hasShare(caller: Caller, source: string, access: 'read' | 'readAndAppend'): Promise<boolean>;
+}
+
+/** Reads, and returns the events to append, or none. It runs again after a conflict, so it must have no other effect. */
+export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
+
+/** A decision that can also load aggregates. */
+export interface CommandDecision extends Decision {
+  /**
+   * Returns the current state of a source, or of the events with declared tags or of a filter. The state is the
+   * caller's own copy, and does not include the events that this decision will append. In a command's first run, a
+   * source's state may be stale. Unless that run commits, it is repeated on current states.
+   *
+   * @throws NewerEventError at a type or generation that the aggregate does not know
+   */
+  readonly load: <S, E extends ReadableEventType>(aggregate: Aggregate<S, E>, what: StateSelection<E>) => Promise<S>;
+}
+
+/** A {@link Decider} that can load aggregates. It rejects by throwing a `Rejection`. */
+export interface Command {
+  (decision: CommandDecision): ReturnType<Decider>;
+  /** As of any function. With a property, a method that takes only a `Decider` can still override `decide`. */
+  readonly name: string;
+}
+
+/** Here `timeoutMs` holds for each read and append. */
+export interface DecideOptions extends CallOptions {
+  /** How often to decide before the last `ConflictError` is thrown, 1 to 1,000,000. Default: 20. */
+  attempts?: number;
+  /** Whether `read` returns events of the types `OwnType.ERASED` and `OwnType.MISSING`. Otherwise it throws `EVENTS_GONE`. */
+  includeGone?: boolean;
+  /** If an append with this id has landed, its answer is returned and nothing is decided. */
+  appendId?: AppendId;
+}
+
+/**
+ * What a decision needs of a log.
+ *
+ * @internal
+ */
+export interface DecisionLog extends StateLog {
+  signals: Signals;
+  /** Whether appends are reactions, which the log may answer as done before. */
+  reacts: boolean;
+  version(source: string): Promise<bigint>;
+  checkShare(caller: Caller, source: string): Promise<ShareCheck>;
+  append(events: readonly NewEvent[], options: AppendOptions): Promise<Appended>;
+  getAppend(id: AppendId): Promise<Appended | undefined>;
+}
