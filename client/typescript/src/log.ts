@@ -117,8 +117,8 @@ export class Log {
 
   /**
    * Runs the command, and appends its events under the conditions of all that it has loaded or read through its
-   * decision. After a conflict it runs the command again. Returns undefined if the command returns no event, and throws
-   * what the command throws.
+   * decision. After a conflict it runs the command again, in turn with the client's other commands on those states.
+   * Returns undefined if the command returns no event, and throws what the command throws.
    */
   decide(command: Command, options?: DecideOptions): Promise<Appended | undefined>;
   // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
@@ -338,7 +338,6 @@ export class Log {
     const call = { signal: options.signal, timeoutMs: options.timeoutMs };
     return {
       ...this.stateLog(call),
-      signals: this.cluster.signals(options),
       reacts: reaction !== undefined,
       version: async (source) => (await this.source(source, call)).version,
       checkShare: (caller, source) => this.checkShare(caller, source, call),
@@ -349,7 +348,8 @@ export class Log {
 
   private stateLog({ signal, timeoutMs }: CallOptions): StateLog {
     const { cluster, route, state } = this;
-    return { cluster, state, read: (what) => new Read(route, state, { ...what, signal, timeoutMs }, true) };
+    const call = { signal, timeoutMs };
+    return { cluster, state, call, read: (what) => new Read(route, state, { ...what, ...call }, true) };
   }
 
   /** @internal */

@@ -38,18 +38,19 @@ export function onAbort(signals: Signals, listener: (error: VarveError) => void)
   };
 }
 
-export function sleep(millis: number, signals: Signals): Promise<void> {
+/** @param until ends the sleep early, when it resolves or rejects */
+export function sleep(millis: number, signals: Signals, until?: Promise<unknown>): Promise<void> {
   return new Promise((resolve, reject) => {
     throwIfAborted(signals);
-    const timer = clock.setTimeout(() => {
-      unlisten();
-      resolve();
-    }, millis);
-    const unlisten = onAbort(signals, (error) => {
+    const wake = (error?: VarveError) => {
       unlisten();
       clock.clearTimeout(timer);
-      reject(error);
-    });
+      if (error) reject(error);
+      else resolve();
+    };
+    const timer = clock.setTimeout(() => wake(), millis);
+    const unlisten = onAbort(signals, wake);
+    void until?.catch(() => undefined).then(() => wake());
   });
 }
 

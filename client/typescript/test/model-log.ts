@@ -21,6 +21,7 @@ interface Row {
 
 export class ModelLog implements StateLog {
   readonly state: LogState;
+  readonly call = {};
   rows: Row[] = [];
   eventsRead = 0;
   omitsCounts = false;

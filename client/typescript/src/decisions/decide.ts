@@ -1,13 +1,18 @@
 import type { Appended } from '../append/types.js';
 import { integer } from '../checks.js';
 import { ConflictError, hasCode } from '../errors.js';
+import type { NewEvent } from '../events.js';
+import { mayChange } from '../model/new-events.js';
 import { Backoff, sleep } from '../waiting.js';
 import { Attempt } from './attempt.js';
 import { isFailedCall, isRefusal } from './failures.js';
+import { type Turn, Turns } from './turns.js';
 import type { Command, DecideOptions, DecisionLog } from './types.js';
 
-/** A run has appended nothing, and its states may have been stale. It is repeated, and does not count as an attempt. */
-const UNPROVEN = Symbol('unproven');
+/** A run has appended nothing, and the command runs again. */
+const AGAIN = Symbol('again');
+
+type Outcome = Appended | undefined | typeof AGAIN;
 
 /**
  * @param open gives each attempt a log whose identity stays the same
@@ -15,63 +20,103 @@ const UNPROVEN = Symbol('unproven');
  */
 export async function decide(
   open: () => DecisionLog,
-  decider: Command,
+  command: Command,
   options: DecideOptions,
 ): Promise<Appended | undefined> {
-  const attempts = integer('attempts', options.attempts ?? 20, 1, 1_000_000);
-  const { appendId } = options;
-  const backoff = new Backoff();
-  for (let number = 1, mayGuess = attempts > 1; ; mayGuess = false) {
-    const log = open();
-    const attempt = new Attempt(number, mayGuess, log, options);
+  const execution = new Execution(command, options);
+  try {
+    for (;;) {
+      const outcome = await execution.runOnce(open());
+      if (outcome !== AGAIN) return outcome;
+    }
+  } finally {
+    execution.turn?.end();
+  }
+}
+
+/** All runs of one command. Only a conflict on current states uses up an attempt. */
+class Execution {
+  /** Stays set once the command has had a turn. */
+  turn: Turn | undefined;
+  private readonly attempts: number;
+  private readonly backoff = new Backoff();
+  private number = 1;
+  /** Whether the next run may decide on stale states. */
+  private mayGuess: boolean;
+
+  constructor(
+    private readonly command: Command,
+    private readonly options: DecideOptions,
+  ) {
+    this.attempts = integer('attempts', options.attempts ?? 20, 1, 1_000_000);
+    this.mayGuess = this.attempts > 1;
+  }
+
+  async runOnce(log: DecisionLog): Promise<Outcome> {
+    const { appendId } = this.options;
+    const attempt = new Attempt(this.number, this.mayGuess, log, this.options);
+    this.mayGuess = false;
     try {
-      const landed = appendId && (await log.getAppend(appendId));
-      const outcome = landed ?? (await decideOnce(log, decider, attempt, options));
-      if (outcome !== UNPROVEN) return outcome;
+      return (appendId && (await log.getAppend(appendId))) ?? (await this.decideAndAppend(attempt));
     } catch (error) {
       // The id is in use if the same command, decided elsewhere, has just landed.
       const overtaken =
         error instanceof ConflictError ||
         (log.state.isForgotten && hasCode(error, 'LOG_IDENTITY_MISMATCH')) ||
         (appendId && hasCode(error, 'APPEND_ID_REUSED'));
-      if (!overtaken || number === attempts) throw error;
-      await sleep(number++ === 1 ? 0 : backoff.next(), log.signals);
+      if (!overtaken || this.number === this.attempts) throw error;
+      this.turn?.end();
+      await sleep(this.number++ === 1 ? 0 : this.backoff.next(), log.cluster.signals(log.call));
+      return this.takeTurn(attempt);
     }
   }
-}
 
-async function decideOnce(
-  log: DecisionLog,
-  decider: Command,
-  attempt: Attempt,
-  options: DecideOptions,
-): Promise<Appended | undefined | typeof UNPROVEN> {
-  const { conditions } = attempt;
-  const call = { conditions, signal: options.signal, timeoutMs: options.timeoutMs };
-
-  // Several reads may show different moments, and a repeated command or reaction may have read its own events.
-  // An append without events tells whether a refusal rests on either.
-  async function checkReads(): Promise<Appended | undefined | typeof UNPROVEN> {
-    if (attempt.isUnproven) return UNPROVEN;
-    const checked = conditions.length > (log.reacts ? 0 : 1) ? await log.append([], call) : undefined;
-    return checked?.doneBefore ? checked : options.appendId && log.getAppend(options.appendId);
+  private async decideAndAppend(attempt: Attempt): Promise<Outcome> {
+    const { log, conditions } = attempt;
+    let events, committed;
+    try {
+      [events, committed] = await attempt.run(this.command);
+    } catch (refusal) {
+      const done = attempt.isUnproven || !isFailedCall(refusal) ? await this.checkReads(attempt) : undefined;
+      if (done) return done;
+      throw refusal;
+    }
+    if (events.length === 0) return this.checkReads(attempt);
+    if (this.wouldOvertake(attempt, events)) return this.takeTurn(attempt);
+    try {
+      const appended = await log.append(events, { ...log.call, conditions, appendId: this.options.appendId });
+      committed(appended);
+      return appended;
+    } catch (error) {
+      if (!attempt.isUnproven || !(error instanceof ConflictError || isRefusal(error))) throw error;
+      return error instanceof ConflictError && !this.turn ? this.takeTurn(attempt) : AGAIN;
+    }
   }
 
-  let events, committed;
-  try {
-    [events, committed] = await attempt.run(decider);
-  } catch (refusal) {
-    const done = attempt.isUnproven || !isFailedCall(refusal) ? await checkReads() : undefined;
-    if (done) return done;
-    throw refusal;
+  /**
+   * Several reads may show different moments, and a repeated command or reaction may have read its own events. An append
+   * without events tells whether a refusal rests on either.
+   */
+  private async checkReads({ log, conditions, isUnproven }: Attempt): Promise<Outcome> {
+    if (isUnproven) return AGAIN;
+    const { appendId } = this.options;
+    const checked =
+      conditions.length > (log.reacts ? 0 : 1) ? await log.append([], { ...log.call, conditions }) : undefined;
+    return checked?.doneBefore ? checked : appendId && log.getAppend(appendId);
   }
-  if (events.length === 0) return checkReads();
-  try {
-    const appended = await log.append(events, { ...call, appendId: options.appendId });
-    committed(appended);
-    return appended;
-  } catch (error) {
-    if (attempt.isUnproven && (error instanceof ConflictError || isRefusal(error))) return UNPROVEN;
-    throw error;
+
+  /** A queue at a state that the events leave alone does not count, or all readers of a setting would form one queue. */
+  private wouldOvertake({ log, conditions }: Attempt, events: readonly NewEvent[]): boolean {
+    if (this.turn || this.attempts === 1) return false;
+    const turns = Turns.of(log.cluster);
+    return conditions.some((condition) => turns.hasQueue(log, condition) && mayChange(events, condition));
+  }
+
+  private async takeTurn({ log, conditions }: Attempt): Promise<typeof AGAIN> {
+    // A command needs a second turn if another process writes, whose events the cache lacks.
+    const isFirstTurn = !this.turn;
+    this.turn = await Turns.of(log.cluster).take(log, conditions);
+    this.mayGuess = isFirstTurn && this.turn.hasWaited;
+    return AGAIN;
   }
 }

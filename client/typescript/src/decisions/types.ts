@@ -6,7 +6,6 @@ import type { ReadableEventType } from '../model/event-type.js';
 import type { StateLog } from '../model/state-loader.js';
 import type { CallOptions } from '../options.js';
 import type { Caller, ShareCheck } from '../shares.js';
-import type { Signals } from '../waiting.js';
 
 /**
  * Reads for one attempt of a decision. All that it reads becomes a condition of the append.
@@ -45,7 +44,7 @@ export interface Command {
   readonly name: string;
 }
 
-/** Here `timeoutMs` holds for each read and append. */
+/** Here `timeoutMs` holds for each read, each append, and each wait for a turn, after which the command runs anyway. */
 export interface DecideOptions extends CallOptions {
   /** How often to decide before the last `ConflictError` is thrown, 1 to 1,000,000. Default: 20. */
   attempts?: number;
@@ -61,7 +60,6 @@ export interface DecideOptions extends CallOptions {
  * @internal
  */
 export interface DecisionLog extends StateLog {
-  signals: Signals;
   /** Whether appends are reactions, which the log may answer as done before. */
   reacts: boolean;
   version(source: string): Promise<bigint>;

@@ -1,4 +1,4 @@
-import type { Appended } from '../append/types.js';
+import type { Appended, Condition } from '../append/types.js';
 import { withCauses } from '../causes.js';
 import { VarveError } from '../errors.js';
 import { type NewEvent, type RecordedEvent, toNewEvent, toRecordedEvent } from '../events.js';
@@ -29,14 +29,26 @@ export function foldNewEvents(
   };
 }
 
+/**
+ * Whether the events may change what a condition is about.
+ *
+ * @internal
+ */
+export function mayChange(events: readonly NewEvent[], condition: Condition): boolean {
+  const items = 'filter' in condition ? (condition.filter.anyOf ?? []) : [{ source: condition.source }];
+  return events
+    .map((event, index) => toPending(`append.events[${index}]`, event))
+    .some(({ event }) => items.some((item) => matchesLabels(item, event)));
+}
+
 /** Returns the state after the events, if any has matched and the state can be cached. */
 function fold<S>(load: Loaded<S>, pending: readonly ReturnType<typeof toPending>[]): Entry<S> | undefined {
   const { aggregate, selected, original } = load;
-  const items = selected.filter ? (selected.filter.anyOf ?? []) : [{ source: selected.source }];
+  const items: readonly FilterItem[] = selected.filter ? (selected.filter.anyOf ?? []) : [{ source: selected.source }];
   let own: { state: S } | undefined;
   let { reached } = load;
   for (const { field, event, isTimer, isEvent } of pending) {
-    if (!isEvent || !items.some((item) => matches(item, event))) continue;
+    if (!isEvent || !items.some((item) => !item.fields && matchesLabels(item, event))) continue;
     try {
       own ??= original && (aggregate.tryCopy(original.state) as { state: S });
       if (own && !isTimer) own.state = aggregate.apply(own.state, event);
@@ -58,11 +70,10 @@ function toPending(field: string, given: NewEvent) {
 }
 
 /** Only a node can match fields. */
-function matches({ types, tags = [], fields, ...labels }: FilterItem, event: RecordedEvent): boolean {
+function matchesLabels({ types, tags = [], ...labels }: FilterItem, event: RecordedEvent): boolean {
   return (
-    !fields &&
     (!types || types.includes(event.type)) &&
     tags.every((tag) => event.tags.includes(tag)) &&
-    Object.entries(labels).every(([name, label]) => event[name as keyof typeof labels] === label)
+    Object.entries(labels).every(([name, label]) => name === 'fields' || event[name as keyof RecordedEvent] === label)
   );
 }

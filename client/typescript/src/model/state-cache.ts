@@ -30,6 +30,8 @@ export class StateCache<S> {
   /** In the order of their last use. */
   private readonly entries = new Map<string, Entry<S>>();
   private staleShare = 0;
+  /** The running loads of states that are not cached. */
+  readonly coldLoads = new Map<string, Promise<unknown>>();
 
   private constructor(private readonly capacity: number) {}
 

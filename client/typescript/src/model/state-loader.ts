@@ -4,11 +4,12 @@ import { Rejection, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
 import { copyFilter, unsetRestriction } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
-import type { FreshnessOptions } from '../options.js';
+import type { CallOptions, FreshnessOptions } from '../options.js';
 import type { Read, ReadOptions } from '../read/read.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import type { LogState } from '../transport/log-state.js';
+import { sleep } from '../waiting.js';
 import type { Aggregate } from './aggregate.js';
 import { toTag } from './event-type.js';
 import { type Entry, StateCache } from './state-cache.js';
@@ -25,6 +26,8 @@ export interface StateLog {
   readonly cluster: Cluster;
   /** Pinned, so that all reads are of one log. */
   readonly state: LogState;
+  /** The caller's signal and timeout. */
+  readonly call: CallOptions;
   read(options: ReadOptions): Pick<Read, 'events' | 'head' | 'removals'>;
 }
 
@@ -61,9 +64,29 @@ export async function loadState<S>(
 ): Promise<Loaded<S>> {
   if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
   const selected = select(aggregate, what);
-  const cache = StateCache.of(log.cluster, aggregate);
+  const { cluster, call } = log;
+  const cache = StateCache.of(cluster, aggregate);
+  const name = `${log.state.name} ${JSON.stringify(selected)}`;
   // The first read may learn the identity.
-  const key = () => `${log.state.identity.toString('hex')} ${log.state.name} ${JSON.stringify(selected)}`;
+  const key = () => `${log.state.identity.toString('hex')} ${name}`;
+  const load = () => loadSelected(log, aggregate, selected, purpose, key);
+  if (cache.get(key())) return load();
+  const running = cache.coldLoads.get(name);
+  // That load may have begun before this call, so this one reads on from the state that it caches.
+  if (running) return sleep(cluster.timeout(call), cluster.signals(call), running).then(load);
+  const own = load().finally(() => cache.coldLoads.delete(name));
+  cache.coldLoads.set(name, own);
+  return own;
+}
+
+async function loadSelected<S>(
+  log: StateLog,
+  aggregate: Aggregate<S>,
+  selected: Selected,
+  purpose: Purpose,
+  key: () => string,
+): Promise<Loaded<S>> {
+  const cache = StateCache.of(log.cluster, aggregate);
   const cached = cache.get(key());
   const isGuess = purpose === 'guess' && !selected.filter;
   const skipsRead = isGuess && cached !== undefined && cache.isOptimistic;

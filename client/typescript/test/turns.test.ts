@@ -1,0 +1,106 @@
+// The cost and the limits of turns and shared folds, in simulated time.
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { type Command, ConflictError } from '../src/index.js';
+import { loadState } from '../src/model/state-loader.js';
+import { Balance, ModelBank } from './model-bank.js';
+import { Added } from './model-log.js';
+import { Simulation } from './simulation.js';
+
+function start(t: TestContext) {
+  const simulation = new Simulation(t);
+  return { simulation, bank: new ModelBank(simulation) };
+}
+
+const deposit =
+  (account: string, ...alsoLoaded: string[]): Command =>
+  async ({ load }) => {
+    for (const source of [account, ...alsoLoaded]) await load(Balance, source);
+    return Added(account, 2);
+  };
+
+/** Resolves once a command has the turn at `a`, which it never ends. */
+async function withHungTurn(t: TestContext) {
+  const { simulation, bank } = start(t);
+  const hung = new Promise<void>((resolve) => {
+    void bank.decide(async ({ load }) => {
+      if ((await load(Balance, 'a')) > 0) await new Promise(() => resolve());
+      bank.log.add('a', 2);
+      return Added('a', 2);
+    });
+  });
+  await simulation.run(hung);
+  const began = simulation.now;
+  const millisOf = (work: Promise<unknown>) => simulation.run(work).then(() => simulation.now - began);
+  return { simulation, bank, millisOf };
+}
+
+test('a turn costs one run and no read', async (t) => {
+  const { simulation, bank } = start(t);
+  bank.log.add('a', 2);
+  await simulation.run(bank.decide(deposit('a')));
+  bank.runs = bank.reads = 0;
+  await simulation.run(Promise.all(Array.from({ length: 200 }, () => bank.decide(deposit('a')))));
+  assert.deepEqual([bank.balance('a'), bank.runs, bank.reads], [404, 399, 1]);
+});
+
+test('a hung command delays the next by a second', async (t) => {
+  const { bank, millisOf } = await withHungTurn(t);
+  const millis = await millisOf(bank.decide(deposit('a')));
+  assert.ok(millis > 950 && millis < 1_050, String(millis));
+});
+
+for (const [which, command, options] of [
+  ['of another state', deposit('b'), {}],
+  ['that only reads the queued state', deposit('b', 'a'), {}],
+  ['with one attempt', deposit('a'), { attempts: 1 }],
+  ['whose timeout has passed', deposit('a'), { timeoutMs: 20 }],
+] as const)
+  test(`a command ${which} commits without a turn`, async (t) => {
+    const { bank, millisOf } = await withHungTurn(t);
+    assert.ok((await millisOf(bank.decide(command, options))) < 100);
+  });
+
+test('a signal or the closing of the client ends a wait', async (t) => {
+  const { simulation, bank, millisOf } = await withHungTurn(t);
+  const stop = new AbortController();
+  const aborted = assert.rejects(bank.decide(deposit('a'), { signal: stop.signal }), { code: 'ABORTED' });
+  const closed = assert.rejects(bank.decide(deposit('a')), { code: 'CLIENT_CLOSED' });
+  await simulation.run(simulation.pause(50));
+  stop.abort();
+  assert.equal(await millisOf(aborted), 50);
+  bank.log.cluster.close();
+  assert.equal(await millisOf(closed), 50);
+});
+
+test('a command that another process keeps overtaking uses up its attempts, and leaves no queue', async (t) => {
+  const { simulation, bank } = start(t);
+  const overtaken: Command = async ({ load }) => (await load(Balance, 'a'), bank.log.add('a', 2), Added('a', 2));
+  await assert.rejects(simulation.run(bank.decide(overtaken, { attempts: 3 })), ConflictError);
+  await simulation.run(bank.decide(deposit('b')));
+  assert.equal(bank.runs, 5);
+  await simulation.run(loadState(bank.open(), Balance, 'a'));
+  await simulation.run(bank.decide(deposit('a')));
+  assert.equal(bank.runs, 6);
+});
+
+test('concurrent cold loads share one fold, and each sees what was appended before it began', async (t) => {
+  const { simulation, bank } = start(t);
+  for (let i = 0; i < 100; i++) bank.log.add('a', 2);
+  const first = loadState(bank.open(), Balance, 'a');
+  while (bank.log.eventsRead === 0) await simulation.run(simulation.pause(1));
+  bank.log.add('a', 2);
+  const later = Array.from({ length: 5 }, () => loadState(bank.open(), Balance, 'a'));
+  const states = (await simulation.run(Promise.all([first, ...later]))).map(({ state }) => state);
+  assert.deepEqual([states, bank.log.eventsRead], [[200, 202, 202, 202, 202, 202], 105]);
+});
+
+test('a load outlasts the failure of the fold that it has joined', async (t) => {
+  const { simulation, bank } = start(t);
+  bank.log.add('a', 2);
+  const failing = loadState({ ...bank.open(), read: () => assert.fail('aborted') }, Balance, 'a');
+  const joined = loadState(bank.open(), Balance, 'a');
+  await assert.rejects(failing, /aborted/);
+  assert.equal((await simulation.run(joined)).state, 2);
+  assert.ok(simulation.now < 100);
+});
