@@ -339,7 +339,8 @@ export class Log {
     return {
       ...this.stateLog(call),
       reacts: reaction !== undefined,
-      version: async (source) => (await this.source(source, call)).version,
+      head: () => this.head(call),
+      source: (source) => this.source(source, call),
       checkShare: (caller, source) => this.checkShare(caller, source, call),
       append: (events, how) => this.appendFor(reaction, events, how),
       getAppend: (id) => this.getAppend(id, call),

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Turns } from '../src/decisions/turns.js';
-import type { Command } from '../src/index.js';
+import { type Command, type CommandDecision, Rejection } from '../src/index.js';
 import { ALL, Balance, ModelBank } from './model-bank.js';
 import { Added } from './model-log.js';
 import { seededRandom, Simulation } from './simulation.js';
@@ -54,4 +54,74 @@ test('simultaneous commands all commit on current states, in at most two runs on
 test('the model finds commands that do not take turns', (t) => {
   t.mock.method(Turns.prototype, 'take', () => Promise.resolve({ hasWaited: false, end: () => undefined }));
   return assert.rejects(check(t, rush), /too many runs/);
+});
+
+/** Each way to read, with what it returns after the first `length` events. */
+function readings(bank: ModelBank) {
+  const count = (source: string, length: number) =>
+    bank.log.rows.slice(0, length).filter((row) => row.source === source).length;
+  const load = (what: string | typeof ALL) => ({
+    read: (decision: CommandDecision) => decision.load(Balance, what),
+    at: (length: number) => bank.balance(what, length),
+  });
+  return [
+    ...[...ACCOUNTS, ALL, ALL].map(load),
+    {
+      read: async (decision: CommandDecision) => Number(await decision.version('a')),
+      at: (length: number) => count('a', length),
+    },
+    {
+      read: async (decision: CommandDecision) => (await decision.read({ source: 'b' })).length,
+      at: (length: number) => count('b', length),
+    },
+  ];
+}
+
+const rejections: Property = async (bank, simulation) => {
+  const over = new AbortController();
+  async function writeElsewhere(): Promise<void> {
+    while (!over.signal.aborted) {
+      bank.log.add(someOf(ACCOUNTS, simulation)[0], 2);
+      await simulation.pause();
+    }
+  }
+  const writing = writeElsewhere();
+  const commands = Array.from({ length: 6 }, async (_, index) => {
+    await simulation.pause(simulation.below(60));
+    const chosen = someOf(readings(bank), simulation);
+    const began = bank.log.rows.length;
+    let seen: number[] = [];
+    const command: Command = async (decision) => {
+      assert.equal(decision.attempt, 1);
+      seen = [];
+      for (const { read } of chosen) seen.push(await read(decision));
+      if (index % 2 === 0) throw new Rejection('no');
+      return [];
+    };
+    await bank
+      .decide(command, { attempts: 2 })
+      .catch((error: unknown) => assert.ok(error instanceof Rejection, String(error)));
+    const lengths = Array.from({ length: bank.log.rows.length - began + 1 }, (_, offset) => began + offset);
+    const existed = lengths.some((length) => chosen.every(({ at }, which) => at(length) === seen[which]));
+    assert.ok(existed, `a state that never existed: ${seen.join()}`);
+  });
+  await Promise.all(commands).finally(() => over.abort());
+  await writing;
+};
+
+test('a rejection or an empty result rests on one moment of the call, however busy its states are', (t) =>
+  check(t, rejections));
+
+test('the model finds rejections that are not checked', (t) => {
+  t.mock.method(ModelBank.prototype, 'holds', () => true);
+  return assert.rejects(check(t, rejections), /never existed/);
+});
+
+test('the model finds a repeated run that reads past its position', (t) => {
+  const unbounded: Property = (bank, simulation) => {
+    const open = bank.open.bind(bank);
+    bank.open = (call) => ({ ...open(call), head: () => Promise.resolve(1_000_000n) });
+    return rejections(bank, simulation);
+  };
+  return assert.rejects(check(t, unbounded), /never existed/);
 });

@@ -53,19 +53,24 @@ for (const type of [OwnType.ERASED, OwnType.MISSING]) {
   });
 }
 
-test('a refusal that rests on reads of different moments is decided again', async (context) => {
+test('a refusal that rests on reads of different moments is decided again, at one position', async (context) => {
   const [node, client] = await MockNode.start(context);
-  node.onAppend = () => (node.appends.length === 1 ? CONFLICT : { appended: {} });
+  node.onAppend = () => CONFLICT;
+  let runs = 0;
 
   const refusing = client.decide(async (decision) => {
     await readBoth(decision);
-    throw new Error(`refused in attempt ${decision.attempt}`);
+    throw new Error(`refused in run ${++runs}, attempt ${decision.attempt}`);
   });
 
-  await assert.rejects(refusing, { message: 'refused in attempt 2' });
+  await assert.rejects(refusing, { message: 'refused in run 2, attempt 1' });
   assert.deepEqual(
-    node.appends.flatMap(({ events }) => events),
-    [],
+    node.appends.map(({ events }) => events),
+    [[]],
+  );
+  await assert.rejects(
+    client.decide(async (decision) => (await readBoth(decision), []), { attempts: 1 }),
+    ConflictError,
   );
 });
 
@@ -81,4 +86,15 @@ test('a decider that does not await its read appends nothing', async (context) =
   await assert.rejects(hasty, { field: 'decider' });
   await reading;
   assert.deepEqual(node.appends, []);
+});
+
+test('a rejected reaction on a busy source is checked for an earlier one, and ends in no conflict', async (context) => {
+  const [node, client] = await MockNode.start(context);
+  node.onAppend = ({ conditions }) => (conditions.length > 0 ? CONFLICT : { appended: { doneBefore: true } });
+  const message = { groupId: Buffer.alloc(16), log: '', source: 's', version: 1n };
+  const reaction = { message, cause: undefined as never, causeLog: '' };
+
+  const result = await client.decideFor(reaction, async (decision) => (await decision.read({ source: 's' }), []), {});
+
+  assert.deepEqual([result?.doneBefore, node.appends.length], [true, 2]);
 });

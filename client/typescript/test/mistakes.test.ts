@@ -70,15 +70,14 @@ test('an event that would stop later loads is not appended', async (t) => {
 
 test('an event that only outdated states cannot fold is decided again', async (t) => {
   const [node, client] = await MockNode.start(t);
-  const { onAppend } = node;
-  node.onAppend = () => ((node.onAppend = onAppend), { conflict: { failed: [{ index: 0 }] } });
-  await client.decide(async ({ load, attempt }) => {
+  let runs = 0;
+  await client.decide(async ({ load }) => {
     await Promise.all([load(Account, 'a'), load(Account, 'b')]);
-    return attempt === 1 ? { source: 'a', type: 'Closed' } : Withdrawn('a', { amount: 1 });
+    return ++runs === 1 ? { source: 'a', type: 'Closed' } : Withdrawn('a', { amount: 1 });
   });
   assert.deepEqual(
     node.appends.map(({ events }) => events.length),
-    [0, 1],
+    [1],
   );
 });
 

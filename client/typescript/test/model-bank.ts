@@ -59,7 +59,12 @@ export class ModelBank {
           },
         };
       },
-      version: (source) => remote(() => BigInt(log.of(source).length)),
+      head: () => remote(() => BigInt(log.rows.length)),
+      source: (source) =>
+        remote(() => log.events({ source }).at(-1)).then((last) => ({
+          version: last?.version ?? 0n,
+          lastPosition: last?.position ?? 0n,
+        })),
       append: (events, options) => remote(() => this.append(events, options)),
       checkShare: () => assert.fail('the model has no shares'),
       getAppend: () => assert.fail('the model has no append ids'),

@@ -61,7 +61,12 @@ export class ModelLog implements StateLog {
   }
 
   /** What a reader sees. As in a node, a filter does not match erased events. */
-  events({ source, filter, fromVersion = 1n, fromPosition = 1n }: ReadOptions): RecordedEvent[] {
+  events({ source, filter, fromVersion = 1n, fromPosition = 1n, backward, limit }: ReadOptions): RecordedEvent[] {
+    if (backward)
+      return this.events({ source, filter })
+        .filter(({ position }) => position <= fromPosition)
+        .reverse()
+        .slice(0, limit);
     const types = { erased: OwnType.ERASED, expired: OwnType.MISSING, notice: OwnType.ERASURE_NOTICE };
     return this.rows.flatMap(({ fate, value, ...row }, index) => {
       const tags = [`parity:${value % 2}`];

@@ -8,11 +8,19 @@ import { copyFilter, indexNames } from '../filter-messages.js';
 import type { Filter, Selection } from '../filters.js';
 import type { Aggregate } from '../model/aggregate.js';
 import { foldNewEvents } from '../model/new-events.js';
-import { type Loaded, loadState, type StateLog } from '../model/state-loader.js';
+import { type Loaded, loadState, type Selected, type StateLog } from '../model/state-loader.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import type { Caller } from '../shares.js';
 import { isFailedCall } from './failures.js';
+import { snapshotOf } from './snapshot.js';
 import type { Command, CommandDecision, DecideOptions, DecisionLog } from './types.js';
+
+/**
+ * How a run reads: states that may be stale, current ones, or all at one position, to repeat an earlier run.
+ *
+ * @internal
+ */
+export type Reading = 'guess' | 'current' | { repeats: Attempt };
 
 /** The attempt whose decider has started the current code. */
 const deciding = new AsyncLocalStorage<Attempt | undefined>();
@@ -33,8 +41,12 @@ export function currentDecision(): (CommandDecision & { readonly log: StateLog }
  * @internal
  */
 export class Attempt implements CommandDecision {
+  readonly log: DecisionLog;
   readonly conditions: Condition[] = [];
   private readonly loads: Loaded<unknown>[] = [];
+  /** What each read has selected and reached. Equal reads count once. */
+  private readonly observations = new Set<string>();
+  private readonly shareChecks: string[] = [];
   private unfinished = 0;
   isDeciding = true;
   /** Whether a state may be stale, so that only a committed append proves it. */
@@ -42,10 +54,26 @@ export class Attempt implements CommandDecision {
 
   constructor(
     readonly attempt: number,
-    private readonly mayGuess: boolean,
-    readonly log: DecisionLog,
+    private readonly reading: Reading,
+    log: DecisionLog,
     private readonly options: DecideOptions,
-  ) {}
+  ) {
+    this.log = this.repeated ? snapshotOf(log) : log;
+  }
+
+  get repeated(): Attempt | undefined {
+    return typeof this.reading === 'object' ? this.reading.repeats : undefined;
+  }
+
+  get hasSeveralReads(): boolean {
+    return this.observations.size > 1;
+  }
+
+  /** Shares held at that position if the repeated run, which came before it, found the same versions. */
+  get isAtOnePosition(): boolean {
+    const { repeated } = this;
+    return repeated !== undefined && this.shareChecks.every((check) => repeated.observations.has(check));
+  }
 
   /** Returns the decider's events, which later loads can fold, and the function to call once they have committed. */
   async run(decider: Command): Promise<[readonly NewEvent[], (appended: Appended) => void]> {
@@ -70,11 +98,10 @@ export class Attempt implements CommandDecision {
   /** Bound, so that a command can destructure it. */
   readonly load: CommandDecision['load'] = (aggregate, what) =>
     this.track(async () => {
-      const guess = this.mayGuess && typeof what === 'string' ? await this.guess(aggregate, what) : undefined;
-      const loaded = guess ?? (await loadState(this.log, aggregate, what, 'decision'));
-      const { selected, reached } = loaded;
-      if (selected.filter) this.scope(selected.filter, reached);
-      else this.expect(selected.source, reached);
+      const guess =
+        this.reading === 'guess' && typeof what === 'string' ? await this.guess(aggregate, what) : undefined;
+      const loaded = guess ?? (await loadState(this.log, aggregate, what, 'decision', this.repeated?.loads));
+      this.observe(loaded.selected, loaded.reached);
       this.loads.push(loaded as Loaded<unknown>);
       return loaded.state;
     });
@@ -89,8 +116,7 @@ export class Attempt implements CommandDecision {
       const read = this.log.read({ ...selection, tellMissing: true });
       const events = [];
       for await (const event of read.events()) events.push(event);
-      if (selection.filter) this.scope(selection.filter, read.head ?? 0n);
-      else this.expect(selection.source, events.at(-1)?.version ?? 0n);
+      this.observe(selection, (selection.filter ? read.head : events.at(-1)?.version) ?? 0n);
       const gone = this.options.includeGone
         ? undefined
         : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
@@ -114,8 +140,8 @@ export class Attempt implements CommandDecision {
 
   version(source: string): Promise<bigint> {
     return this.track(async () => {
-      const version = await this.log.version(source);
-      this.expect(source, version);
+      const { version } = await this.log.source(source);
+      this.observe({ source }, version);
       return version;
     });
   }
@@ -126,6 +152,9 @@ export class Attempt implements CommandDecision {
         throw invalid('access', `must be read or readAndAppend, but is ${access}`);
       const check = await this.log.checkShare(caller, source);
       for (const condition of check.conditions) this.expect(condition.source, condition.version);
+      const observation = check.conditions.map((condition) => `${condition.source} ${condition.version}`).join();
+      this.observations.add(observation);
+      this.shareChecks.push(observation);
       return check.access === access || check.access === 'readAndAppend';
     });
   }
@@ -140,6 +169,12 @@ export class Attempt implements CommandDecision {
       if (isFailedCall(error)) throw error;
       return undefined;
     }
+  }
+
+  private observe(selected: Selected, reached: bigint): void {
+    this.observations.add(`${JSON.stringify(selected)} ${reached}`);
+    if (selected.filter) this.scope(selected.filter, reached);
+    else this.expect(selected.source, reached);
   }
 
   /** The earliest read of a filter covers the later ones. */

@@ -4,7 +4,7 @@ import { ConflictError, hasCode } from '../errors.js';
 import type { NewEvent } from '../events.js';
 import { mayChange } from '../model/new-events.js';
 import { Backoff, sleep } from '../waiting.js';
-import { Attempt } from './attempt.js';
+import { Attempt, type Reading } from './attempt.js';
 import { isFailedCall, isRefusal } from './failures.js';
 import { type Turn, Turns } from './turns.js';
 import type { Command, DecideOptions, DecisionLog } from './types.js';
@@ -41,21 +41,20 @@ class Execution {
   private readonly attempts: number;
   private readonly backoff = new Backoff();
   private number = 1;
-  /** Whether the next run may decide on stale states. */
-  private mayGuess: boolean;
+  private nextReading: Reading;
 
   constructor(
     private readonly command: Command,
     private readonly options: DecideOptions,
   ) {
     this.attempts = integer('attempts', options.attempts ?? 20, 1, 1_000_000);
-    this.mayGuess = this.attempts > 1;
+    this.nextReading = this.attempts > 1 ? 'guess' : 'current';
   }
 
   async runOnce(log: DecisionLog): Promise<Outcome> {
     const { appendId } = this.options;
-    const attempt = new Attempt(this.number, this.mayGuess, log, this.options);
-    this.mayGuess = false;
+    const attempt = new Attempt(this.number, this.nextReading, log, this.options);
+    this.nextReading = 'current';
     try {
       return (appendId && (await log.getAppend(appendId))) ?? (await this.decideAndAppend(attempt));
     } catch (error) {
@@ -97,12 +96,25 @@ class Execution {
    * Several reads may show different moments, and a repeated command or reaction may have read its own events. An append
    * without events tells whether a refusal rests on either.
    */
-  private async checkReads({ log, conditions, isUnproven }: Attempt): Promise<Outcome> {
-    if (isUnproven) return AGAIN;
+  private async checkReads(attempt: Attempt): Promise<Outcome> {
+    const { log, conditions, hasSeveralReads, isAtOnePosition } = attempt;
     const { appendId } = this.options;
-    const checked =
-      conditions.length > (log.reacts ? 0 : 1) ? await log.append([], { ...log.call, conditions }) : undefined;
-    return checked?.doneBefore ? checked : appendId && log.getAppend(appendId);
+    if (attempt.isUnproven) return hasSeveralReads ? this.repeatAtOnePosition(attempt) : AGAIN;
+    if ((hasSeveralReads && !isAtOnePosition) || (log.reacts && conditions.length > 0))
+      try {
+        const checked = await log.append([], { ...log.call, conditions: isAtOnePosition ? [] : conditions });
+        if (checked.doneBefore) return checked;
+      } catch (error) {
+        // A repeated run fails this check only if shares have changed.
+        if (!(error instanceof ConflictError) || this.attempts === 1 || attempt.repeated) throw error;
+        return this.repeatAtOnePosition(attempt);
+      }
+    return appendId && log.getAppend(appendId);
+  }
+
+  private repeatAtOnePosition(attempt: Attempt): typeof AGAIN {
+    this.nextReading = { repeats: attempt };
+    return AGAIN;
   }
 
   /** A queue at a state that the events leave alone does not count, or all readers of a setting would form one queue. */
@@ -116,7 +128,7 @@ class Execution {
     // A command needs a second turn if another process writes, whose events the cache lacks.
     const isFirstTurn = !this.turn;
     this.turn = await Turns.of(log.cluster).take(log, conditions);
-    this.mayGuess = isFirstTurn && this.turn.hasWaited;
+    if (isFirstTurn && this.turn.hasWaited) this.nextReading = 'guess';
     return AGAIN;
   }
 }

@@ -62,7 +62,8 @@ export interface DecideOptions extends CallOptions {
 export interface DecisionLog extends StateLog {
   /** Whether appends are reactions, which the log may answer as done before. */
   reacts: boolean;
-  version(source: string): Promise<bigint>;
+  head(): Promise<bigint>;
+  source(source: string): Promise<{ version: bigint; lastPosition: bigint }>;
   checkShare(caller: Caller, source: string): Promise<ShareCheck>;
   append(events: readonly NewEvent[], options: AppendOptions): Promise<Appended>;
   getAppend(id: AppendId): Promise<Appended | undefined>;

@@ -42,11 +42,13 @@ export type Purpose = 'query' | 'decision' | 'guess';
 export interface Loaded<S> {
   readonly aggregate: Aggregate<S>;
   readonly selected: Selected;
+  /** Names the log, its identity and the selection. */
+  readonly key: string;
   /** The caller's own. */
   readonly state: S;
   readonly reached: bigint;
   /** The same state, to be copied before use; undefined if states cannot be copied. */
-  readonly original: { readonly state: S } | undefined;
+  readonly original: Entry<S> | undefined;
   /** Reports that an append has proved the state, with the source's new state if it has appended there. */
   committed(after: Entry<S> | undefined): void;
 }
@@ -54,6 +56,7 @@ export interface Loaded<S> {
 /**
  * Loads a state, by reading only the new events if it is cached. The read is linearizable, except for a source's guess.
  *
+ * @param earlier the loads to continue instead of the cache, which may be ahead of a snapshot of the log
  * @internal
  */
 export async function loadState<S>(
@@ -61,6 +64,7 @@ export async function loadState<S>(
   aggregate: Aggregate<S>,
   what: unknown,
   purpose: Purpose = 'query',
+  earlier?: readonly Loaded<unknown>[],
 ): Promise<Loaded<S>> {
   if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
   const selected = select(aggregate, what);
@@ -69,8 +73,13 @@ export async function loadState<S>(
   const name = `${log.state.name} ${JSON.stringify(selected)}`;
   // The first read may learn the identity.
   const key = () => `${log.state.identity.toString('hex')} ${name}`;
-  const load = () => loadSelected(log, aggregate, selected, purpose, key);
-  if (cache.get(key())) return load();
+  function start(): Entry<S> | undefined {
+    if (!earlier) return cache.get(key());
+    const entry = earlier.find((other) => other.aggregate === aggregate && other.key === key())?.original;
+    return entry && canContinue(selected, entry) ? (entry as Entry<S>) : undefined;
+  }
+  const load = () => loadFrom(start(), log, aggregate, selected, purpose, key);
+  if (earlier || cache.get(key())) return load();
   const running = cache.coldLoads.get(name);
   // That load may have begun before this call, so this one reads on from the state that it caches.
   if (running) return sleep(cluster.timeout(call), cluster.signals(call), running).then(load);
@@ -79,7 +88,8 @@ export async function loadState<S>(
   return own;
 }
 
-async function loadSelected<S>(
+async function loadFrom<S>(
+  cached: Entry<S> | undefined,
   log: StateLog,
   aggregate: Aggregate<S>,
   selected: Selected,
@@ -87,7 +97,6 @@ async function loadSelected<S>(
   key: () => string,
 ): Promise<Loaded<S>> {
   const cache = StateCache.of(log.cluster, aggregate);
-  const cached = cache.get(key());
   const isGuess = purpose === 'guess' && !selected.filter;
   const skipsRead = isGuess && cached !== undefined && cache.isOptimistic;
   const freshness = isGuess ? { local: true, atLeast: log.state.knownHead } : {};
@@ -104,7 +113,7 @@ async function loadSelected<S>(
     if (after && log.state.identity.length > 0) cache.set(key(), after);
   }
 
-  const loaded = { aggregate, selected, reached: entry.reached, committed };
+  const loaded = { aggregate, selected, key: key(), reached: entry.reached, committed };
   const own = aggregate.tryCopy(entry.state);
   if ('obstacle' in own) {
     const names = aggregate.events.map(({ type }) => type).join(', ');
@@ -117,8 +126,13 @@ async function loadSelected<S>(
     cache.delete(key());
     return { ...loaded, state: entry.state, original: undefined };
   }
-  if (log.state.identity.length > 0 && (selected.filter ? entry.removals : entry.reached > 0n)) cache.set(key(), entry);
+  if (log.state.identity.length > 0 && canContinue(selected, entry)) cache.set(key(), entry);
   return { ...loaded, state: own.state, original: entry };
+}
+
+/** Without the log's counts, a later read of a filter could not notice an erasure. */
+function canContinue(selected: Selected, entry: Entry<unknown>): boolean {
+  return selected.filter ? entry.removals !== undefined : entry.reached > 0n;
 }
 
 function select<S>(aggregate: Aggregate<S>, what: unknown): Selected {
