@@ -7,6 +7,7 @@ export type { Rule, Rules } from './admin/rules.js';
 export type { EventSchema, RegisteredSchema, SchemaCheck, SchemaMode, Schemas } from './admin/schemas.js';
 export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';
 export { type ClusterClient, VarveClient } from './client.js';
+export { sequence } from './decisions/running-decision.js';
 export type { Command, CommandDecision, DecideOptions, Decider, Decision } from './decisions/types.js';
 export {
   ConflictError,

@@ -1,8 +1,9 @@
 // Concurrent commands of one client, under random delays, against folds of the log.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { RunningDecision } from '../src/decisions/running-decision.js';
 import { Turns } from '../src/decisions/turns.js';
-import { type Command, type CommandDecision, Rejection } from '../src/index.js';
+import { type Command, type CommandDecision, Rejection, sequence } from '../src/index.js';
 import { ALL, Balance, ModelBank } from './model-bank.js';
 import { Added } from './model-log.js';
 import { seededRandom, Simulation } from './simulation.js';
@@ -124,4 +125,38 @@ test('the model finds a repeated run that reads past its position', (t) => {
     return rejections(bank, simulation);
   };
   return assert.rejects(check(t, unbounded), /never existed/);
+});
+
+const compositions: Property = async (bank, simulation) => {
+  for (const account of ACCOUNTS) bank.log.add(account, 10);
+  const commands = Array.from({ length: 8 }, async () => {
+    const checks: ((firstPosition: number) => void)[] = [];
+    /** Each step appends one event, so step `index` must have seen the log up to that event. */
+    function step(index: number): Command {
+      const [account] = someOf(ACCOUNTS, simulation);
+      const amount = 2 * simulation.below(8) - 8;
+      const [{ read, at }] = someOf(readings(bank), simulation);
+      return async (decision) => {
+        const seen = await read(decision);
+        checks[index] = (firstPosition) => assert.equal(seen, at(firstPosition - 1 + index), 'a step missed events');
+        if ((await decision.load(Balance, account)) + amount < 0) throw new Rejection('overdrawn');
+        return Added(account, amount);
+      };
+    }
+    const command = sequence(step(0), sequence(step(1), step(2)), step(3));
+    await simulation.pause(simulation.below(100));
+    const appended = await bank
+      .decide(command)
+      .catch((error: unknown) => assert.ok(error instanceof Rejection, String(error)));
+    if (appended) for (const checkStep of checks) checkStep(Number(appended.firstPosition));
+  });
+  await Promise.all(commands);
+  for (const [length, { source }] of bank.log.rows.entries()) assert.ok(bank.balance(source, length + 1) >= 0);
+};
+
+test('each command of a sequence sees the log up to its own events', (t) => check(t, compositions));
+
+test("the model finds commands that do not see each other's events", (t) => {
+  t.mock.method(RunningDecision.prototype as unknown as { pendingIn(): [] }, 'pendingIn', () => []);
+  return assert.rejects(check(t, compositions), /missed events/);
 });

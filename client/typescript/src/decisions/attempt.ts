@@ -1,19 +1,15 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { isDeepStrictEqual } from 'node:util';
-import type { Appended, Condition } from '../append/types.js';
-import { atMostOne, invalid } from '../checks.js';
-import { Rejection, VarveError } from '../errors.js';
-import { type NewEvent, OwnType, type RecordedEvent } from '../events.js';
-import { copyFilter, indexNames } from '../filter-messages.js';
-import type { Filter, Selection } from '../filters.js';
+import type { Condition } from '../append/types.js';
+import { VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent } from '../events.js';
+import { indexNames } from '../filter-messages.js';
+import type { Filter } from '../filters.js';
 import type { Aggregate } from '../model/aggregate.js';
-import { foldNewEvents } from '../model/new-events.js';
-import { type Loaded, loadState, type Selected, type StateLog } from '../model/state-loader.js';
-import { checkShape, SHAPES } from '../shapes.js';
-import type { Caller } from '../shares.js';
+import { type Loaded, loadState, type Selected } from '../model/state-loader.js';
+import type { Caller, ShareCheck } from '../shares.js';
 import { isFailedCall } from './failures.js';
 import { snapshotOf } from './snapshot.js';
-import type { Command, CommandDecision, DecideOptions, DecisionLog } from './types.js';
+import type { DecideOptions, DecisionLog } from './types.js';
 
 /**
  * How a run reads: states that may be stale, current ones, or all at one position, to repeat an earlier run.
@@ -22,38 +18,23 @@ import type { Command, CommandDecision, DecideOptions, DecisionLog } from './typ
  */
 export type Reading = 'guess' | 'current' | { repeats: Attempt };
 
-/** The attempt whose decider has started the current code. */
-const deciding = new AsyncLocalStorage<Attempt | undefined>();
-
 /**
- * Returns the decision whose decider is running and has made the current call, if any.
+ * The reads of one run of a command, which become the conditions of its append.
  *
  * @internal
  */
-export function currentDecision(): (CommandDecision & { readonly log: StateLog }) | undefined {
-  const attempt = deciding.getStore();
-  return attempt?.isDeciding ? attempt : undefined;
-}
-
-/**
- * One run of a command, and what it has read.
- *
- * @internal
- */
-export class Attempt implements CommandDecision {
+export class Attempt {
   readonly log: DecisionLog;
   readonly conditions: Condition[] = [];
-  private readonly loads: Loaded<unknown>[] = [];
+  readonly loads: Loaded<unknown>[] = [];
   /** What each read has selected and reached. Equal reads count once. */
   private readonly observations = new Set<string>();
   private readonly shareChecks: string[] = [];
-  private unfinished = 0;
-  isDeciding = true;
   /** Whether a state may be stale, so that only a committed append proves it. */
   isUnproven = false;
 
   constructor(
-    readonly attempt: number,
+    readonly number: number,
     private readonly reading: Reading,
     log: DecisionLog,
     private readonly options: DecideOptions,
@@ -75,88 +56,52 @@ export class Attempt implements CommandDecision {
     return repeated !== undefined && this.shareChecks.every((check) => repeated.observations.has(check));
   }
 
-  /** Returns the decider's events, which later loads can fold, and the function to call once they have committed. */
-  async run(decider: Command): Promise<[readonly NewEvent[], (appended: Appended) => void]> {
-    let decided;
-    try {
-      decided = await deciding.run(this, decider, this);
-    } finally {
-      this.isDeciding = false;
-    }
-    if (decided instanceof Rejection) throw decided;
-    if (this.unfinished > 0)
-      throw invalid('decider', `returned while ${this.unfinished} of its reads were under way; await them`);
-    if (typeof decided !== 'object')
-      throw invalid(
-        'append.events[0]',
-        `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
+  async load<S>(aggregate: Aggregate<S>, what: unknown): Promise<Loaded<S>> {
+    const guess = this.reading === 'guess' && typeof what === 'string' ? await this.guess(aggregate, what) : undefined;
+    const loaded = guess ?? (await loadState(this.log, aggregate, what, 'decision', this.repeated?.loads));
+    this.observe(loaded.selected, loaded.reached);
+    this.loads.push(loaded as Loaded<unknown>);
+    return loaded;
+  }
+
+  async read(selection: Selected): Promise<RecordedEvent[]> {
+    const read = this.log.read({ ...selection, tellMissing: true });
+    const events = [];
+    for await (const event of read.events()) events.push(event);
+    this.observe(selection, (selection.filter ? read.head : events.at(-1)?.version) ?? 0n);
+    const gone = this.options.includeGone
+      ? undefined
+      : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
+    if (gone) {
+      const how =
+        gone.type === OwnType.ERASED
+          ? `the event at position ${gone.position} is erased`
+          : `events up to position ${gone.position} have expired`;
+      const narrow =
+        selection.source === undefined && gone.type === OwnType.MISSING
+          ? '. An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active. To narrow the filter, add its event types, source type or source'
+          : '';
+      throw new VarveError(
+        'EVENTS_GONE',
+        `the decision reads ${selection.source ?? 'a filter'}, but ${how}; set includeGone to decide all the same${narrow}`,
       );
-    const events = [decided].flat();
-    return [events, foldNewEvents(this.loads, events)];
+    }
+    return events;
   }
 
-  /** Bound, so that a command can destructure it. */
-  readonly load: CommandDecision['load'] = (aggregate, what) =>
-    this.track(async () => {
-      const guess =
-        this.reading === 'guess' && typeof what === 'string' ? await this.guess(aggregate, what) : undefined;
-      const loaded = guess ?? (await loadState(this.log, aggregate, what, 'decision', this.repeated?.loads));
-      this.observe(loaded.selected, loaded.reached);
-      this.loads.push(loaded as Loaded<unknown>);
-      return loaded.state;
-    });
-
-  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
-    return this.track(async () => {
-      checkShape('what', what, SHAPES.decisionRead);
-      atMostOne(what as Selection, 'source', 'filter');
-      const selection = 'filter' in what ? { filter: copyFilter(what.filter) } : { source: what.source };
-      if (!selection.filter && !selection.source) throw invalid('source', 'a decision reads a source or a filter');
-      this.log.cluster.warnIfUnrestricted(what);
-      const read = this.log.read({ ...selection, tellMissing: true });
-      const events = [];
-      for await (const event of read.events()) events.push(event);
-      this.observe(selection, (selection.filter ? read.head : events.at(-1)?.version) ?? 0n);
-      const gone = this.options.includeGone
-        ? undefined
-        : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
-      if (gone) {
-        const how =
-          gone.type === OwnType.ERASED
-            ? `the event at position ${gone.position} is erased`
-            : `events up to position ${gone.position} have expired`;
-        const narrow =
-          selection.source === undefined && gone.type === OwnType.MISSING
-            ? '. An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active. To narrow the filter, add its event types, source type or source'
-            : '';
-        throw new VarveError(
-          'EVENTS_GONE',
-          `the decision reads ${selection.source ?? 'a filter'}, but ${how}; set includeGone to decide all the same${narrow}`,
-        );
-      }
-      return events;
-    });
+  async version(source: string): Promise<bigint> {
+    const { version } = await this.log.source(source);
+    this.observe({ source }, version);
+    return version;
   }
 
-  version(source: string): Promise<bigint> {
-    return this.track(async () => {
-      const { version } = await this.log.source(source);
-      this.observe({ source }, version);
-      return version;
-    });
-  }
-
-  hasShare(caller: Caller, source: string, access: string): Promise<boolean> {
-    return this.track(async () => {
-      if (access !== 'read' && access !== 'readAndAppend')
-        throw invalid('access', `must be read or readAndAppend, but is ${access}`);
-      const check = await this.log.checkShare(caller, source);
-      for (const condition of check.conditions) this.expect(condition.source, condition.version);
-      const observation = check.conditions.map((condition) => `${condition.source} ${condition.version}`).join();
-      this.observations.add(observation);
-      this.shareChecks.push(observation);
-      return check.access === access || check.access === 'readAndAppend';
-    });
+  async checkShare(caller: Caller, source: string): Promise<ShareCheck> {
+    const check = await this.log.checkShare(caller, source);
+    for (const condition of check.conditions) this.expect(condition.source, condition.version);
+    const observation = check.conditions.map((condition) => `${condition.source} ${condition.version}`).join();
+    this.observations.add(observation);
+    this.shareChecks.push(observation);
+    return check;
   }
 
   /** Returns undefined if stale events may have failed the load: a decider may catch that, and no append would prove it. */
@@ -193,15 +138,5 @@ export class Attempt implements CommandDecision {
       (other) => 'version' in other && other.source === source && other.version === version,
     );
     if (!known) this.conditions.push({ source, version });
-  }
-
-  private async track<T>(reading: () => Promise<T>): Promise<T> {
-    this.unfinished++;
-    try {
-      // The decision's own calls of the client are not the decider's.
-      return await deciding.run(undefined, reading);
-    } finally {
-      this.unfinished--;
-    }
   }
 }

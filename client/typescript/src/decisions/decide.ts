@@ -2,10 +2,11 @@ import type { Appended } from '../append/types.js';
 import { integer } from '../checks.js';
 import { ConflictError, hasCode } from '../errors.js';
 import type { NewEvent } from '../events.js';
-import { mayChange } from '../model/new-events.js';
+import { foldNewEvents, mayChange, toPending } from '../model/new-events.js';
 import { Backoff, sleep } from '../waiting.js';
 import { Attempt, type Reading } from './attempt.js';
 import { isFailedCall, isRefusal } from './failures.js';
+import { RunningDecision } from './running-decision.js';
 import { type Turn, Turns } from './turns.js';
 import type { Command, DecideOptions, DecisionLog } from './types.js';
 
@@ -71,10 +72,11 @@ class Execution {
   }
 
   private async decideAndAppend(attempt: Attempt): Promise<Outcome> {
-    const { log, conditions } = attempt;
+    const { log, conditions, loads } = attempt;
     let events, committed;
     try {
-      [events, committed] = await attempt.run(this.command);
+      events = await new RunningDecision(attempt).run(this.command);
+      committed = foldNewEvents(loads, loads.length > 0 ? toPending(events) : []);
     } catch (refusal) {
       const done = attempt.isUnproven || !isFailedCall(refusal) ? await this.checkReads(attempt) : undefined;
       if (done) return done;

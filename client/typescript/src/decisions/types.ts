@@ -29,7 +29,7 @@ export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEve
 export interface CommandDecision extends Decision {
   /**
    * Returns the current state of a source, or of the events with declared tags or of a filter. The state is the
-   * caller's own copy, and does not include the events that this decision will append. In a command's first run, a
+   * caller's own copy. In a `sequence`, it includes the events of the earlier commands. In a command's first run, a
    * source's state may be stale. Unless that run commits, it is repeated on current states.
    *
    * @throws NewerEventError at a type or generation that the aggregate does not know

@@ -1,11 +1,82 @@
+// A decision's events before their commit, as its states and its later commands see them.
 import type { Appended, Condition } from '../append/types.js';
 import { withCauses } from '../causes.js';
-import { VarveError } from '../errors.js';
+import { invalid } from '../checks.js';
 import { type NewEvent, type RecordedEvent, toNewEvent, toRecordedEvent } from '../events.js';
 import type { FilterItem } from '../filters.js';
 import { RecordedEvent as WireEvent } from '../generated/varve/v1/event.js';
 import type { Entry } from './state-cache.js';
-import type { Loaded } from './state-loader.js';
+import type { Loaded, Selected } from './state-loader.js';
+
+/** @internal */
+export interface PendingEvent {
+  /** Its name in errors. */
+  readonly field: string;
+  /** Without a position or a version. */
+  readonly event: RecordedEvent;
+  /** Whether a timer will append it later. */
+  readonly isTimer: boolean;
+}
+
+/**
+ * Leaves out shares and the cancellations of timers.
+ *
+ * @param offset how many entries precede these in the append
+ * @internal
+ */
+export function toPending(events: readonly NewEvent[], offset = 0): PendingEvent[] {
+  return events.flatMap((given, index) => {
+    const field = `append.events[${offset + index}]`;
+    const { timer, share, ...fields } = toNewEvent(field, given);
+    if (share || timer?.cancel) return [];
+    const event = toRecordedEvent(WireEvent.create({ ...fields, source: timer?.source ?? fields.source }));
+    return { field, event, isTimer: timer !== undefined };
+  });
+}
+
+/**
+ * Returns the pending events that a read would return after their commit.
+ *
+ * @param reached the source's version before them
+ * @internal
+ */
+export function pendingIn(selected: Selected, reached: bigint, pending: readonly PendingEvent[]): PendingEvent[] {
+  const found = pending.filter(({ event, isTimer }) => !isTimer && matches(selected, event));
+  if (selected.filter) return found;
+  return found.map((one, index) => ({ ...one, event: { ...one.event, version: reached + BigInt(index + 1) } }));
+}
+
+/**
+ * Refuses a read that could miss a pending event, because only a node can match fields.
+ *
+ * @internal
+ */
+export function checkCanMatch(selected: Selected, pending: readonly PendingEvent[]): void {
+  const unknown = pending.find(
+    ({ event, isTimer }) => !isTimer && mayMatch(selected, event) && !matches(selected, event),
+  );
+  if (!unknown) return;
+  const problem = `cannot tell whether the ${unknown.event.type} of an earlier command matches`;
+  throw invalid('filter.fields', `${problem}: name the filter's types, select by a tag, or run this command first`);
+}
+
+/**
+ * Whether the events may change what a condition is about.
+ *
+ * @internal
+ */
+export function mayChange(events: readonly NewEvent[], condition: Condition): boolean {
+  return toPending(events).some(({ event }) => mayMatch(condition, event));
+}
+
+/**
+ * Folds pending events into a state, which it may change.
+ *
+ * @internal
+ */
+export function foldPending<S>({ aggregate }: Loaded<S>, state: S, events: readonly PendingEvent[]): S {
+  return events.reduce((before, { field, event }) => loadable(field, () => aggregate.apply(before, event)), state);
+}
 
 /**
  * Folds a decision's events into copies of the states that it has loaded, and refuses one that would stop later loads.
@@ -15,9 +86,8 @@ import type { Loaded } from './state-loader.js';
  */
 export function foldNewEvents(
   loads: readonly Loaded<unknown>[],
-  events: readonly NewEvent[],
+  pending: readonly PendingEvent[],
 ): (appended: Appended) => void {
-  const pending = loads.length === 0 ? [] : events.map((event, index) => toPending(`append.events[${index}]`, event));
   const folded = loads.map((load) => ({ load, after: fold(load, pending) }));
   return ({ replayed, doneBefore, versions }) => {
     // A replayed append may be an earlier attempt's, with other events.
@@ -29,47 +99,39 @@ export function foldNewEvents(
   };
 }
 
-/**
- * Whether the events may change what a condition is about.
- *
- * @internal
- */
-export function mayChange(events: readonly NewEvent[], condition: Condition): boolean {
-  const items = 'filter' in condition ? (condition.filter.anyOf ?? []) : [{ source: condition.source }];
-  return events
-    .map((event, index) => toPending(`append.events[${index}]`, event))
-    .some(({ event }) => items.some((item) => matchesLabels(item, event)));
-}
-
 /** Returns the state after the events, if any has matched and the state can be cached. */
-function fold<S>(load: Loaded<S>, pending: readonly ReturnType<typeof toPending>[]): Entry<S> | undefined {
-  const { aggregate, selected, original } = load;
-  const items: readonly FilterItem[] = selected.filter ? (selected.filter.anyOf ?? []) : [{ source: selected.source }];
-  let own: { state: S } | undefined;
-  let { reached } = load;
-  for (const { field, event, isTimer, isEvent } of pending) {
-    if (!isEvent || !items.some((item) => !item.fields && matchesLabels(item, event))) continue;
-    try {
-      own ??= original && (aggregate.tryCopy(original.state) as { state: S });
-      if (own && !isTimer) own.state = aggregate.apply(own.state, event);
-      else aggregate.known.typeOf(event)?.decode(event);
-    } catch (error) {
-      // Without a cause: a consumer would leave a NewerEventError to another instance, which would fail too.
-      const message = `${field}: would stop later loads: ${withCauses(error)}`;
-      throw new VarveError('INVALID_ARGUMENT', message, { field });
-    }
-    if (!isTimer) reached++;
+function fold<S>(load: Loaded<S>, pending: readonly PendingEvent[]): Entry<S> | undefined {
+  const { aggregate, selected, original, reached } = load;
+  for (const { field, event, isTimer } of pending)
+    if ((isTimer || !original) && matches(selected, event))
+      loadable(field, () => aggregate.known.typeOf(event)?.decode(event));
+  const events = pendingIn(selected, reached, pending);
+  if (!original || events.length === 0) return undefined;
+  const state = foldPending(load, (aggregate.tryCopy(original.state) as { state: S }).state, events);
+  return 'state' in aggregate.tryCopy(state) ? { state, reached: reached + BigInt(events.length) } : undefined;
+}
+
+function loadable<T>(field: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    // Without a cause: a consumer would leave a NewerEventError to another instance, which would fail too.
+    throw invalid(field, `would stop later loads: ${withCauses(error)}`);
   }
-  return own && 'state' in aggregate.tryCopy(own.state) ? { state: own.state, reached } : undefined;
 }
 
-function toPending(field: string, given: NewEvent) {
-  const { timer, share, ...fields } = toNewEvent(field, given);
-  const event = toRecordedEvent(WireEvent.create({ ...fields, source: timer?.source ?? fields.source }));
-  return { field, event, isTimer: timer !== undefined, isEvent: !share && !timer?.cancel };
+function matches(selected: Selected, event: RecordedEvent): boolean {
+  return itemsOf(selected).some((item) => !item.fields && matchesLabels(item, event));
 }
 
-/** Only a node can match fields. */
+function mayMatch(selected: Selected, event: RecordedEvent): boolean {
+  return itemsOf(selected).some((item) => matchesLabels(item, event));
+}
+
+function itemsOf(selected: Selected): readonly FilterItem[] {
+  return selected.filter ? (selected.filter.anyOf ?? []) : [{ source: selected.source }];
+}
+
 function matchesLabels({ types, tags = [], ...labels }: FilterItem, event: RecordedEvent): boolean {
   return (
     (!types || types.includes(event.type)) &&

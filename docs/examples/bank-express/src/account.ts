@@ -1,4 +1,4 @@
-import { aggregate, type Command, Rejection } from 'varve-client';
+import { aggregate, type Command, Rejection, sequence } from 'varve-client';
 import { accountEvents, MoneyDeposited, MoneyWithdrawn } from './events.ts';
 
 export const Account = aggregate({
@@ -22,9 +22,5 @@ export function withdraw(account: string, amount: number): Command {
 }
 
 export function transfer(payer: string, payee: string, amount: number): Command {
-  return async (decision) => {
-    const { balance } = await decision.load(Account, payer);
-    if (amount > balance) throw new Rejection(`${amount - balance} missing`);
-    return [MoneyWithdrawn(payer, { account: payer, amount }), MoneyDeposited(payee, { account: payee, amount })];
-  };
+  return sequence(withdraw(payer, amount), deposit(payee, amount));
 }

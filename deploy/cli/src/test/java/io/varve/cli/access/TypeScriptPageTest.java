@@ -89,6 +89,7 @@ class TypeScriptPageTest {
           .matches(
               """
               20 left
+              only 5 left
               NO
               owners: \\[\\{"name":"Ada"}]
               0 waiting

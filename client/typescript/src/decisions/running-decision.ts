@@ -1,0 +1,161 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { atMostOne, invalid } from '../checks.js';
+import { Rejection, VarveError } from '../errors.js';
+import type { NewEvent, RecordedEvent } from '../events.js';
+import { copyFilter } from '../filter-messages.js';
+import type { Filter, Selection } from '../filters.js';
+import { checkCanMatch, foldPending, type PendingEvent, pendingIn, toPending } from '../model/new-events.js';
+import type { Loaded, Selected, StateLog } from '../model/state-loader.js';
+import { checkShape, SHAPES } from '../shapes.js';
+import type { Caller } from '../shares.js';
+import type { Attempt } from './attempt.js';
+import type { Command, CommandDecision } from './types.js';
+
+/** The decision whose command has started the current code. */
+const deciding = new AsyncLocalStorage<RunningDecision | undefined>();
+
+/**
+ * Returns the decision whose command is running and has made the current call, if any.
+ *
+ * @internal
+ */
+export function currentDecision(): (CommandDecision & { readonly log: StateLog }) | undefined {
+  const decision = deciding.getStore();
+  return decision?.isDeciding ? decision : undefined;
+}
+
+/**
+ * Returns a command that runs these in order. Each one's loads see the events of those before it, and all events commit
+ * together. If one rejects, the whole command does.
+ */
+export function sequence(...commands: readonly Command[]): Command {
+  for (const [index, command] of commands.entries())
+    if (typeof command !== 'function') throw invalid(`commands[${index}]`, 'must be a function');
+  return (decision) => {
+    // Not instanceof: the client may be of another copy of the package.
+    if (!('runInSequence' in decision)) throw invalid('decision', 'must be one that decide() has passed');
+    return (decision as RunningDecision).runInSequence(commands);
+  };
+}
+
+/**
+ * What one command gets: the reads of an attempt, followed by the events of the commands before it.
+ *
+ * @internal
+ */
+export class RunningDecision implements CommandDecision {
+  readonly attempt: number;
+  private readonly loads: Loaded<unknown>[] = [];
+  private unfinished = 0;
+  isDeciding = true;
+
+  constructor(
+    private readonly reads: Attempt,
+    private readonly pending: readonly PendingEvent[] = [],
+  ) {
+    this.attempt = reads.number;
+  }
+
+  get log(): StateLog {
+    return this.reads.log;
+  }
+
+  /** Returns the command's events. */
+  async run(command: Command): Promise<NewEvent[]> {
+    let decided;
+    try {
+      decided = await deciding.run(this, command, this);
+    } finally {
+      this.isDeciding = false;
+    }
+    if (decided instanceof Rejection) throw decided;
+    if (this.unfinished > 0)
+      throw invalid('decider', `returned while ${this.unfinished} of its reads were under way; await them`);
+    if (typeof decided !== 'object')
+      throw invalid(
+        'append.events[0]',
+        `a decider must return events, or [] for none, but its result is of type ${typeof decided}`,
+      );
+    const events = [decided].flat();
+    this.warnIfLoadedTwice(events);
+    return events;
+  }
+
+  runInSequence(commands: readonly Command[]): Promise<NewEvent[]> {
+    return this.track(async () => {
+      const events: NewEvent[] = [];
+      let { pending } = this;
+      for (const command of commands) {
+        const own = await new RunningDecision(this.reads, pending).run(command);
+        pending = [...pending, ...toPending(own, events.length)];
+        events.push(...own);
+      }
+      return events;
+    });
+  }
+
+  /** Bound, so that a command can destructure it. */
+  readonly load: CommandDecision['load'] = (aggregate, what) =>
+    this.track(async () => {
+      const loaded = await this.reads.load(aggregate, what);
+      this.loads.push(loaded as Loaded<unknown>);
+      return foldPending(loaded, loaded.state, this.pendingIn(loaded.selected, loaded.reached));
+    });
+
+  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
+    return this.track(async () => {
+      checkShape('what', what, SHAPES.decisionRead);
+      atMostOne(what as Selection, 'source', 'filter');
+      const selected = 'filter' in what ? { filter: copyFilter(what.filter) } : { source: what.source };
+      if (!selected.filter && !selected.source) throw invalid('source', 'a decision reads a source or a filter');
+      this.log.cluster.warnIfUnrestricted(what);
+      const events = await this.reads.read(selected);
+      return [...events, ...this.pendingIn(selected, events.at(-1)?.version ?? 0n).map(({ event }) => event)];
+    });
+  }
+
+  version(source: string): Promise<bigint> {
+    return this.track(async () => {
+      const version = await this.reads.version(source);
+      return version + BigInt(this.pendingIn({ source }, version).length);
+    });
+  }
+
+  hasShare(caller: Caller, source: string, access: string): Promise<boolean> {
+    return this.track(async () => {
+      if (access !== 'read' && access !== 'readAndAppend')
+        throw invalid('access', `must be read or readAndAppend, but is ${access}`);
+      const check = await this.reads.checkShare(caller, source);
+      return check.access === access || check.access === 'readAndAppend';
+    });
+  }
+
+  private pendingIn(selected: Selected, reached: bigint): PendingEvent[] {
+    checkCanMatch(selected, this.pending);
+    return pendingIn(selected, reached, this.pending);
+  }
+
+  /** That is what two commands do when they are called with one decision, and neither sees the other's events. */
+  private warnIfLoadedTwice(events: readonly NewEvent[]): void {
+    const repeated = this.loads.filter(
+      (load, index) =>
+        this.loads.findIndex(({ aggregate, key }) => aggregate === load.aggregate && key === load.key) < index,
+    );
+    const pending = repeated.length > 0 ? toPending(events) : [];
+    const changed = repeated.find(({ selected, reached }) => pendingIn(selected, reached, pending).length > 1);
+    if (!changed) return;
+    const names = changed.aggregate.events.map(({ type }) => type).join(', ');
+    const message = `a command loads a state of ${names} twice and appends several events to it, which neither load has seen: load it once, or combine commands with sequence()`;
+    this.log.cluster.warnOnce(new VarveError('FAILED_PRECONDITION', message));
+  }
+
+  private async track<T>(reading: () => Promise<T>): Promise<T> {
+    this.unfinished++;
+    try {
+      // The decision's own calls of the client are not the command's.
+      return await deciding.run(undefined, reading);
+    } finally {
+      this.unfinished--;
+    }
+  }
+}
