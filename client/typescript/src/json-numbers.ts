@@ -64,8 +64,30 @@ function exactNumber(holder: object, key: string, value: unknown): bigint | Json
  * @internal
  */
 export function parseWithoutRounding(json: string): unknown {
-  // A double holds any 15 digits.
-  return /[\d.]{16}/.test(json) ? parseExactly(json, { parseNumber: toExactValue }) : JSON.parse(json);
+  return hasLongNumber(json) ? parseExactly(json, { parseNumber: toExactValue }) : JSON.parse(json);
+}
+
+/**
+ * A double holds any 15 digits.
+ *
+ * @internal
+ */
+export function hasLongNumber(json: string): boolean {
+  return /[\d.]{16}/.test(json);
+}
+
+/**
+ * Whether the nearest double prints these significant digits.
+ *
+ * @internal
+ */
+export function isShortestForm(digits: string): boolean {
+  return significantDigits(String(Number(digits))) === significantDigits(digits);
+}
+
+/** @internal */
+export function isJsonNumber(digits: string): boolean {
+  return NUMBER.test(digits);
 }
 
 function toExactValue(digits: string): number | bigint | JsonNumber {
@@ -73,7 +95,7 @@ function toExactValue(digits: string): number | bigint | JsonNumber {
   if (/^-?\d+$/.test(digits)) return Number.isSafeInteger(number) ? number : BigInt(digits);
   const given = significantDigits(digits);
   const fits = given.length <= 17 && significantDigits(number.toPrecision(given.length || 1)) === given;
-  return fits || significantDigits(String(number)) === given ? number : new JsonNumber(digits);
+  return fits || isShortestForm(digits) ? number : new JsonNumber(digits);
 }
 
 function significantDigits(number: string): string {

@@ -42,7 +42,7 @@ test("a transform's input is stored, so that it is applied once", () => {
 test('data that is invalid, or would be read back differently, is refused', () => {
   const refused = (make: () => unknown, message: RegExp) => assert.throws(make, { code: 'INVALID_ARGUMENT', message });
   refused(() => Deposited('a', { amount: 1.5 }), /cannot be a Deposited: amount: /);
-  refused(() => eventType('T', z.object({ at: z.date() }))('a', { at: new Date() }), /z.coerce.date/);
+  refused(() => eventType('T', z.object({ at: z.date() }))('a', { at: new Date() }), /time\(\) of varve-client\/zod/);
   refused(() => eventType('T', typeOnly<{ at: Date[] }>())('a', { at: [new Date()] }), /data.at.0 would change/);
   refused(() => eventType('T', typeOnly<{ n: number }>())('a', { n: NaN }), /NaN/);
   const slow = z.object({}).refine(() => Promise.resolve(true));

@@ -25,7 +25,7 @@ export class TypedConsumer<E extends ReadableEventType> {
 
   readonly handle: Handler = async (event, context) => {
     if (event.type === OwnType.ERASED || SYSTEM_SOURCE.test(event.source)) return;
-    const [result] = [await this.handlers.callFor(event)?.(context as CommandContext)].flat();
+    const [result] = [await this.handlers.callFor(event, this.client.cluster)?.(context as CommandContext)].flat();
     if (typeof result === 'function' || isDeclaredEvent(result))
       throw new TypeError("a handler's events or command must go to its context's append or decide, not be returned");
   };

@@ -2,7 +2,7 @@ import { integer, invalid } from '../checks.js';
 import { OwnType, type RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
 import { checkShape, SHAPES } from '../shapes.js';
-import type { ReadableEventType } from './event-type.js';
+import { decodeFor, type ReadableEventType, type Reader } from './event-type.js';
 import { type EventSelection, KnownEvents } from './known-events.js';
 import { NotPlainError, plainCopy } from './plain-copy.js';
 import type { Uninferred } from './schema.js';
@@ -103,10 +103,10 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   }
 
   /** @internal */
-  apply(state: S, event: RecordedEvent): S {
+  apply(state: S, event: RecordedEvent, reader: Reader): S {
     const type = this.known.typeOf(event);
     if (!type) return state;
-    const decoded = { type: type.type, source: event.source, data: type.decode(event) } as EventOf<E>;
+    const decoded = { type: type.type, source: event.source, data: decodeFor(reader, type, event) } as EventOf<E>;
     return this.unshared(checked('evolve', this.options.evolve(state, decoded), type.type));
   }
 

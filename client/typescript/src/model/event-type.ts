@@ -6,8 +6,12 @@ import { MAX_GENERATION, readData, readGeneration } from '../event-json.js';
 import { parseWithoutRounding } from '../json-numbers.js';
 import { toJson } from '../json.js';
 import { checkShape, SHAPES } from '../shapes.js';
-import { encodePayload } from './payload.js';
+import { CheckedShapes } from './checked-shapes.js';
+import { coercedAbsence, generatedValue, USE_EXACT_SCHEMAS } from './payload-checks.js';
+import { type Payload, readPayload } from './payload-reader.js';
+import { PayloadWriter } from './payload-writer.js';
 import { type Schema, typeOnly, type Uninferred, validate } from './schema.js';
+import { describePath } from './value-paths.js';
 
 /** What follows a tag's name and colon. A number must be a safe integer. */
 export type TagValue = string | number | bigint;
@@ -51,6 +55,29 @@ export interface ReadableEventType<Name extends string = string, Data = unknown,
    * @throws VarveError `FAILED_PRECONDITION` if it cannot be read as this type
    */
   decode(event: RecordedEvent): Data;
+  /**
+   * Decodes for a client. Optional, because applications can implement this interface.
+   *
+   * @internal
+   */
+  readonly decodeFor?: (reader: Reader, event: RecordedEvent) => Data;
+}
+
+/**
+ * Gets the warnings about the events that are decoded for it.
+ *
+ * @internal
+ */
+export interface Reader {
+  warn(warning: VarveError): void;
+}
+
+/** Without a client, there is no `onWarning`. */
+const PROCESS: Reader = { warn: (warning) => process.emitWarning(warning) };
+
+/** @internal */
+export function decodeFor(reader: Reader, type: ReadableEventType, event: RecordedEvent): unknown {
+  return type.decodeFor ? type.decodeFor(reader, event) : type.decode(event);
 }
 
 /** A declared type of events. Call it to make an event. */
@@ -123,12 +150,15 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
   for (const [name, values] of declaredTags)
     if (typeof values !== 'function') throw invalid(`tags.${name}`, "must be a function of the event's data");
 
+  const writer = new PayloadWriter(schema);
+  const readShapes = new CheckedShapes();
+
   function create(source: string, input: unknown = {}, extras: EventExtras = {}): NewEvent {
     required('source', source);
     checkShape('extras', extras, SHAPES.eventExtras);
     let encoded;
     try {
-      encoded = encodePayload(schema, input);
+      encoded = writer.write(input);
     } catch (cause) {
       const message = `data: cannot be a ${type}: ${withCauses(cause)}`;
       throw new VarveError('INVALID_ARGUMENT', message, { field: 'data', cause });
@@ -143,21 +173,41 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     return event;
   }
 
-  function decode(event: RecordedEvent): Data {
+  function decode(reader: Reader, event: RecordedEvent): Data {
     if (!names.includes(event.type)) throw unreadable(event, `it is not a ${type}`);
     const stored = checkGeneration(event, generation);
-    if (stored < generation && !older) throw unreadable(event, `its generation ${stored} has no upcaster`);
-    const old = stored < generation ? older?.type.decode({ ...event, type }) : undefined;
-    try {
-      const value = older && stored < generation ? older.upcast(old as never) : readData(event, parseWithoutRounding);
-      if (value === undefined)
-        throw new TypeError(
-          stored < generation ? 'its upcaster returns nothing' : 'it is not JSON, or repeats a property',
-        );
-      return validate(schema, value);
-    } catch (cause) {
-      throw unreadable(event, withCauses(cause), cause);
-    }
+    const payload = stored < generation ? upcast(reader, event, stored) : readable(event, () => read(event));
+    readShapes.checkOnce(payload.stored, () => warnIfMisread(reader, payload));
+    return payload.data;
+  }
+
+  function read(event: RecordedEvent): Payload<Data> {
+    let json = '{}';
+    const stored = readData(event, (given) => parseWithoutRounding((json = given)));
+    if (stored === undefined) throw new TypeError('it is not JSON, or repeats a property');
+    return readPayload(schema, json, stored);
+  }
+
+  function upcast(reader: Reader, event: RecordedEvent, from: number): Payload<Data> {
+    if (!older) throw unreadable(event, `its generation ${from} has no upcaster`);
+    const old = decodeFor(reader, older.type, { ...event, type });
+    return readable(event, () => {
+      const stored = older.upcast(old as never);
+      if (stored === undefined) throw new TypeError('its upcaster returns nothing');
+      return { stored, data: validate(schema, stored) };
+    });
+  }
+
+  function warnIfMisread(reader: Reader, payload: Payload): void {
+    const warn = (problem: string) =>
+      reader.warn(new VarveError('FAILED_PRECONDITION', `in stored events of '${type}', ${problem}`));
+    const generated = generatedValue(schema, payload);
+    if (generated)
+      warn(
+        `${describePath(generated)} differs at each read: use a constant default, or add a generation whose upcaster derives it`,
+      );
+    const coerced = coercedAbsence(payload.stored, payload.data);
+    if (coerced) warn(`${describePath(coerced)} has no value, but is read as one: ${USE_EXACT_SCHEMAS}`);
   }
 
   function next<NextInput, NextData, NextTags extends TagDeclarations<NextData>>(
@@ -177,7 +227,8 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     tags,
     previous: older?.type,
     is: (event: Pick<RecordedEvent, 'type'>) => names.includes(event.type),
-    decode,
+    decode: (event: RecordedEvent) => decode(PROCESS, event),
+    decodeFor: decode,
     next: next as EventType<Name, Input, Data, Tags>['next'],
   });
   return declared;
@@ -216,6 +267,14 @@ export function newerEvent(event: RecordedEvent, generation: number, problem: st
   const fromDevice =
     event.origin !== undefined || event.tags.some((tag) => tag === '_varve/device' || tag.startsWith('_varve/user:'));
   return new NewerEventError(`${describe(event)} ${problem}`, event.type, generation, fromDevice);
+}
+
+function readable<T>(event: RecordedEvent, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw unreadable(event, withCauses(cause), cause);
+  }
 }
 
 function unreadable(event: RecordedEvent, why: string, cause?: unknown): VarveError {

@@ -74,8 +74,11 @@ export function mayChange(events: readonly NewEvent[], condition: Condition): bo
  *
  * @internal
  */
-export function foldPending<S>({ aggregate }: Loaded<S>, state: S, events: readonly PendingEvent[]): S {
-  return events.reduce((before, { field, event }) => loadable(field, () => aggregate.apply(before, event)), state);
+export function foldPending<S>({ aggregate, reader }: Loaded<S>, state: S, events: readonly PendingEvent[]): S {
+  return events.reduce(
+    (before, { field, event }) => loadable(field, () => aggregate.apply(before, event, reader)),
+    state,
+  );
 }
 
 /**

@@ -1,3 +1,5 @@
+import type { Path } from './value-paths.js';
+
 /**
  * A validator that implements [Standard Schema](https://standardschema.dev), as those of zod, Valibot and ArkType do.
  * It must be synchronous.
@@ -26,21 +28,69 @@ export function typeOnly<T>(): Schema<T> {
 }
 
 /**
+ * The issue by which `decimal()` refuses a value. For a stored number, it asks for that number's digits.
+ *
+ * @internal
+ */
+export const NOT_A_DECIMAL = "must be a decimal as a string, such as '19.90', a JsonNumber or a bigint";
+
+/**
+ * A value does not fit its schema.
+ *
+ * @internal
+ */
+export class SchemaError extends TypeError {
+  constructor(
+    message: string,
+    readonly path: Path,
+  ) {
+    super(message);
+  }
+}
+
+/**
  * Returns the validator's output, or throws an error that lists its issues.
  *
  * @internal
  */
 export function validate<Output>(schema: Schema<unknown, Output>, value: unknown): Output {
-  const result = schema['~standard'].validate(value);
-  if ('then' in result) {
-    result.catch(() => undefined);
-    throw new TypeError('its schema is asynchronous, or has thrown');
-  }
-  if (!result.issues) return result.value;
-  throw new TypeError(result.issues.map(describe).join('; '));
+  return outputOf(check(schema, value));
 }
 
-function describe({ message, path = [] }: Issue): string {
-  const field = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step)).join('.');
-  return field ? `${field}: ${message}` : message;
+/** @internal */
+export function check<Output>(schema: Schema<unknown, Output>, value: unknown): Validated<Output> {
+  const result = schema['~standard'].validate(value);
+  if (!('then' in result)) return result;
+  result.catch(() => undefined);
+  throw new TypeError('its schema is asynchronous, or has thrown');
+}
+
+/** @internal */
+export function outputOf<Output>(result: Validated<Output>): Output {
+  if (!result.issues) return result.value;
+  throw new SchemaError(result.issues.map(describe).join('; '), result.issues.map(pathOf)[0] ?? []);
+}
+
+/**
+ * Returns where `decimal()` has refused a value. In a union of zod, that counts only for a branch without other issues.
+ *
+ * @internal
+ */
+export function decimalPaths(issues: readonly Issue[]): Path[] {
+  return issues.flatMap((issue) => {
+    if (issue.message === NOT_A_DECIMAL) return [pathOf(issue)];
+    const branches =
+      'code' in issue && issue.code === 'invalid_union' ? (Reflect.get(issue, 'errors') as Issue[][] | undefined) : [];
+    const branch = branches?.find((inner) => inner.every((one) => decimalPaths([one]).length > 0));
+    return decimalPaths(branch ?? []).map((rest) => [...pathOf(issue), ...rest]);
+  });
+}
+
+function pathOf({ path = [] }: Issue): Path {
+  return Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
+}
+
+function describe(issue: Issue): string {
+  const field = pathOf(issue).join('.');
+  return field ? `${field}: ${issue.message}` : issue.message;
 }

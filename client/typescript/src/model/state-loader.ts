@@ -11,7 +11,7 @@ import type { Cluster } from '../transport/cluster.js';
 import type { LogState } from '../transport/log-state.js';
 import { sleep } from '../waiting.js';
 import type { Aggregate } from './aggregate.js';
-import { toTag } from './event-type.js';
+import { type Reader, toTag } from './event-type.js';
 import { type Entry, StateCache } from './state-cache.js';
 
 /** @internal */
@@ -42,6 +42,7 @@ export type Purpose = 'query' | 'decision' | 'guess';
 export interface Loaded<S> {
   readonly aggregate: Aggregate<S>;
   readonly selected: Selected;
+  readonly reader: Reader;
   /** Names the log, its identity and the selection. */
   readonly key: string;
   /** The caller's own. */
@@ -113,7 +114,7 @@ async function loadFrom<S>(
     if (after && log.state.identity.length > 0) cache.set(key(), after);
   }
 
-  const loaded = { aggregate, selected, key: key(), reached: entry.reached, committed };
+  const loaded = { aggregate, selected, reader: log.cluster, key: key(), reached: entry.reached, committed };
   const own = aggregate.tryCopy(entry.state);
   if ('obstacle' in own) {
     const names = aggregate.events.map(({ type }) => type).join(', ');
@@ -182,7 +183,7 @@ async function catchUp<S>(
     if (isShared) ({ state } = aggregate.tryCopy(state) as { state: S });
     isShared = false;
     try {
-      state = fold(aggregate, selected, state, event);
+      state = fold(aggregate, selected, state, event, log.cluster);
     } catch (error) {
       // The cause may be an event in the cached state, whose erasure notice comes later.
       if (cached) for await (const later of events) if (isRemoval(later)) return undefined;
@@ -202,11 +203,11 @@ function isRemoval({ type }: RecordedEvent): boolean {
   return type === OwnType.ERASED || type === OwnType.ERASURE_NOTICE || type === OwnType.MISSING;
 }
 
-function fold<S>(aggregate: Aggregate<S>, selected: Selected, state: S, event: RecordedEvent): S {
+function fold<S>(aggregate: Aggregate<S>, selected: Selected, state: S, event: RecordedEvent, reader: Reader): S {
   // System records are not the application's events, and can expire uncounted.
   const isSystemRecord = selected.filter && event.type !== OwnType.MISSING && SYSTEM_SOURCE.test(event.source);
   if (isSystemRecord || event.type === OwnType.ERASURE_NOTICE) return state;
-  if (!isRemoval(event)) return aggregate.apply(state, event);
+  if (!isRemoval(event)) return aggregate.apply(state, event, reader);
   const foldOfGone = aggregate.foldOfGone(event);
   if (foldOfGone) return foldOfGone(state);
   const why =

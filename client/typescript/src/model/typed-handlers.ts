@@ -5,7 +5,7 @@ import type { Filter } from '../filters.js';
 import { withToJSON } from '../json.js';
 import type { Log } from '../log.js';
 import { sleep } from '../waiting.js';
-import { checkGeneration, type ReadableEventType } from './event-type.js';
+import { checkGeneration, decodeFor, type ReadableEventType, type Reader } from './event-type.js';
 import { type EventSelection, KnownEvents } from './known-events.js';
 
 const MAX_FILTER_TYPES = 64;
@@ -75,13 +75,13 @@ export class TypedHandlers<Arguments extends unknown[]> {
   }
 
   /** Returns the call of the event's handler, if it has one. Throws `NewerEventError` for an unknown event. */
-  callFor(event: RecordedEvent): ((...rest: Arguments) => unknown) | undefined {
+  callFor(event: RecordedEvent, reader: Reader): ((...rest: Arguments) => unknown) | undefined {
     const type = this.known.typeOf(event);
     if (!type) return undefined;
     const handler = this.handlers.get(type.type);
     // A newer release may have a handler for a newer generation.
     if (!handler) return void checkGeneration(event, type.generation);
-    const typed = withToJSON({ ...event, type: type.type, data: type.decode(event), json: undefined });
+    const typed = withToJSON({ ...event, type: type.type, data: decodeFor(reader, type, event), json: undefined });
     return (...rest) => handler(typed, ...rest);
   }
 

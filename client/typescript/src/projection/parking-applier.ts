@@ -236,7 +236,7 @@ export class ParkingApplier<T> extends Applier<T> {
   }
 
   protected callFor(event: RecordedEvent) {
-    const call = this.handlers.callFor(event);
+    const call = this.handlers.callFor(event, this.client.cluster);
     if (call || !this.words.includes(`+${event.type}`)) return call;
     if (this.words.includes(`?${event.type}`))
       throw newerEvent(event, 1, 'has a handler in another release: run that one, or raise the generation');

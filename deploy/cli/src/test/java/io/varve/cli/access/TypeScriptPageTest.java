@@ -95,6 +95,7 @@ class TypeScriptPageTest {
               0 waiting
               account-1 is at version 1
               conditions\\[0] does not hold: account-1 is at version 1
+              1790000000000000123 owes 19.90 since 1970
               1790000000000000123 paid 19.90
               PaymentTimedOut is pending
               none is pending

@@ -1,0 +1,36 @@
+// Finds where a schema's output says something else than the stored JSON.
+import { types } from 'node:util';
+import { clock } from '../clock.js';
+import type { Payload } from './payload-reader.js';
+import { check, type Schema } from './schema.js';
+import { difference, type Path, pathsWhere } from './value-paths.js';
+
+/**
+ * Returns where a second read gives another value. It can block for a millisecond, so that the time differs too.
+ *
+ * @internal
+ */
+export function generatedValue(schema: Schema, { stored, data }: Payload): Path | undefined {
+  if (!difference(stored, data)) return undefined;
+  const now = Date.now();
+  // A fake clock stands still.
+  const limit = clock.now() + 2;
+  while (Date.now() === now && clock.now() < limit);
+  const again = check(schema, stored);
+  return again.issues ? undefined : difference(data, again.value);
+}
+
+/**
+ * Returns where a coercing schema has turned an absent value into 1970, or into its name.
+ *
+ * @internal
+ */
+export function coercedAbsence(given: unknown, data: unknown): Path | undefined {
+  const isCoerced = (before: unknown, after: unknown) =>
+    ((before === null || before === undefined) && after === String(before)) ||
+    (before === null && types.isDate(after) && after.getTime() === 0);
+  return given === data ? undefined : pathsWhere(given, data, isCoerced)[0];
+}
+
+/** @internal */
+export const USE_EXACT_SCHEMAS = 'use a schema that does not coerce, such as time() or decimal() of varve-client/zod';

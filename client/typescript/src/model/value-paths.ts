@@ -1,0 +1,63 @@
+// Finds and compares values within payloads.
+import { isDeepStrictEqual } from 'node:util';
+import { JsonNumber } from '../json-numbers.js';
+
+/** The property names and array indexes that lead to a value. */
+export type Path = readonly string[];
+
+/** An array or a plain object, of any realm. */
+export function isContainer(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) return false;
+  return Array.isArray(value) || Reflect.getPrototypeOf(Reflect.getPrototypeOf(value) ?? value) === null;
+}
+
+export function valueAt(root: unknown, path: Path): unknown {
+  return path.reduce(ownValue, root);
+}
+
+/** Replaces an existing value in place, and returns the root, or the value for an empty path. */
+export function replaceAt(root: unknown, path: Path, value: unknown): unknown {
+  const key = path.at(-1);
+  if (key === undefined) return value;
+  Reflect.set(valueAt(root, path.slice(0, -1)) as object, key, value);
+  return root;
+}
+
+/** Walks two values together, and returns where `test` holds. Wherever both are containers, it descends instead. */
+export function pathsWhere(left: unknown, right: unknown, test: (left: unknown, right: unknown) => boolean): Path[] {
+  const found: Path[] = [];
+  const path: string[] = [];
+  function visit(one: unknown, other: unknown): void {
+    if (!isContainer(one) || !isContainer(other)) {
+      if (test(one, other)) found.push([...path]);
+      return;
+    }
+    const keys = Object.keys(one);
+    for (const key of Object.keys(other)) if (!Object.hasOwn(one, key)) keys.push(key);
+    for (const key of keys) {
+      path.push(key);
+      visit(ownValue(one, key), ownValue(other, key));
+      path.pop();
+    }
+  }
+  visit(left, right);
+  return found;
+}
+
+function ownValue(container: unknown, key: string): unknown {
+  return isContainer(container) && Object.hasOwn(container, key) ? container[key] : undefined;
+}
+
+/** The path of the first value that differs. An undefined property equals a missing one. */
+export function difference(written: unknown, read: unknown): Path | undefined {
+  return pathsWhere(written, read, (one, other) => !isSame(one, other))[0];
+}
+
+function isSame(written: unknown, read: unknown): boolean {
+  if (!(written instanceof JsonNumber)) return written === read || isDeepStrictEqual(written, read);
+  return read instanceof JsonNumber ? written.digits === read.digits : Number(written) === Number(read);
+}
+
+export function describePath(path: Path): string {
+  return ['data', ...path].join('.');
+}

@@ -1,0 +1,170 @@
+// Generated declarations and values: each value reads back equal at any later time, or is refused with a fitting remedy.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { test, type TestContext } from 'node:test';
+import { z } from 'zod';
+import { toNewEvent, toRecordedEvent } from '../src/events.js';
+import { RecordedEvent } from '../src/generated/varve/v1/event.js';
+import { aggregate, eventType, JsonNumber, type NewEvent, typeOnly } from '../src/index.js';
+import { bigInteger, decimal, time } from '../src/zod.js';
+import { MockNode } from './mock-node.js';
+import { seededRandom } from './simulation.js';
+
+interface Sample {
+  schema: z.ZodType;
+  input: unknown;
+  /** Checks what a reader gets. */
+  verify: (read: unknown) => void;
+  /** If it must be refused, the remedies of which the error names one. */
+  remedies?: string[];
+}
+
+const stored = (event: NewEvent) =>
+  toRecordedEvent(RecordedEvent.create({ ...toNewEvent('event', event), position: 1n }));
+
+function sample(schema: z.ZodType, input: unknown, ...[output = input]: [unknown?]): Sample {
+  return { schema, input, verify: (read) => assert.deepEqual(read, output) };
+}
+
+function generate(below: (bound: number) => number, depth: number, decimals: () => z.ZodType): Sample {
+  const digits = (count: number) => Array.from({ length: count }, () => below(10)).join('');
+  const whole = () => BigInt(`${below(2) ? '-' : ''}${digits(1 + below(25))}`);
+  const refused = (schema: z.ZodType, input: unknown, remedy: string) => ({
+    ...sample(schema, input),
+    remedies: [remedy],
+  });
+  const generated = (schema: z.ZodType) => ({ schema, input: undefined, verify: assert.ok });
+  const inner = () => generate(below, depth - 1, decimals);
+  const valid = [
+    () => sample(z.string(), digits(below(20))),
+    () => sample(z.number(), below(1_000) / 7),
+    () => sample(time(), new Date(below(2 ** 30) * 999)),
+    () => sample(bigInteger(), whole()),
+    () => {
+      const amount = `${whole() % 10n ** BigInt(below(20))}.${digits(1 + below(18))}${'0'.repeat(below(2))}`;
+      return sample(decimals(), amount, new JsonNumber(amount));
+    },
+    () => sample(time().nullish(), below(2) ? null : undefined),
+    () => sample(z.int().default(7), undefined, 7),
+    () => generated(time().default(() => new Date())),
+    () => generated(z.string().default(randomUUID)),
+    () =>
+      sample(
+        z.array(z.string()).transform((all) => new Set(all)),
+        ['x'],
+        new Set(['x']),
+      ),
+    () =>
+      sample(
+        z.int().transform((euros) => euros * 100),
+        2,
+        200,
+      ),
+  ];
+  const invalid = [
+    () => refused(z.date(), new Date(5), 'time()'),
+    () => refused(z.coerce.date().optional(), null, 'time()'),
+    () => refused(z.bigint(), 5n, 'bigInteger()'),
+    () => refused(z.set(z.int()), new Set([1]), 'z.array'),
+    () => refused(z.map(z.string(), z.int()), new Map([['x', 1]]), 'z.record'),
+    () => refused(decimal(), 0.1 + 0.2, 'must be a decimal'),
+  ];
+  const nested = [
+    () => objectOf(Array.from({ length: below(5) }, inner)),
+    () => {
+      const { schema, input, ...rest } = objectOf([inner()]);
+      const verify = (read: unknown) => rest.verify((read as unknown[])[1]);
+      return { ...rest, schema: z.array(schema), input: [input, input], verify };
+    },
+    () => {
+      const one = objectOf([inner(), inner()]);
+      const other = z.object({ other: z.literal(true) });
+      return one.remedies ? one : { ...one, schema: z.union([other, one.schema]) };
+    },
+  ];
+  const kinds = depth > 0 && below(2) === 0 ? nested : below(12) === 0 ? invalid : valid;
+  return (kinds[below(kinds.length)] as () => Sample)();
+}
+
+function objectOf(fields: Sample[]): Sample {
+  const remedies = fields.flatMap((field) => field.remedies ?? []);
+  const given = fields.flatMap(({ input }, index) => (input === undefined ? [] : [[`f${index}`, input] as const]));
+  return {
+    schema: z.object(Object.fromEntries(fields.map(({ schema }, index) => [`f${index}`, schema]))),
+    input: Object.fromEntries(given),
+    verify: (read) => fields.forEach(({ verify }, index) => verify(Reflect.get(read as object, `f${index}`))),
+    remedies: remedies.length > 0 ? remedies : undefined,
+  };
+}
+
+function checkAll(t: TestContext, decimals: () => z.ZodType): void {
+  t.mock.timers.enable({ apis: ['Date'], now: 1_000_000 });
+  const warned = t.mock.method(process, 'emitWarning');
+  for (let seed = 1; seed <= 300; seed++) {
+    const below = seededRandom(seed);
+    const { schema, input, verify, remedies } = objectOf([0, 1, 2].map(() => generate(below, 2, decimals)));
+    const Type = eventType('T', schema);
+    if (remedies) {
+      const fits = ({ message }: Error) => remedies.some((remedy) => message.includes(remedy));
+      assert.throws(() => Type('s', input), fits, `seed ${seed}`);
+      continue;
+    }
+    const event = stored(Type('s', input));
+    const first = Type.decode(event);
+    verify(first);
+    t.mock.timers.tick(1_000);
+    assert.deepEqual(Type.decode(event), first, `seed ${seed}`);
+  }
+  assert.equal(warned.mock.callCount(), 0);
+}
+
+test('a generated value reads back equal, or is refused with a remedy for its cause', (t) => checkAll(t, decimal));
+
+test('the generator finds a schema that changes digits', (t) => {
+  const rounding = () => z.coerce.number().transform((value) => new JsonNumber(String(value)));
+  assert.throws(() => checkAll(t, rounding), { code: 'ERR_ASSERTION' });
+});
+
+test('times, decimals and large integers are read and written as in Java', () => {
+  const Paid = eventType('Paid', z.object({ at: time(), amount: decimal(), id: bigInteger(), rate: z.number() }));
+  const read = (at: string) =>
+    Paid.decode(stored({ source: 's', type: 'Paid', data: `{"at":${at},"amount":19.90,"id":7,"rate":19.90}` }));
+  const data = read('"2027-01-05T07:00:00.123456+01:00"');
+  assert.equal(Paid('s', data).data, '{"at":"2027-01-05T06:00:00.123Z","amount":19.90,"id":7,"rate":19.9}');
+  for (const at of ['null', '0', '"2027-02-30T00:00:00Z"', '"2027-01-05T07:00:00"'])
+    assert.throws(() => read(at), /at: /);
+});
+
+test('a number of 17 digits keeps them as a string, and stays a double otherwise', () => {
+  const event = stored({ source: 's', type: 'T', data: '[0.10000000000000001,0.10000000000000001]' });
+  assert.deepEqual(eventType('T', z.tuple([z.coerce.string(), z.number()])).decode(event), [
+    '0.10000000000000001',
+    0.1,
+  ]);
+  assert.deepEqual(eventType('T', typeOnly()).decode(event), [0.1, 0.1]);
+});
+
+test('a constant default is stored beside a transform, and a generated one that cannot be is always refused', () => {
+  const seats = z.array(z.string()).transform((all) => new Set(all));
+  const Booked = eventType('Booked', z.object({ seats, price: z.int().default(5) }));
+  assert.equal(Booked('s', { seats: [] }).data, '{"seats":[],"price":5}');
+  const renamed = z.strictObject({ at: time().default(() => new Date()) }).transform(({ at }) => ({ when: at }));
+  const Renamed = eventType('Renamed', renamed);
+  for (let i = 0; i < 20; i++) assert.throws(() => Renamed('s'), /data.when would change.*pass it/);
+});
+
+for (const [schema, data, warning] of [
+  [z.string().default(randomUUID), '{}', /data.x differs at each read/],
+  [time().default(() => new Date()), '{}', /data.x differs at each read/],
+  [z.coerce.date(), '{"x":null}', /data.x has no value/],
+] as const)
+  test(`${data} stays readable as a ${schema.type}, with one warning: ${warning.source}`, async (t) => {
+    const [node, client] = await MockNode.start(t);
+    const payloads = ['{"x":"2027-01-05T07:00:00Z"}', data, data];
+    node.head = 3n;
+    node.onRead = () => payloads.map((json, i) => ({ type: 'T', position: BigInt(i + 1), data: Buffer.from(json) }));
+    const events = [eventType('T', z.object({ x: schema }))];
+    assert.equal(await client.load(aggregate({ events, initial: () => 0, evolve: (count) => count + 1 }), 's'), 3);
+    assert.equal(node.warnings.length, 1);
+    assert.match(String(node.warnings[0]), warning);
+  });
