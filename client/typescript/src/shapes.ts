@@ -204,7 +204,7 @@ export const SHAPES = {
     ...SETTING_SYNONYMS,
   }),
   eventType: shape('tags formerly generation', { version: 'use generation', 'upcast upcaster': 'use next()' }),
-  nextGeneration: shape('tags formerly', { 'generation version': 'it is one more than the previous one' }),
+  nextGeneration: shape('tags formerly dropsTags', { 'generation version': 'it is one more than the previous one' }),
   eventExtras: shape('sourceType streamType streamId tags key tombstone occurred id metadata', {
     'conditions expectedVersion expectedRevision appendId': 'pass conditions and appendId to append()',
     'source type data json contentType': "the event type's declaration and arguments give it",

@@ -2,9 +2,10 @@ import { integer, invalid } from '../checks.js';
 import { OwnType, type RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
 import { checkShape, SHAPES } from '../shapes.js';
-import { decodeFor, type ReadableEventType, type Reader } from './event-type.js';
+import { decodeFor, type ReadableEventType } from './event-type.js';
 import { type EventSelection, KnownEvents } from './known-events.js';
 import { NotPlainError, plainCopy } from './plain-copy.js';
+import type { Reader } from './read-warnings.js';
 import type { Uninferred } from './schema.js';
 
 /** An event as a fold gets it, in the newest generation of its type. Testing `type` narrows `data`. */

@@ -6,12 +6,10 @@ import { MAX_GENERATION, readData, readGeneration } from '../event-json.js';
 import { parseWithoutRounding } from '../json-numbers.js';
 import { toJson } from '../json.js';
 import { checkShape, SHAPES } from '../shapes.js';
-import { CheckedShapes } from './checked-shapes.js';
-import { coercedAbsence, generatedValue, USE_EXACT_SCHEMAS } from './payload-checks.js';
 import { type Payload, readPayload } from './payload-reader.js';
 import { PayloadWriter } from './payload-writer.js';
+import { type Reader, ReadWarnings } from './read-warnings.js';
 import { type Schema, typeOnly, type Uninferred, validate } from './schema.js';
-import { describePath } from './value-paths.js';
 
 /** What follows a tag's name and colon. A number must be a safe integer. */
 export type TagValue = string | number | bigint;
@@ -26,6 +24,8 @@ export interface EventTypeOptions<Data, Tags> {
   tags?: Tags & TagDeclarations<Data>;
   /** Other names under which such events are stored, as before a rename. Default: none. */
   formerly?: readonly string[];
+  /** For `next`: the tags of the previous generation that this one omits on purpose. Default: none. */
+  dropsTags?: readonly string[];
 }
 
 /** Further fields of a typed event. `tags` are added to the declared ones. */
@@ -63,15 +63,6 @@ export interface ReadableEventType<Name extends string = string, Data = unknown,
   readonly decodeFor?: (reader: Reader, event: RecordedEvent) => Data;
 }
 
-/**
- * Gets the warnings about the events that are decoded for it.
- *
- * @internal
- */
-export interface Reader {
-  warn(warning: VarveError): void;
-}
-
 /** Without a client, there is no `onWarning`. */
 const PROCESS: Reader = { warn: (warning) => process.emitWarning(warning) };
 
@@ -90,7 +81,8 @@ export interface EventType<Name extends string, Input, Data, Tags> extends Reada
       : [data: Input, extras?: EventExtras]
   ): NewEvent;
   /**
-   * Declares the next generation, which also reads the events of this one. It keeps the names, but not the tags.
+   * Declares the next generation, which also reads the events of this one. It keeps the names. Declare the tags
+   * again: omitting one is warned of, unless `dropsTags` lists it.
    *
    * @param upcast converts an event of this generation; the new schema validates its result
    */
@@ -151,7 +143,7 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     if (typeof values !== 'function') throw invalid(`tags.${name}`, "must be a function of the event's data");
 
   const writer = new PayloadWriter(schema);
-  const readShapes = new CheckedShapes();
+  const warnings = new ReadWarnings(type, schema);
 
   function create(source: string, input: unknown = {}, extras: EventExtras = {}): NewEvent {
     required('source', source);
@@ -164,9 +156,7 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
       throw new VarveError('INVALID_ARGUMENT', message, { field: 'data', cause });
     }
     const { data, json } = encoded;
-    const own = declaredTags.flatMap(([name, values]) =>
-      [values(data) ?? []].flat().map((value) => toTag(name, value)),
-    );
+    const own = declaredTags.flatMap(([name, values]) => tagsOf(name, values, data));
     const all = [...new Set([...own, ...list('tags', extras.tags ?? [], text)])];
     const event = { ...extras, source, type, tags: all, data: json, metadata: toMetadata(generation, extras.metadata) };
     created.add(event);
@@ -177,7 +167,8 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     if (!names.includes(event.type)) throw unreadable(event, `it is not a ${type}`);
     const stored = checkGeneration(event, generation);
     const payload = stored < generation ? upcast(reader, event, stored) : readable(event, () => read(event));
-    readShapes.checkOnce(payload.stored, () => warnIfMisread(reader, payload));
+    warnings.checkValues(reader, payload);
+    if (stored === generation) warnings.checkProperties(reader, event.recorded, payload);
     return payload.data;
   }
 
@@ -198,18 +189,6 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     });
   }
 
-  function warnIfMisread(reader: Reader, payload: Payload): void {
-    const warn = (problem: string) =>
-      reader.warn(new VarveError('FAILED_PRECONDITION', `in stored events of '${type}', ${problem}`));
-    const generated = generatedValue(schema, payload);
-    if (generated)
-      warn(
-        `${describePath(generated)} differs at each read: use a constant default, or add a generation whose upcaster derives it`,
-      );
-    const coerced = coercedAbsence(payload.stored, payload.data);
-    if (coerced) warn(`${describePath(coerced)} has no value, but is read as one: ${USE_EXACT_SCHEMAS}`);
-  }
-
   function next<NextInput, NextData, NextTags extends TagDeclarations<NextData>>(
     nextSchema: Schema<NextInput, NextData>,
     upcast: (old: Data) => NextInput,
@@ -217,6 +196,12 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
   ): EventType<Name, NextInput, NextData, NextTags> {
     if (typeof upcast !== 'function') throw invalid('upcast', 'must be a function');
     checkShape('options', options, SHAPES.nextGeneration);
+    const dropped = list('dropsTags', options.dropsTags ?? [], required);
+    for (const [name] of declaredTags) {
+      if (Object.hasOwn(options.tags ?? {}, name) || dropped.includes(name)) continue;
+      const problem = `generation ${generation + 1} of '${type}' omits the tag '${name}', so erasures and reads by that tag miss its events`;
+      PROCESS.warn(invalid('tags', `${problem}: declare it again, or list it in dropsTags`));
+    }
     return declare(type, generation + 1, nextSchema, options, { type: declared, upcast });
   }
 
@@ -232,6 +217,15 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     next: next as EventType<Name, Input, Data, Tags>['next'],
   });
   return declared;
+}
+
+/**
+ * The tags that one declaration gives an event.
+ *
+ * @internal
+ */
+export function tagsOf<Data>(name: string, values: TagDeclarations<Data>[string], data: Data): string[] {
+  return [values(data) ?? []].flat().map((value) => toTag(name, value));
 }
 
 /** @internal */

@@ -76,7 +76,8 @@ export class KnownEvents {
   }
 }
 
-function generationsOf(type: ReadableEventType): ReadableEventType[] {
+/** @internal */
+export function generationsOf(type: ReadableEventType): ReadableEventType[] {
   return type.previous ? [type, ...generationsOf(type.previous)] : [type];
 }
 

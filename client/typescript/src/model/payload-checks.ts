@@ -2,8 +2,9 @@
 import { types } from 'node:util';
 import { clock } from '../clock.js';
 import type { Payload } from './payload-reader.js';
+import { plainCopy } from './plain-copy.js';
 import { check, type Schema } from './schema.js';
-import { difference, type Path, pathsWhere } from './value-paths.js';
+import { difference, type Path, pathsWhere, replaceAt } from './value-paths.js';
 
 /**
  * Returns where a second read gives another value. It can block for a millisecond, so that the time differs too.
@@ -30,6 +31,16 @@ export function coercedAbsence(given: unknown, data: unknown): Path | undefined 
     ((before === null || before === undefined) && after === String(before)) ||
     (before === null && types.isDate(after) && after.getTime() === 0);
   return given === data ? undefined : pathsWhere(given, data, isCoerced)[0];
+}
+
+/**
+ * Whether the output is the same without a stored value, as it is not if a transform renames it.
+ *
+ * @internal
+ */
+export function isUnused(schema: Schema, { stored, data }: Payload, path: Path): boolean {
+  const without = check(schema, replaceAt(plainCopy(stored), path, undefined));
+  return !without.issues && !difference(data, without.value);
 }
 
 /** @internal */

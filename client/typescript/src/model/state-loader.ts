@@ -11,7 +11,9 @@ import type { Cluster } from '../transport/cluster.js';
 import type { LogState } from '../transport/log-state.js';
 import { sleep } from '../waiting.js';
 import type { Aggregate } from './aggregate.js';
-import { type Reader, toTag } from './event-type.js';
+import { toTag } from './event-type.js';
+import { MissingTags } from './missing-tags.js';
+import type { Reader } from './read-warnings.js';
 import { type Entry, StateCache } from './state-cache.js';
 
 /** @internal */
@@ -70,6 +72,8 @@ export async function loadState<S>(
   if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
   const selected = select(aggregate, what);
   const { cluster, call } = log;
+  if (selected.filter)
+    void MissingTags.of(log.state).check(aggregate.events, selected.filter, (what) => log.read(what), cluster);
   const cache = StateCache.of(cluster, aggregate);
   const name = `${log.state.name} ${JSON.stringify(selected)}`;
   // The first read may learn the identity.

@@ -5,8 +5,9 @@ import type { Filter } from '../filters.js';
 import { withToJSON } from '../json.js';
 import type { Log } from '../log.js';
 import { sleep } from '../waiting.js';
-import { checkGeneration, decodeFor, type ReadableEventType, type Reader } from './event-type.js';
+import { checkGeneration, decodeFor, type ReadableEventType } from './event-type.js';
 import { type EventSelection, KnownEvents } from './known-events.js';
+import type { Reader } from './read-warnings.js';
 
 const MAX_FILTER_TYPES = 64;
 const MAX_CHECK_INTERVAL_MS = 60_000;
@@ -81,7 +82,8 @@ export class TypedHandlers<Arguments extends unknown[]> {
     const handler = this.handlers.get(type.type);
     // A newer release may have a handler for a newer generation.
     if (!handler) return void checkGeneration(event, type.generation);
-    const typed = withToJSON({ ...event, type: type.type, data: decodeFor(reader, type, event), json: undefined });
+    const data = decodeFor({ warn: (warning) => reader.warn(warning), isHandler: true }, type, event);
+    const typed = withToJSON({ ...event, type: type.type, data, json: undefined });
     return (...rest) => handler(typed, ...rest);
   }
 

@@ -58,6 +58,7 @@ function isSame(written: unknown, read: unknown): boolean {
   return read instanceof JsonNumber ? written.digits === read.digits : Number(written) === Number(read);
 }
 
-export function describePath(path: Path): string {
-  return ['data', ...path].join('.');
+/** @param anyIndex replaces the array indexes */
+export function describePath(path: Path, anyIndex?: string): string {
+  return ['data', ...path.map((key) => (anyIndex && /^\d+$/.test(key) ? anyIndex : key))].join('.');
 }
