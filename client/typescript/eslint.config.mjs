@@ -13,6 +13,11 @@ export default [
       'no-use-before-define': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
+      // The package still implements and tests its older calls.
+      '@typescript-eslint/no-deprecated': [
+        'error',
+        { allow: [{ from: 'file', name: ['Decider', 'Refusal', 'consume', 'projection', 'read'] }] },
+      ],
       '@typescript-eslint/no-floating-promises': [
         'error',
         { allowForKnownSafeCalls: [{ from: 'package', package: 'node:test', name: 'test' }] },

@@ -64,6 +64,7 @@ export class VarveClient extends Log {
    * Returns a projection to `run`. Its checkpoints commit with the handlers' writes, in the table of `CHECKPOINT_DDL`.
    *
    * @param name identifies its checkpoints: 1 to 100 characters of `A-Za-z0-9._-`
+   * @deprecated Use {@link readModel}, under a new name.
    */
   projection<T>(name: string, options: ProjectionOptions<T>): Projection<T> {
     return new Projection(this, this.router.clusters, new RawApplier(this, name, options));

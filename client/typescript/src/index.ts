@@ -30,7 +30,15 @@ export {
 export type { Filter, FilterItem, Selection } from './filters.js';
 export type { Groups } from './groups/groups.js';
 export type * from './groups/types.js';
-export { type Intent, type IntentDecider, type IntentOptions, type Intents, Refusal, typedDecider } from './intents.js';
+export {
+  type Intent,
+  type IntentCommand,
+  type IntentDecider,
+  type IntentOptions,
+  type Intents,
+  Refusal,
+  typedDecider,
+} from './intents.js';
 export { JsonNumber, type JsonOptions } from './json-numbers.js';
 export type { Log, SourceState } from './log.js';
 export type { LogChanges, LogDescription, Logs } from './logs.js';
@@ -40,6 +48,7 @@ export {
   aggregate,
   type AggregateOptions,
   type EventOf,
+  type FoldOptions,
   type StateSelection,
   type TagsOf,
 } from './model/aggregate.js';

@@ -1,6 +1,6 @@
 import { integer, invalid, record } from './checks.js';
 import type { ClientContext } from './client-context.js';
-import type { Decider, Decision } from './decisions/types.js';
+import type { Command, CommandDecision, Decision } from './decisions/types.js';
 import { Rejection, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent, SHARE, TIMER, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';
@@ -35,7 +35,11 @@ export interface Intent {
   readonly event: RecordedEvent;
 }
 
-/** Thrown by an `IntentDecider` to refuse its intent. The device is told the reason and the details, which must fit JSON. */
+/**
+ * Thrown by an `IntentDecider` to refuse its intent. The device is told the reason and the details, which must fit JSON.
+ *
+ * @deprecated Use {@link Rejection}, which takes the same arguments. To fail an event in a group's handler, throw an `Error`.
+ */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
 
@@ -49,7 +53,13 @@ export class Refusal extends Error {
 
 recognizeCopies(Refusal, 'Refusal');
 
-/** Reads, and returns the events that fulfil an intent, or throws a `Refusal`. It runs again after a conflict. */
+/**
+ * Loads states, and returns the events that fulfil an intent, or throws a `Rejection`. The device is told its message and
+ * its details, which must fit JSON. It runs again after a conflict.
+ */
+export type IntentCommand = (intent: Intent, decision: CommandDecision) => ReturnType<Command>;
+
+/** An {@link IntentCommand} that does not load. */
 export type IntentDecider = (
   intent: Intent,
   decision: Decision,
@@ -61,8 +71,17 @@ export type IntentDecider = (
  */
 export function typedDecider<T>(
   parse: (data: unknown) => T | Promise<T>,
+  command: (intent: Intent & { readonly data: T }, decision: CommandDecision) => ReturnType<IntentDecider>,
+): IntentDecider;
+export function typedDecider<T>(
+  parse: (data: unknown) => T | Promise<T>,
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
   decider: (intent: Intent & { readonly data: T }, decision: Decision) => ReturnType<IntentDecider>,
-): IntentDecider {
+): IntentDecider;
+export function typedDecider<T>(
+  parse: (data: unknown) => T | Promise<T>,
+  decider: (intent: Intent & { readonly data: T }, decision: CommandDecision) => ReturnType<IntentDecider>,
+): IntentCommand {
   return async (intent, decision) => {
     if (intent.data === null) throw new Refusal(unreadable(intent.event));
     let data;
@@ -95,16 +114,19 @@ export class Intents {
   ) {}
 
   /**
-   * Decides intents by type as a consumer of a group, which it creates if necessary; see `Groups.consume`. The decided
+   * Decides intents by type as a consumer of a group, which it creates if necessary; see `Groups.handle`. The decided
    * events and the verdict land once, in one append, under the conditions of what the decider has read.
    *
    * An intent is refused without running a decider if it was erased, repeats an id, builds on one that was not accepted,
-   * or is not JSON. If its decider is missing or throws anything but a `Refusal`, or the log rejects the decided events,
+   * or is not JSON. If its decider is missing or throws anything but a `Rejection`, or the log rejects the decided events,
    * it is redelivered and finally parks its device.
    */
+  decide(group: GroupName, commands: Readonly<Record<string, IntentCommand>>, options?: IntentOptions): Promise<void>;
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
+  decide(group: GroupName, deciders: Readonly<Record<string, IntentDecider>>, options?: IntentOptions): Promise<void>;
   async decide(
     group: GroupName,
-    deciders: Readonly<Record<string, IntentDecider>>,
+    deciders: Readonly<Record<string, IntentCommand>>,
     options: IntentOptions = {},
   ): Promise<void> {
     const handler = new IntentHandler(this.client, deciders, options);
@@ -117,13 +139,13 @@ export class Intents {
 
 /** Gives each delivered intent its verdict. */
 class IntentHandler {
-  private readonly deciders: Map<string, IntentDecider>;
+  private readonly deciders: Map<string, IntentCommand>;
   private readonly generations: Map<string, number>;
   private readonly warnedTypes = new Set<string>();
 
   constructor(
     private readonly client: ClientContext,
-    deciders: Readonly<Record<string, IntentDecider>>,
+    deciders: Readonly<Record<string, IntentCommand>>,
     private readonly options: IntentOptions,
   ) {
     this.deciders = record('deciders', deciders);
@@ -195,12 +217,12 @@ class Verdicts {
     await this.log.appendFor(this.reaction, this.verdict(REFUSED, key, { reason }), { signal: this.signal });
   }
 
-  async decide(decider: Decider, { includeGone }: IntentOptions): Promise<void> {
+  async decide(decider: Command, { includeGone }: IntentOptions): Promise<void> {
     const options = { includeGone, signal: this.signal };
     await this.log.decideFor(this.reaction, (decision) => this.conclude(decider, decision), options);
   }
 
-  private async conclude(decider: Decider, decision: Decision): Promise<NewEvent[]> {
+  private async conclude(decider: Command, decision: CommandDecision): Promise<NewEvent[]> {
     const { id } = this.event;
     try {
       const decided = [await decider(decision)].flat().map((event, index) => this.tagged(event, index));

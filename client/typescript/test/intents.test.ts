@@ -11,11 +11,13 @@ import type {
   HandlerContext,
   NewEvent,
   RecordedEvent,
+  VarveClient,
 } from '../src/index.js';
 import { readData } from '../src/event-json.js';
-import { type IntentDecider, type IntentOptions, Intents, Refusal } from '../src/intents.js';
+import { type IntentDecider, type IntentOptions, Intents, Refusal, typedDecider } from '../src/intents.js';
 import { Share } from '../src/shares.js';
 import { Timer } from '../src/timers.js';
+import { Account } from './bank.js';
 
 const context = { log: 'default', signal: new AbortController().signal } as HandlerContext;
 
@@ -115,3 +117,9 @@ test('the largest payload is read, however many escapes it has', () => {
 
   assert.equal(readData(intent(JSON.stringify(text))), text);
 });
+
+// The build fails unless an intent can load, and a released decider is still accepted.
+export function compilerAccepts({ intents }: VarveClient, released: IntentDecider): Promise<void> {
+  const Typed: IntentDecider = typedDecider(String, async ({ data }, { load }) => (await load(Account, data), []));
+  return intents.decide('g', { released, Typed, Plain: async (_intent, { load }) => (await load(Account, 'a'), []) });
+}

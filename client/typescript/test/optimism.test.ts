@@ -1,8 +1,8 @@
 // Commands that decide on a state which may be stale.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { type Command, ConflictError, Rejection, VarveError } from '../src/index.js';
-import { Account, Withdrawn } from './bank.js';
+import { aggregate, type Command, ConflictError, Rejection, VarveError } from '../src/index.js';
+import { Account, events, Withdrawn } from './bank.js';
 import { MockNode } from './mock-node.js';
 
 /** A node with one account. `calls` gets what the client sends. */
@@ -132,4 +132,26 @@ test('linearizable reads go to the leader, and local ones stay', async (t) => {
       ['GetHead', 'Read'],
     ],
   );
+});
+
+test("a fold gets each event's record, and a state that needs the log's fields is read after its commit", async (t) => {
+  const { rival, callsOf } = await account(t);
+  rival(1);
+  for (const [field, calls, expected] of [
+    ['key', ['append'], ['', 'k']],
+    ['position', ['local 4', 'append'], [1n, 2n, 3n, 4n]],
+  ] as const) {
+    const Fields = aggregate({
+      events,
+      initial: (): unknown[] => [],
+      evolve: (seen, _event, record) => [...seen, record[field]],
+    });
+    let seen;
+    const command: Command = async ({ load }) => (
+      (seen = await load(Fields, 'a')),
+      Withdrawn('a', { amount: 0 }, { key: 'k' })
+    );
+    await callsOf(command);
+    assert.deepEqual([await callsOf(command), seen], [calls, expected]);
+  }
 });

@@ -1,5 +1,5 @@
 // Decides who belongs to a project. Records need no service: devices write them directly.
-import { type Decision, type Intent, Refusal, Share, typedDecider } from 'varve-client';
+import { type Decision, type Intent, Rejection, Share, typedDecider } from 'varve-client';
 import { z } from 'zod';
 
 // Without this check, a device could ask for a share of "projects/".
@@ -19,14 +19,14 @@ const addMember = (project: string, user: string) => [
 ];
 
 async function requireMember(intent: Intent, decision: Decision, project: string) {
-  if (!(await decision.hasShare(intent, project, 'readAndAppend'))) throw new Refusal('You are not a member.');
+  if (!(await decision.hasShare(intent, project, 'readAndAppend'))) throw new Rejection('You are not a member.');
 }
 
 export const deciders = {
   CreateProject: typedDecider(creation, async ({ data: { project, name }, user }, decision) => {
     const source = `${project}info`;
-    if (user === undefined) throw new Refusal('You are not signed in.');
-    if ((await decision.version(source)) > 0n) throw new Refusal('This project already exists.');
+    if (user === undefined) throw new Rejection('You are not signed in.');
+    if ((await decision.version(source)) > 0n) throw new Rejection('This project already exists.');
     return [{ source, type: 'ProjectCreated', key: 'name', json: { name } }, ...addMember(project, user)];
   }),
 
@@ -40,7 +40,7 @@ export const deciders = {
     const { project, user } = intent.data;
     await requireMember(intent, decision, project);
     // This way, a project always has a member.
-    if (user === intent.user) throw new Refusal('You cannot remove yourself.');
+    if (user === intent.user) throw new Rejection('You cannot remove yourself.');
     return [
       { source: `${project}members`, type: 'MemberRemoved', key: user, tombstone: true },
       Share.withdraw({ user }, project),

@@ -99,7 +99,7 @@ export class RunningDecision implements CommandDecision {
     this.track(async () => {
       const loaded = await this.reads.load(aggregate, what);
       this.loads.push(loaded as Loaded<unknown>);
-      return foldPending(loaded, loaded.state, this.pendingIn(loaded.selected, loaded.reached));
+      return foldPending(loaded, loaded.state, this.pendingIn(loaded.selected, loaded.reached)).state;
     });
 
   read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {

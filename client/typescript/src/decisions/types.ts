@@ -14,7 +14,11 @@ import type { Caller, ShareCheck } from '../shares.js';
 export interface Decision {
   /** Counts the attempts, from 1. */
   readonly attempt: number;
-  /** All events of a source, or all that match a filter of `anyOf`, oldest first. */
+  /**
+   * All events of a source, or all that match a filter of `anyOf`, oldest first.
+   *
+   * @deprecated Use {@link CommandDecision.load}, whose fold also gets each event's record.
+   */
   read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]>;
   /** A source's version, without reading its events; `0n` if it has none. */
   version(source: string): Promise<bigint>;
@@ -22,7 +26,11 @@ export interface Decision {
   hasShare(caller: Caller, source: string, access: 'read' | 'readAndAppend'): Promise<boolean>;
 }
 
-/** Reads, and returns the events to append, or none. It runs again after a conflict, so it must have no other effect. */
+/**
+ * Reads, and returns the events to append, or none.
+ *
+ * @deprecated Use {@link Command}, whose decision can also load aggregates.
+ */
 export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
 
 /** A decision that can also load aggregates. */
@@ -37,7 +45,10 @@ export interface CommandDecision extends Decision {
   readonly load: <S, E extends ReadableEventType>(aggregate: Aggregate<S, E>, what: StateSelection<E>) => Promise<S>;
 }
 
-/** A {@link Decider} that can load aggregates. It rejects by throwing a `Rejection`. */
+/**
+ * Loads states, and returns the events to append, or none. It rejects by throwing a `Rejection`. It runs again after a
+ * conflict, so it must have no other effect.
+ */
 export interface Command {
   (decision: CommandDecision): ReturnType<Decider>;
   /** As of any function. With a property, a method that takes only a `Decider` can still override `decide`. */

@@ -64,10 +64,9 @@ export class Groups {
   }
 
   /**
-   * Hands the group's events to a handler until the options' signal aborts or, with `untilIdle`, none is left. Each
-   * source's events come in order, one at a time, and at least once. The consumer outlasts any outage; it rejects if
-   * the group is deleted, its rights end, its log is replaced, the client is closed, or more than `concurrency` + 64
-   * timed-out handlers are still running.
+   * Hands an existing group's undecoded events to a handler. It runs and ends as {@link handle} does.
+   *
+   * @deprecated Use {@link handle}.
    */
   async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
     const name = this.named(group, options, SHAPES.consume);
@@ -75,8 +74,12 @@ export class Groups {
   }
 
   /**
-   * Consumes a group with typed handlers, as `consume` does, and creates it if it is missing. An event of an unknown type
-   * or generation is left to a newer instance, and holds up only its source.
+   * Hands a group's events to typed handlers until the options' signal aborts or, with `untilIdle`, none is left. It
+   * creates the group if it is missing. Each source's events come in order, one at a time, and at least once. An event of
+   * an unknown type or generation is left to a newer instance, and holds up only its source.
+   *
+   * The consumer outlasts any outage; it rejects if the group is deleted, its rights end, its log is replaced, the client
+   * is closed, or more than `concurrency` + 64 timed-out handlers are still running.
    *
    * @throws VarveError `INVALID_ARGUMENT` if the group exists with a filter that omits some of the handlers' events
    */

@@ -43,8 +43,21 @@ export interface AggregateOptions<S, E extends ReadableEventType> extends EventS
   cacheSize?: number;
 }
 
+/** The options of an aggregate whose fold also takes each event's record. */
+export interface FoldOptions<S, E extends ReadableEventType> extends Omit<AggregateOptions<S, E>, 'evolve'> {
+  /**
+   * Returns the state after an event. It may change and return `state`, but must depend only on its arguments.
+   *
+   * @param record has the event's key, times and other fields. Before its commit, its position is 0.
+   */
+  evolve: (state: Uninferred<S>, event: EventOf<E>, record: RecordedEvent) => Uninferred<S>;
+}
+
 /** Defines a state as a fold of events. Make it a constant: a client's cache belongs to this object. */
-export function aggregate<S, E extends ReadableEventType>(options: AggregateOptions<S, E>): Aggregate<S, E> {
+export function aggregate<S, E extends ReadableEventType>(options: FoldOptions<S, E>): Aggregate<S, E>;
+// eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
+export function aggregate<S, E extends ReadableEventType>(options: AggregateOptions<S, E>): Aggregate<S, E>;
+export function aggregate<S, E extends ReadableEventType>(options: FoldOptions<S, E>): Aggregate<S, E> {
   return new Aggregate(options);
 }
 
@@ -60,7 +73,7 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   private original?: S;
 
   /** @internal */
-  constructor(private readonly options: AggregateOptions<S, E>) {
+  constructor(private readonly options: FoldOptions<S, E>) {
     checkShape('options', options, SHAPES.aggregate);
     for (const field of ['initial', 'evolve'] as const)
       if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');
@@ -103,12 +116,15 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
     return fold && ((state) => this.unshared(checked(name, fold(state, event))));
   }
 
-  /** @internal */
-  apply(state: S, event: RecordedEvent, reader: Reader): S {
+  /**
+   * @param record what the fold gets as the event's record
+   * @internal
+   */
+  apply(state: S, event: RecordedEvent, reader: Reader, record = event): S {
     const type = this.known.typeOf(event);
     if (!type) return state;
     const decoded = { type: type.type, source: event.source, data: decodeFor(reader, type, event) } as EventOf<E>;
-    return this.unshared(checked('evolve', this.options.evolve(state, decoded), type.type));
+    return this.unshared(checked('evolve', this.options.evolve(state, decoded, record), type.type));
   }
 
   private unshared(state: S): S {

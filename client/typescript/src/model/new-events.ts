@@ -8,6 +8,9 @@ import { RecordedEvent as WireEvent } from '../generated/varve/v1/event.js';
 import type { Entry } from './state-cache.js';
 import type { Loaded, Selected } from './state-loader.js';
 
+/** The fields that the log sets, or that the client or the log may change during the append. */
+const PROVISIONAL = new Set<string | symbol>(['position', 'recorded', 'metadata', 'tags']);
+
 /** @internal */
 export interface PendingEvent {
   /** Its name in errors. */
@@ -30,7 +33,7 @@ export function toPending(events: readonly NewEvent[], offset = 0): PendingEvent
     const { timer, share, ...fields } = toNewEvent(field, given);
     if (share || timer?.cancel) return [];
     const event = toRecordedEvent(WireEvent.create({ ...fields, source: timer?.source ?? fields.source }));
-    return { field, event, isTimer: timer !== undefined };
+    return { field, event: { ...event, recorded: new Date() }, isTimer: timer !== undefined };
   });
 }
 
@@ -70,15 +73,26 @@ export function mayChange(events: readonly NewEvent[], condition: Condition): bo
 }
 
 /**
- * Folds pending events into a state, which it may change.
+ * Folds pending events into a state, which it may change. The result is provisional if the fold has looked at a field that
+ * the commit may change.
  *
  * @internal
  */
-export function foldPending<S>({ aggregate, reader }: Loaded<S>, state: S, events: readonly PendingEvent[]): S {
-  return events.reduce(
-    (before, { field, event }) => loadable(field, () => aggregate.apply(before, event, reader)),
-    state,
-  );
+export function foldPending<S>(
+  { aggregate, reader }: Loaded<S>,
+  state: S,
+  events: readonly PendingEvent[],
+): { state: S; isProvisional: boolean } {
+  const result = { state, isProvisional: false };
+  const watch: ProxyHandler<RecordedEvent> = {
+    get(event, name) {
+      result.isProvisional ||= PROVISIONAL.has(name);
+      return Reflect.get(event, name) as unknown;
+    },
+  };
+  for (const { field, event } of events)
+    result.state = loadable(field, () => aggregate.apply(result.state, event, reader, new Proxy(event, watch)));
+  return result;
 }
 
 /**
@@ -96,8 +110,10 @@ export function foldNewEvents(
     // A replayed append may be an earlier attempt's, with other events.
     if (replayed || doneBefore) return;
     for (const { load, after } of folded) {
-      const { source } = load.selected;
-      load.committed(source !== undefined && versions.get(source) === after?.reached ? after : undefined);
+      const { selected, original } = load;
+      const version = selected.filter ? undefined : versions.get(selected.source);
+      if (version === undefined) load.committed(undefined);
+      else load.committed(version === after?.reached ? after : original && { ...original, isBehind: true });
     }
   };
 }
@@ -110,8 +126,10 @@ function fold<S>(load: Loaded<S>, pending: readonly PendingEvent[]): Entry<S> | 
       loadable(field, () => aggregate.known.typeOf(event)?.decode(event));
   const events = pendingIn(selected, reached, pending);
   if (!original || events.length === 0) return undefined;
-  const state = foldPending(load, (aggregate.tryCopy(original.state) as { state: S }).state, events);
-  return 'state' in aggregate.tryCopy(state) ? { state, reached: reached + BigInt(events.length) } : undefined;
+  const { state, isProvisional } = foldPending(load, (aggregate.tryCopy(original.state) as { state: S }).state, events);
+  return !isProvisional && 'state' in aggregate.tryCopy(state)
+    ? { state, reached: reached + BigInt(events.length) }
+    : undefined;
 }
 
 function loadable<T>(field: string, read: () => T): T {

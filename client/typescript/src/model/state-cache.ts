@@ -17,6 +17,8 @@ export interface Entry<S> {
   /** A source's version, or the head of a filter's read. */
   readonly reached: bigint;
   readonly removals?: Read['removals'];
+  /** Whether this client has appended events that the state lacks. */
+  readonly isBehind?: boolean;
 }
 
 const caches = new WeakMap<Cluster, WeakMap<object, StateCache<unknown>>>();

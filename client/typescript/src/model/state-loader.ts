@@ -103,7 +103,7 @@ async function loadFrom<S>(
 ): Promise<Loaded<S>> {
   const cache = StateCache.of(log.cluster, aggregate);
   const isGuess = purpose === 'guess' && !selected.filter;
-  const skipsRead = isGuess && cached !== undefined && cache.isOptimistic;
+  const skipsRead = isGuess && cached !== undefined && !cached.isBehind && cache.isOptimistic;
   const freshness = isGuess ? { local: true, atLeast: log.state.knownHead } : {};
   let entry = skipsRead ? cached : cached && (await catchUp(log, aggregate, selected, freshness, cached));
   while (!entry) {
