@@ -168,3 +168,10 @@ for (const [schema, data, warning] of [
     assert.equal(node.warnings.length, 1);
     assert.match(String(node.warnings[0]), warning);
   });
+
+test('a schema that changes its input is applied once, although the client validates again', () => {
+  const addLine = (data: { lines: number[] }) => (data.lines.push(data.lines.length), data);
+  const Paid = eventType('Paid', z.preprocess(addLine, z.object({ lines: z.any(), amount: decimal() })));
+  const read = Paid.decode(stored({ source: 's', type: 'Paid', data: '{"lines":[],"amount":1.50,"other":1}' }));
+  assert.deepEqual(read, { lines: [0], amount: new JsonNumber('1.50') });
+});

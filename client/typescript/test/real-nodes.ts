@@ -1,7 +1,19 @@
 // What the manual's examples leave out, against a fresh cluster: node real-nodes.js TARGETS
 import assert from 'node:assert/strict';
+import { AsyncResource } from 'node:async_hooks';
 import { after, test } from 'node:test';
-import { type ErasureSelection, type Handler, type NewEvent, type Rule, Timer, VarveClient } from '../src/index.js';
+import {
+  aggregate,
+  type ErasureSelection,
+  eventType,
+  type Handler,
+  type NewEvent,
+  Rejection,
+  type Rule,
+  Timer,
+  typeOnly,
+  VarveClient,
+} from '../src/index.js';
 import { all } from './mock-node.js';
 
 const targets = process.argv[2] ?? '';
@@ -101,6 +113,31 @@ test('decisions that race all count, and one with a stored id counts once', asyn
     ['count-1', 'count-2', 'count-3', 'count-4', 'count-5'],
   );
   assert.equal((await count({ appendId }))?.replayed, true);
+});
+
+test('a rejection on busy states rests on one position, and a fold sees the records of its commits', async () => {
+  const log = await freshLog('snapshot');
+  const Moved = eventType('Moved', typeOnly<number>(), { tags: { kind: () => 'move' } });
+  const Times = aggregate({
+    events: [Moved],
+    initial: (): Date[] => [],
+    evolve: (times, _event, { recorded }) => [...times, recorded],
+  });
+  const move = () => log.append([Moved('a', -1), Moved('b', 1), Moved('c', 0)]);
+  await move();
+  // From outside the command, which would be warned of.
+  const moveElsewhere = AsyncResource.bind(move);
+  const rejected = log.decide(async (decision) => {
+    const counts = [(await decision.load(Times, 'a')).length];
+    await moveElsewhere();
+    counts.push((await decision.load(Times, 'b')).length, Number(await decision.version('c')));
+    counts.push((await decision.load(Times, { tags: { kind: 'move' } })).length / 3);
+    throw new Rejection(counts.join());
+  });
+  await assert.rejects(rejected, { message: '2,2,2,2' });
+
+  const appended = await log.decide(async ({ load }) => (await load(Times, 'd'), Moved('d', 1)));
+  assert.deepEqual(await log.load(Times, 'd'), [appended?.recorded]);
 });
 
 test('a log is known by its identity until it is dropped', async (context) => {

@@ -181,11 +181,12 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
 
   function upcast(reader: Reader, event: RecordedEvent, from: number): Payload<Data> {
     if (!older) throw unreadable(event, `its generation ${from} has no upcaster`);
-    const old = decodeFor(reader, older.type, { ...event, type });
+    const readOld = () => decodeFor(reader, older.type, { ...event, type }) as never;
+    const old = readOld();
     return readable(event, () => {
-      const stored = older.upcast(old as never);
+      const stored = older.upcast(old);
       if (stored === undefined) throw new TypeError('its upcaster returns nothing');
-      return { stored, data: validate(schema, stored) };
+      return { stored, data: validate(schema, stored), freshInput: () => older.upcast(readOld()) };
     });
   }
 

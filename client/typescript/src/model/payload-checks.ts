@@ -2,7 +2,6 @@
 import { types } from 'node:util';
 import { clock } from '../clock.js';
 import type { Payload } from './payload-reader.js';
-import { plainCopy } from './plain-copy.js';
 import { check, type Schema } from './schema.js';
 import { difference, type Path, pathsWhere, replaceAt } from './value-paths.js';
 
@@ -11,13 +10,13 @@ import { difference, type Path, pathsWhere, replaceAt } from './value-paths.js';
  *
  * @internal
  */
-export function generatedValue(schema: Schema, { stored, data }: Payload): Path | undefined {
+export function generatedValue(schema: Schema, { stored, data, freshInput }: Payload): Path | undefined {
   if (!difference(stored, data)) return undefined;
   const now = Date.now();
   // A fake clock stands still.
   const limit = clock.now() + 2;
   while (Date.now() === now && clock.now() < limit);
-  const again = check(schema, stored);
+  const again = check(schema, freshInput());
   return again.issues ? undefined : difference(data, again.value);
 }
 
@@ -38,8 +37,8 @@ export function coercedAbsence(given: unknown, data: unknown): Path | undefined 
  *
  * @internal
  */
-export function isUnused(schema: Schema, { stored, data }: Payload, path: Path): boolean {
-  const without = check(schema, replaceAt(plainCopy(stored), path, undefined));
+export function isUnused(schema: Schema, { data, freshInput }: Payload, path: Path): boolean {
+  const without = check(schema, replaceAt(freshInput(), path, undefined));
   return !without.issues && !difference(data, without.value);
 }
 

@@ -19,7 +19,8 @@ export function valueAt(root: unknown, path: Path): unknown {
 export function replaceAt(root: unknown, path: Path, value: unknown): unknown {
   const key = path.at(-1);
   if (key === undefined) return value;
-  Reflect.set(valueAt(root, path.slice(0, -1)) as object, key, value);
+  const container = valueAt(root, path.slice(0, -1));
+  if (isContainer(container)) container[key] = value;
   return root;
 }
 
