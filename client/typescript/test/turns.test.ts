@@ -19,11 +19,12 @@ const deposit =
     return Added(account, 2);
   };
 
-/** Resolves once a command has the turn at `a`, which it never ends. */
+/** Resolves once a command that reads `prices` has the turn at `a`, which it never ends. */
 async function withHungTurn(t: TestContext) {
   const { simulation, bank } = start(t);
   const hung = new Promise<void>((resolve) => {
     void bank.decide(async ({ load }) => {
+      await load(Balance, 'prices');
       if ((await load(Balance, 'a')) > 0) await new Promise(() => resolve());
       bank.log.add('a', 2);
       return Added('a', 2);
@@ -44,15 +45,26 @@ test('a turn costs one run and no read', async (t) => {
   assert.deepEqual([bank.balance('a'), bank.runs, bank.reads], [404, 399, 1]);
 });
 
-test('a hung command delays the next by a second', async (t) => {
+for (const [which, command] of [
+  ['changes its state', deposit('a')],
+  ['reads its state', deposit('b', 'a')],
+  ['changes what it reads', deposit('prices')],
+] as const)
+  test(`a hung command delays one that ${which} by a second`, async (t) => {
+    const { bank, millisOf } = await withHungTurn(t);
+    const millis = await millisOf(bank.decide(command));
+    assert.ok(millis > 950 && millis < 1_050, String(millis));
+  });
+
+test('rushes on two sources do not wait for each other at a state that both only read', async (t) => {
   const { bank, millisOf } = await withHungTurn(t);
-  const millis = await millisOf(bank.decide(deposit('a')));
-  assert.ok(millis > 950 && millis < 1_050, String(millis));
+  const rush = Array.from({ length: 5 }, () => bank.decide(deposit('b', 'prices')));
+  assert.ok((await millisOf(Promise.all(rush))) < 200);
 });
 
 for (const [which, command, options] of [
   ['of another state', deposit('b'), {}],
-  ['that only reads the queued state', deposit('b', 'a'), {}],
+  ['that reads what the queued one only reads', deposit('b', 'prices'), {}],
   ['with one attempt', deposit('a'), { attempts: 1 }],
   ['whose timeout has passed', deposit('a'), { timeoutMs: 20 }],
 ] as const)

@@ -7,7 +7,7 @@ import { Backoff, sleep } from '../waiting.js';
 import { Attempt, type Reading } from './attempt.js';
 import { isFailedCall, isRefusal } from './failures.js';
 import { RunningDecision } from './running-decision.js';
-import { type Turn, Turns } from './turns.js';
+import { type Claims, type Turn, Turns } from './turns.js';
 import type { Command, DecideOptions, DecisionLog } from './types.js';
 
 /** A run has appended nothing, and the command runs again. */
@@ -43,6 +43,8 @@ class Execution {
   private readonly backoff = new Backoff();
   private number = 1;
   private nextReading: Reading;
+  /** Those of its latest run that has returned events. */
+  private claims: () => Claims = () => [];
 
   constructor(
     private readonly command: Command,
@@ -67,13 +69,13 @@ class Execution {
       if (!overtaken || this.number === this.attempts) throw error;
       this.turn?.end();
       await sleep(this.number++ === 1 ? 0 : this.backoff.next(), log.cluster.signals(log.call));
-      return this.takeTurn(attempt);
+      return this.takeTurn(log);
     }
   }
 
   private async decideAndAppend(attempt: Attempt): Promise<Outcome> {
     const { log, conditions, loads } = attempt;
-    let events, committed;
+    let events: NewEvent[], committed;
     try {
       events = await new RunningDecision(attempt).run(this.command);
       committed = foldNewEvents(loads, loads.length > 0 ? toPending(events) : []);
@@ -83,14 +85,15 @@ class Execution {
       throw refusal;
     }
     if (events.length === 0) return this.checkReads(attempt);
-    if (this.wouldOvertake(attempt, events)) return this.takeTurn(attempt);
+    this.claims = () => conditions.map((condition) => ({ condition, writes: mayChange(events, condition) }));
+    if (this.wouldOvertake(log)) return this.takeTurn(log);
     try {
       const appended = await log.append(events, { ...log.call, conditions, appendId: this.options.appendId });
       committed(appended);
       return appended;
     } catch (error) {
       if (!attempt.isUnproven || !(error instanceof ConflictError || isRefusal(error))) throw error;
-      return error instanceof ConflictError && !this.turn ? this.takeTurn(attempt) : AGAIN;
+      return error instanceof ConflictError && !this.turn ? this.takeTurn(log) : AGAIN;
     }
   }
 
@@ -119,17 +122,16 @@ class Execution {
     return AGAIN;
   }
 
-  /** A queue at a state that the events leave alone does not count, or all readers of a setting would form one queue. */
-  private wouldOvertake({ log, conditions }: Attempt, events: readonly NewEvent[]): boolean {
+  private wouldOvertake(log: DecisionLog): boolean {
     if (this.turn || this.attempts === 1) return false;
     const turns = Turns.of(log.cluster);
-    return conditions.some((condition) => turns.hasQueue(log, condition) && mayChange(events, condition));
+    return !turns.isEmpty && turns.wouldWait(log, this.claims());
   }
 
-  private async takeTurn({ log, conditions }: Attempt): Promise<typeof AGAIN> {
+  private async takeTurn(log: DecisionLog): Promise<typeof AGAIN> {
     // A command needs a second turn if another process writes, whose events the cache lacks.
     const isFirstTurn = !this.turn;
-    this.turn = await Turns.of(log.cluster).take(log, conditions);
+    this.turn = await Turns.of(log.cluster).take(log, this.claims());
     if (isFirstTurn && this.turn.hasWaited) this.nextReading = 'guess';
     return AGAIN;
   }

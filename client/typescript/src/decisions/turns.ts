@@ -15,9 +15,19 @@ export interface Turn {
   end(): void;
 }
 
-interface Waiter {
-  readonly keys: readonly string[];
-  readonly start: () => void;
+/**
+ * The conditions of a command's append, and for each whether its events may change that state.
+ *
+ * @internal
+ */
+export type Claims = readonly { readonly condition: Condition; readonly writes: boolean }[];
+
+/** A fair read-write lock. Its promises resolve once those who have joined so far have left. */
+interface Queue {
+  members: number;
+  writers: number;
+  membersLeft?: Promise<unknown>;
+  writersLeft?: Promise<unknown>;
 }
 
 const byClient = new WeakMap<Cluster, Turns>();
@@ -29,8 +39,8 @@ const byClient = new WeakMap<Cluster, Turns>();
  * @internal
  */
 export class Turns {
-  /** None is empty. The first of each has its turn, or waits in another queue. */
-  private readonly queues = new Map<string, Set<Waiter>>();
+  /** None is empty. */
+  private readonly queues = new Map<string, Queue>();
 
   static of(cluster: Cluster): Turns {
     const turns = byClient.get(cluster) ?? new Turns();
@@ -38,50 +48,56 @@ export class Turns {
     return turns;
   }
 
-  hasQueue(log: StateLog, condition: Condition): boolean {
-    return this.queues.size > 0 && this.queues.has(keyOf(log, condition));
+  get isEmpty(): boolean {
+    return this.queues.size === 0;
+  }
+
+  wouldWait(log: StateLog, claims: Claims): boolean {
+    return claims.some(
+      ({ condition, writes }) => this.queues.get(keyOf(log, condition))?.[writes ? 'members' : 'writers'],
+    );
   }
 
   /**
-   * Joins all queues at once, so that they have one order and cannot deadlock. Resolves when the command is first in all
-   * of them, or after the call's timeout.
+   * Joins all queues at once, so that they have one order and cannot deadlock. Resolves when no earlier command could
+   * conflict with this one, or after the call's timeout.
    */
-  async take(log: StateLog, conditions: readonly Condition[]): Promise<Turn> {
+  async take(log: StateLog, claims: Claims): Promise<Turn> {
     const { cluster, call } = log;
-    let start!: () => void;
-    const started = new Promise<void>((resolve) => (start = resolve));
-    const waiter = { keys: conditions.map((condition) => keyOf(log, condition)), start };
-    for (const key of waiter.keys) this.queues.set(key, (this.queues.get(key) ?? new Set<Waiter>()).add(waiter));
-    const hasWaited = !this.isFirst(waiter);
+    const hasWaited = this.wouldWait(log, claims);
+    let leave!: () => void;
+    const left = new Promise<void>((resolve) => (leave = resolve));
+    const writesByKey = new Map(claims.map(({ condition, writes }) => [keyOf(log, condition), writes]));
+    const rivalsLeft = Promise.all(Array.from(writesByKey, ([key, writes]) => this.join(key, writes, left)));
     try {
-      if (hasWaited) await sleep(cluster.timeout(call), cluster.signals(call), started);
+      if (hasWaited) await sleep(cluster.timeout(call), cluster.signals(call), rivalsLeft);
     } catch (error) {
-      this.leave(waiter);
+      leave();
       throw error;
     }
+    const limit = clock.setTimeout(leave, MAX_TURN_MS);
     const end = () => {
       clock.clearTimeout(limit);
-      this.leave(waiter);
+      leave();
     };
-    const limit = clock.setTimeout(end, MAX_TURN_MS);
     return { hasWaited, end };
   }
 
-  private leave(waiter: Waiter): void {
-    for (const key of waiter.keys) this.queues.get(key)?.delete(waiter);
-    for (const key of waiter.keys) {
-      const next = this.first(key);
-      if (!next) this.queues.delete(key);
-      else if (this.isFirst(next)) next.start();
-    }
-  }
-
-  private isFirst(waiter: Waiter): boolean {
-    return waiter.keys.every((key) => this.first(key) === waiter);
-  }
-
-  private first(key: string): Waiter | undefined {
-    return this.queues.get(key)?.values().next().value;
+  /** Resolves when the earlier members that could conflict have left. */
+  private async join(key: string, writes: boolean, left: Promise<void>): Promise<void> {
+    const queue = this.queues.get(key) ?? { members: 0, writers: 0 };
+    this.queues.set(key, queue);
+    const rivalsLeft = writes ? queue.membersLeft : queue.writersLeft;
+    queue.members++;
+    queue.writers += Number(writes);
+    const removed = left.then(() => {
+      queue.writers -= Number(writes);
+      if (--queue.members === 0) this.queues.delete(key);
+    });
+    // Without a value, so that a queue that never empties keeps no chain of results.
+    queue.membersLeft = Promise.all([queue.membersLeft, removed]).then(() => undefined);
+    if (writes) queue.writersLeft = queue.membersLeft;
+    await rivalsLeft;
   }
 }
 
