@@ -22,6 +22,7 @@ class _Dataclass(Protocol):
 #: Bytes are stored as they are, a str as UTF-8, and a dict, list, dataclass or pydantic model as JSON.
 Payload: TypeAlias = bytes | str | Mapping[str, Any] | Sequence[Any] | _Dataclass | Model
 
+_CONVERT_IT = "convert it first, or make it a dataclass"
 _encode_plain = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
 
 
@@ -34,7 +35,8 @@ def to_bytes(field: str, payload: object) -> bytes:
     try:
         return (payload if isinstance(payload, str) else _encode(payload)).encode()
     except (TypeError, ValueError, RecursionError) as error:
-        raise invalid(field, f"cannot be encoded: {error}") from error
+        remedy = f"; {_CONVERT_IT}" if "Unable to serialize unknown type" in str(error) else ""  # pydantic 2
+        raise invalid(field, f"cannot be encoded: {error}{remedy}") from error
 
 
 def _encode(payload: object) -> str:
@@ -71,7 +73,7 @@ def _write(value: Any) -> str:
         return _write(dump_model(value))
     if is_dataclass(type(value)):
         return _write({field.name: getattr(value, field.name) for field in fields(value)})
-    raise TypeError(f"{type(value).__name__} has no JSON form; convert it first")
+    raise TypeError(f"{type(value).__name__} has no JSON form; {_CONVERT_IT}")
 
 
 def _write_key(key: object) -> str:

@@ -132,7 +132,12 @@ final class RoundTripCheck {
   }
 
   private static Optional<String> differs(@Nullable Object written, @Nullable Object read) {
-    return Optional.of(" is " + describe(written) + ", and would be read as " + describe(read));
+    String remedy =
+        written != null && read != null && written.getClass() != read.getClass()
+            ? "; declare its exact type, or a sealed interface of its possible types"
+            : "; store the field under the name that it is read by, and let no accessor change it";
+    return Optional.of(
+        " is " + describe(written) + ", and would be read as " + describe(read) + remedy);
   }
 
   private static String describe(@Nullable Object value) {

@@ -1,0 +1,7 @@
+package io.varve.client.values;
+
+enum Language {
+  JAVA,
+  JAVASCRIPT,
+  PYTHON
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.client.values;
+
+import org.jspecify.annotations.NullMarked;
