@@ -29,6 +29,7 @@ public final class EventCodec {
       ". Make that class a record (in Kotlin, add @JvmRecord), or give it a @JsonCreator (with Lombok, @Builder and @Jacksonized)";
 
   /** An older event with an unknown property may be from an older release, which is harmless. */
+  @SuppressWarnings("TimeInStaticInitializer") // That time is meant.
   private static final Instant STARTED = Instant.now();
 
   private final EventTypes types;

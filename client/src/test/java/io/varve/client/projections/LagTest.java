@@ -183,7 +183,7 @@ class LagTest extends ProjectionTestBase {
   void deferringLogGetsATurnOnceItIsRestored() throws InterruptedException {
     LogScheduler scheduler = new LogScheduler("runner", Clock.SYSTEM);
     scheduler.watched(new LogDescription("a", UUID.randomUUID(), 9, 0, Optional.empty()));
-    scheduler.take().orElseThrow();
+    assertThat(scheduler.take()).isPresent();
     Event unknown = NewEvent.builder("s", "Unknown").build().recordedAt(9, 1, Instant.EPOCH);
     scheduler.failed("a", NewerEventException.ofUnhandledType(unknown));
     scheduler.endTurn("a");

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** Follows {@code docs/changing-a-service.md}. A release is represented by its event types. */
 @VarveTest(freshLogPerTest = true)
-@SuppressWarnings("try") // Consumers work while their block runs.
+// Consumers work while their block runs, and the steps must also work with updates.
+@SuppressWarnings({"try", "deprecation"})
 class ChangingAServiceDocTest {
   private static final String ACCOUNT = "account/1";
 
