@@ -88,6 +88,18 @@ def test_commands_that_are_called_as_functions_are_warned_of_if_they_share_a_sta
     assert ["pass each to decision.run" in message for message in caplog.messages] == [True, True]
 
 
+def test_event_that_is_decided_before_a_command_changes_its_state_is_warned_of(client, caplog):
+    def mixed(decision, loads_again):
+        event = withdraw(ADA, 1)(decision)
+        decision.run(withdraw(ADA, 1))
+        return withdraw(ADA, 1)(decision) if loads_again else event
+
+    client.decide(lambda decision: mixed(decision, True))
+    assert not caplog.messages
+    client.decide(lambda decision: mixed(decision, False))
+    assert "has loaded before a command changed it" in caplog.text
+
+
 def test_result_of_a_command_is_no_command(client):
     with pytest.raises(InvalidArgumentError, match="must be a function of a decision, but is NewEvent"):
         client.decide(lambda decision: decision.run(withdraw(ADA, 1)(decision)))

@@ -245,3 +245,58 @@ def test_stored_event_that_lacks_a_property_reads_the_same_each_time_or_is_refus
         assert len(caplog.messages) == (first != second), seed
         warned += first != second
     assert warned
+
+
+def declared(**fields):
+    """An event class with these fields, each as its type and the options of `dataclasses.field`."""
+    declarations = [(name, of, dataclasses.field(**options)) for name, (of, options) in fields.items()]
+    return event_type("T")(dataclasses.make_dataclass("T", declarations))
+
+
+def read(kind, members):
+    return as_recorded("event", NewEvent("a", "T", members)).decode(kind)
+
+
+def test_class_of_a_union_can_gain_and_lose_an_optional_field():
+    cash, card = declared(), declared(digits=(str, {}))
+    branded = declared(digits=(str, {}), brand=(str | None, {"default": None}))
+    assert read(declared(by=(cash | branded, {})), {"by": {"digits": "1"}}).by == branded("1")
+    assert read(declared(by=(cash | card, {})), {"by": {"digits": "1", "brand": "x"}}).by == card("1")
+    assert read(declared(by=(cash | branded, {})), {"by": {}}).by == cash()
+
+
+@dataclasses.dataclass
+class GeneratesItsId:
+    id: UUID | None = None
+
+    def __post_init__(self):
+        self.id = self.id or uuid4()
+
+
+def reads_that_differ():
+    yield declared(day=(date, {"default_factory": date.today}))
+    yield declared(second=(int, {"default_factory": lambda: int(datetime.now().timestamp()) // 60 * 60}))
+    yield event_type("T")(GeneratesItsId)
+    if IS_V2:
+        body = {"__annotations__": {"id": UUID}, "id": pydantic.Field(default_factory=uuid4)}
+        yield event_type("T")(pydantic.dataclasses.dataclass(type("T", (), body)))
+
+
+@pytest.mark.parametrize("kind", list(reads_that_differ()))
+def test_event_that_an_earlier_release_has_read_stays_readable_with_one_warning(kind, caplog):
+    assert [type(read(kind, {})) for _ in range(2)] == [kind, kind]
+    assert ["reads differ" in message for message in caplog.messages] == [True]
+
+
+def test_nested_generated_default_that_is_not_stored_is_refused():
+    line = pydantic.create_model("Line", id=(UUID, pydantic.Field(default_factory=uuid4, exclude=True)))
+    order = event_type("T")(pydantic.create_model("Order", lines=(list[line], ...)))
+    with pytest.raises(InvalidArgumentError, match=r"data.lines\[0\].id: is not stored"):
+        NewEvent.of("a", order(lines=[line()]))
+
+
+def test_model_writes_and_reads_durations_as_java_does():
+    kind = event_type("T")(pydantic.create_model("T", term=(timedelta, ...)))
+    assert json.loads(NewEvent.of("a", kind(term=timedelta(days=365))).data) == {"term": "PT8760H"}
+    if IS_V2:  # pydantic 1 refuses a sign inside a duration.
+        assert read(kind, {"term": "PT-1H-30M"}).term == -timedelta(minutes=90)

@@ -131,6 +131,7 @@ test('times, decimals and large integers are read and written as in Java', () =>
     Paid.decode(stored({ source: 's', type: 'Paid', data: `{"at":${at},"amount":19.90,"id":7,"rate":19.90}` }));
   const data = read('"2027-01-05T07:00:00.123456+01:00"');
   assert.equal(Paid('s', data).data, '{"at":"2027-01-05T06:00:00.123Z","amount":19.90,"id":7,"rate":19.9}');
+  assert.deepEqual(read('"2027-01-05T07:00:00.123+01:00[Europe/Oslo]"'), data);
   for (const at of ['null', '0', '"2027-02-30T00:00:00Z"', '"2027-01-05T07:00:00"'])
     assert.throws(() => read(at), /at: /);
 });
@@ -144,18 +145,106 @@ test('a number of 17 digits keeps them as a string, and stays a double otherwise
   assert.deepEqual(eventType('T', typeOnly()).decode(event), [0.1, 0.1]);
 });
 
-test('a constant default is stored beside a transform, and a generated one that cannot be is always refused', () => {
-  const seats = z.array(z.string()).transform((all) => new Set(all));
-  const Booked = eventType('Booked', z.object({ seats, price: z.int().default(5) }));
-  assert.equal(Booked('s', { seats: [] }).data, '{"seats":[],"price":5}');
-  const renamed = z.strictObject({ at: time().default(() => new Date()) }).transform(({ at }) => ({ when: at }));
-  const Renamed = eventType('Renamed', renamed);
-  for (let i = 0; i < 20; i++) assert.throws(() => Renamed('s'), /data.when would change.*pass it/);
+const seats = z.array(z.string()).transform((all) => new Set(all));
+const renaming = (rate: z.ZodType) => z.object({ vat_rate: rate }).transform((data) => ({ vatRate: data.vat_rate }));
+const textOr = (other: z.ZodType) => z.union([other, z.object({ text: z.string() })]);
+
+for (const [what, schema, input, json] of [
+  ['a default beside a transform', z.object({ seats, n: z.int().default(5) }), { seats: [] }, '{"seats":[],"n":5}'],
+  ['a default before a transform', z.object({ n: z.int().default(5).transform(String) }), {}, '{"n":5}'],
+  ['a default that is renamed', renaming(z.int().default(25)), {}, '{"vat_rate":25}'],
+  ['a value that equals such a default', renaming(z.int().default(25)), { vat_rate: 25 }, '{"vat_rate":25}'],
+  ['a generated default that is renamed', renaming(z.uuid().default(randomUUID)), {}, /^{"vat_rate":"[-\w]{36}"}$/],
+  [
+    'a decimal beside a transform',
+    z.object({ seats, d: decimal() }),
+    { seats: [], d: '1.50' },
+    '{"seats":[],"d":1.50}',
+  ],
+  ['a decimal that is renamed', renaming(decimal()), { vat_rate: '1.50' }, '{"vat_rate":1.50}'],
+  ['a decimal before a transform', z.object({ d: decimal().transform(String) }), { d: '1.50' }, '{"d":1.50}'],
+  ['an integer before a transform', z.object({ n: bigInteger().transform(String) }), { n: 7n }, '{"n":7}'],
+  ['a decimal that may be caught', z.object({ d: decimal().nullable().catch(null) }), { d: '1.50' }, '{"d":1.50}'],
+  [
+    'a decimal in the wider type of a union',
+    textOr(z.object({ text: z.string(), d: decimal() })),
+    { text: '', d: '1.50' },
+    '{"text":"","d":1.50}',
+  ],
+  [
+    'a decimal in the second type of a union',
+    z.union([z.object({ a: decimal() }), z.object({ b: decimal() })]),
+    { b: '1.50' },
+    '{"b":1.50}',
+  ],
+] as [string, z.ZodType, unknown, string | RegExp][])
+  test(`${what} is stored as it is declared`, () => {
+    const data = eventType('T', schema)('s', input).data as string;
+    if (typeof json === 'string') assert.equal(data, json);
+    else assert.match(data, json);
+  });
+
+test('a default that the schema would change as an input keeps its value', () => {
+  const Type = eventType('T', z.object({ n: z.string().toUpperCase().default('a') }));
+  assert.deepEqual(Type.decode(stored(Type('s', {}))), { n: 'a' });
+});
+
+test('a value of a class with private fields reads back equal', () => {
+  class Money {
+    readonly #cents: number;
+    constructor(cents: number) {
+      this.#cents = cents;
+    }
+    toJSON() {
+      return this.#cents;
+    }
+  }
+  const Paid = eventType('Paid', z.object({ euros: z.int().transform((euros) => new Money(euros * 100)) }));
+  assert.equal(Paid.decode(stored(Paid('s', { euros: 5 }))).euros.toJSON(), 500);
+});
+
+test('an output with a cycle or a function is read without a warning', (t) => {
+  const warned = t.mock.method(process, 'emitWarning');
+  const linked = z.object({}).transform((data) => Object.assign(data, { self: data, total: () => 1 }));
+  assert.equal(
+    eventType('T', linked)
+      .decode(stored({ source: 's', type: 'T', data: '{}' }))
+      .total(),
+    1,
+  );
+  assert.equal(warned.mock.callCount(), 0);
+});
+
+test('an upcaster that generates a value is warned of', (t) => {
+  const warned = t.mock.method(process, 'emitWarning', () => undefined);
+  const Type = eventType('T').next(z.object({ id: z.string() }), () => ({ id: randomUUID() }));
+  Type.decode(stored({ source: 's', type: 'T', data: '{}' }));
+  assert.match(String(warned.mock.calls[0]?.arguments[0]), /data.id differs at each read/);
+});
+
+test('a property that a transform removes is not stored', () => {
+  const withSecret = z.object({ secret: z.string().optional(), debug: z.boolean().default(false) });
+  assert.equal(
+    eventType(
+      'T',
+      withSecret.transform(() => ({})),
+    )('s', { secret: 'x' }).data,
+    '{"debug":false}',
+  );
+});
+
+test('a generated value that cannot be stored is always refused', () => {
+  const Stamped = eventType(
+    'Stamped',
+    z.strictObject({}).transform(() => ({ when: new Date() })),
+  );
+  for (let i = 0; i < 20; i++) assert.throws(() => Stamped('s'), /data.when would change.*pass it/);
 });
 
 for (const [schema, data, warning] of [
   [z.string().default(randomUUID), '{}', /data.x differs at each read/],
   [time().default(() => new Date()), '{}', /data.x differs at each read/],
+  [z.string().default(() => new Date().toISOString().slice(0, 10)), '{}', /data.x differs at each read/],
   [z.coerce.date(), '{"x":null}', /data.x has no value/],
 ] as const)
   test(`${data} stays readable as a ${schema.type}, with one warning: ${warning.source}`, async (t) => {

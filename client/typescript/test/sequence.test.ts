@@ -46,3 +46,19 @@ test('commands that are called with one decision, and change one state, are warn
   await client.decide(both(withdraw('d', 0), withdraw('d', 0)));
   assert.match(node.warnings.map(({ message }) => message).join(), /twice .* sequence\(\)$/);
 });
+
+test('a sequence that is called beside another command counts as one of them', async (t) => {
+  const [node, client] = await MockNode.start(t);
+  const twice = sequence(withdraw('a', 0), withdraw('a', 0));
+  await client.decide(async (decision) => (await decision.load(Account, 'a'), twice(decision)));
+  assert.equal(node.warnings.length, 0);
+  await client.decide(async (decision) => [await twice(decision), await twice(decision)].flat());
+  assert.match(String(node.warnings[0]), /twice/);
+});
+
+test("a step that uses the outer command's decision sees the earlier steps", async (t) => {
+  const [, client] = await MockNode.start(t);
+  const outer: Command = (decision) =>
+    sequence(deposit(100), withdraw('a', 70), () => withdraw('a', 70)(decision))(decision);
+  await assert.rejects(client.decide(outer), new NotEnoughMoney(40));
+});

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { type Command, ConflictError } from '../src/index.js';
 import { loadState } from '../src/model/state-loader.js';
-import { Balance, ModelBank } from './model-bank.js';
+import { ALL, Balance, ModelBank } from './model-bank.js';
 import { Added } from './model-log.js';
 import { Simulation } from './simulation.js';
 
@@ -105,6 +105,16 @@ test('concurrent cold loads share one fold, and each sees what was appended befo
   const later = Array.from({ length: 5 }, () => loadState(bank.open(), Balance, 'a'));
   const states = (await simulation.run(Promise.all([first, ...later]))).map(({ state }) => state);
   assert.deepEqual([states, bank.log.eventsRead], [[200, 202, 202, 202, 202, 202], 105]);
+});
+
+test('concurrent loads share one fold after an erasure has dropped their state', async (t) => {
+  const { simulation, bank } = start(t);
+  for (let i = 0; i < 100; i++) bank.log.add('a', 2);
+  await simulation.run(loadState(bank.open(), Balance, ALL));
+  bank.log.erase('a');
+  bank.log.eventsRead = 0;
+  await simulation.run(Promise.all(Array.from({ length: 20 }, () => loadState(bank.open(), Balance, ALL))));
+  assert.ok(bank.log.eventsRead < 200, String(bank.log.eventsRead));
 });
 
 test('a load outlasts the failure of the fold that it has joined', async (t) => {

@@ -57,6 +57,8 @@ class AsyncDecision:
         self._one_command = asyncio.Lock()
         # The states that it has loaded since it last ran a command, once per load.
         self._loaded: list[Loaded[Any]] = []
+        # Those that it has not loaded again since it ran a command that changed them.
+        self._outdated: list[Loaded[Any]] = []
 
     def load(self, aggregate: Aggregate[S], what: str | Filter) -> Coroutine[Any, Any, S]:
         """Returns the current state of an `aggregate`, for `what`: a source, or a filter such as an `EventTag`'s.
@@ -127,11 +129,13 @@ class AsyncDecision:
             entries = await AsyncDecision(self._reads, self)._decide(command)
             self._pending += to_pending(entries)
             self._entries += entries
+            self._outdated += [one for one in self._loaded if _types_added_to(one, entries)]
             self._loaded.clear()
 
     async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
         loaded = await self._reads.load(aggregate, what)
         self._loaded.append(loaded)
+        self._outdated = [one for one in self._outdated if not _is_same_state(one, loaded)]
         folded = (event for event in self._pending_events() if event.type not in aggregate._known.ignored)
         require_matchable(loaded.selected, folded)
         after = fold_pending(loaded, self._pending)
@@ -153,15 +157,29 @@ class AsyncDecision:
         return [one.event for one in self._pending if not one.is_timed]
 
     def _warn_of_called_commands(self, entries: list[Entry]) -> None:
-        """Two commands that are called as plain functions load the same state, and each adds an event to it."""
-        for loaded in self._loaded if len(entries) > 1 else ():
-            if sum(one is loaded for one in self._loaded) > 1:
-                events = [one.event for one in to_pending(one for one in entries if isinstance(one, NewEvent))]
-                if len(types := [event.type for event in events if selects(loaded.selected, event)]) > 1:
-                    return self._log._cluster.warn_once(
-                        f"a decider loads one state twice, and then adds {types[0]} and {types[1]} to it. If it calls"
-                        " several commands, none sees the others' events: pass each to decision.run"
-                    )
+        """A command that is called as a plain function adds events to a state that lacks those of another command."""
+        repeated = [one for one in self._loaded if sum(_is_same_state(one, other) for other in self._loaded) > 1]
+        for loaded in repeated if len(entries) > 1 else ():
+            if len(types := _types_added_to(loaded, entries)) > 1:
+                return self._log._cluster.warn_once(
+                    f"a decider loads one state twice, and then adds {types[0]} and {types[1]} to it. If it calls"
+                    " several commands, none sees the others' events: pass each to decision.run"
+                )
+        for loaded in self._outdated:
+            if types := _types_added_to(loaded, entries):
+                return self._log._cluster.warn_once(
+                    f"a decider adds {types[0]} to a state that it has loaded before a command changed it: load the"
+                    " state again, or decide that event in a command that you pass to decision.run"
+                )
+
+
+def _is_same_state(one: Loaded[Any], other: Loaded[Any]) -> bool:
+    return one.aggregate is other.aggregate and one.selected == other.selected
+
+
+def _types_added_to(loaded: Loaded[Any], entries: list[Entry]) -> list[str]:
+    events = (one.event for one in to_pending(one for one in entries if isinstance(one, NewEvent)))
+    return [event.type for event in events if selects(loaded.selected, event)]
 
 
 AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | Entries | None]

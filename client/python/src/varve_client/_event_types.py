@@ -5,7 +5,7 @@ import json
 import logging
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import is_dataclass
+from dataclasses import MISSING, is_dataclass
 from decimal import Decimal
 from enum import Enum
 from functools import cached_property
@@ -19,7 +19,7 @@ from ._errors import FailedPreconditionError, InvalidArgumentError, NewerEventEr
 from ._json.classes import is_model
 from ._json.decode import convert
 from ._json.encode import to_bytes
-from ._json.generated_defaults import first_generated, generated_fields
+from ._json.generated_defaults import first_current_time, first_generated, generated_fields
 from ._json.ignored_fields import first_dropped
 from ._json.round_trip import difference
 from ._metadata import parse_object
@@ -30,6 +30,7 @@ C = TypeVar("C", bound=type)
 GENERATION = "eventGeneration"
 MAX_GENERATION = 2**31 - 1
 _DECLARATION = "__varve_event_type__"
+_MAX_CHECKED_SHAPES = 100
 _STORE_IT = "store it, or give it a constant default"
 _JSON_MEDIA_TYPE = re.compile(r"$|\s*(application/|text/|[^;]*\+)json\s*(;|$)", re.IGNORECASE)
 
@@ -104,6 +105,8 @@ class EventType:
         self.names: list[str] = list(dict.fromkeys([*names, *(self.previous.names if self.previous else ())]))
         self._dropped_tags = dropped_tags
         self._warned: set[str] = set()
+        #: The sets of properties with which a payload has been read twice.
+        self._checked_shapes: set[frozenset[str]] = set()
 
     def _previous(self, names: list[str]) -> "EventType":
         field = f"{self.kind.__name__}.upcast"
@@ -150,8 +153,8 @@ class EventType:
         if changed:
             problem = f"would change when the {self.kind.__name__} is read back from JSON, {changed.describe()}"
             raise invalid(changed.path, problem)
-        for field in generated_fields(read, members):
-            raise invalid(f"data.{field.name}", f"is not stored, and its default differs at each read: {_STORE_IT}")
+        if path := first_generated(read, members, lambda: convert(members, self.kind, "data"), compares=False):
+            raise invalid(path, f"is not stored, and its default differs at each read: {_STORE_IT}")
         for name in self._lost_tags:
             self._warn_once(
                 f"tag {name}",
@@ -191,10 +194,12 @@ class EventType:
         except ValueError as error:
             raise _unreadable(event, _problem(error)) from None
         for field in generated_fields(value, members):
+            if is_dataclass(value) and value.__dataclass_fields__[field.name].default_factory is MISSING:
+                continue  # The factory is in pydantic's Field, where earlier releases did not look.
             remedy = _STORE_IT if field.is_excluded else "add a generation"
             raise _unreadable(event, f"it lacks {field.name}, whose default differs at each read: {remedy}")
         # Earlier releases have read these.
-        if path := first_generated(value, members, lambda: convert(members, self.kind, "data")):
+        if path := self._first_varying(value, members):
             remedy = "add a generation, or use a constant default"
             self._warn_once("generated", f"{_describe(event)} lacks a value in {path}, so its reads differ: {remedy}")
         if warns_of_dropped and (path := first_dropped(value, members)):
@@ -204,6 +209,13 @@ class EventType:
                 " a newer release handles that field, deploy readers before writers, and rebuild read models",
             )
         return value
+
+    def _first_varying(self, value: object, members: Any) -> str | None:
+        shape = frozenset(members) if isinstance(members, dict) else frozenset()
+        if is_new := shape not in self._checked_shapes and len(self._checked_shapes) < _MAX_CHECKED_SHAPES:
+            self._checked_shapes.add(shape)
+        path = first_generated(value, members, lambda: convert(members, self.kind, "data"), compares=is_new)
+        return path or (first_current_time(value, members) if is_new else None)
 
     def _warn_once(self, topic: str, message: str) -> None:
         if topic not in self._warned:

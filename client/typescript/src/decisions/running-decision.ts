@@ -46,6 +46,8 @@ export function sequence(...commands: readonly Command[]): Command {
 export class RunningDecision implements CommandDecision {
   readonly attempt: number;
   private readonly loads: Loaded<unknown>[] = [];
+  /** The events of each sequence that the command has run. */
+  private readonly sequences: PendingEvent[][] = [];
   private unfinished = 0;
   isDeciding = true;
 
@@ -82,42 +84,47 @@ export class RunningDecision implements CommandDecision {
   }
 
   runInSequence(commands: readonly Command[]): Promise<NewEvent[]> {
-    return this.track(async () => {
+    return this.track(async (own) => {
       const events: NewEvent[] = [];
-      let { pending } = this;
+      const added: PendingEvent[] = [];
+      const loads: Loaded<unknown>[] = [];
       for (const command of commands) {
-        const own = await new RunningDecision(this.reads, pending).run(command);
-        pending = [...pending, ...toPending(own, events.length)];
-        events.push(...own);
+        const step = new RunningDecision(this.reads, [...own.pending, ...added]);
+        const decided = await step.run(command);
+        added.push(...toPending(decided, events.length));
+        events.push(...decided);
+        loads.push(...step.loads);
       }
+      own.loads.push(...loads.filter((load, index) => !isRepeated(load, index, loads)));
+      own.sequences.push(added);
       return events;
     });
   }
 
   /** Bound, so that a command can destructure it. */
   readonly load: CommandDecision['load'] = (aggregate, what) =>
-    this.track(async () => {
+    this.track(async (own) => {
       const loaded = await this.reads.load(aggregate, what);
-      this.loads.push(loaded as Loaded<unknown>);
-      return foldPending(loaded, loaded.state, this.pendingIn(loaded.selected, loaded.reached)).state;
+      own.loads.push(loaded as Loaded<unknown>);
+      return foldPending(loaded, loaded.state, own.pendingIn(loaded.selected, loaded.reached)).state;
     });
 
   read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
-    return this.track(async () => {
+    return this.track(async (own) => {
       checkShape('what', what, SHAPES.decisionRead);
       atMostOne(what as Selection, 'source', 'filter');
       const selected = 'filter' in what ? { filter: copyFilter(what.filter) } : { source: what.source };
       if (!selected.filter && !selected.source) throw invalid('source', 'a decision reads a source or a filter');
       this.log.cluster.warnIfUnrestricted(what);
       const events = await this.reads.read(selected);
-      return [...events, ...this.pendingIn(selected, events.at(-1)?.version ?? 0n).map(({ event }) => event)];
+      return [...events, ...own.pendingIn(selected, events.at(-1)?.version ?? 0n).map(({ event }) => event)];
     });
   }
 
   version(source: string): Promise<bigint> {
-    return this.track(async () => {
+    return this.track(async (own) => {
       const version = await this.reads.version(source);
-      return version + BigInt(this.pendingIn({ source }, version).length);
+      return version + BigInt(own.pendingIn({ source }, version).length);
     });
   }
 
@@ -137,25 +144,32 @@ export class RunningDecision implements CommandDecision {
 
   /** That is what two commands do when they are called with one decision, and neither sees the other's events. */
   private warnIfLoadedTwice(events: readonly NewEvent[]): void {
-    const repeated = this.loads.filter(
-      (load, index) =>
-        this.loads.findIndex(({ aggregate, key }) => aggregate === load.aggregate && key === load.key) < index,
-    );
+    const repeated = this.loads.filter(isRepeated);
     const pending = repeated.length > 0 ? toPending(events) : [];
-    const changed = repeated.find(({ selected, reached }) => pendingIn(selected, reached, pending).length > 1);
+    const changed = repeated.find(({ selected, reached }) => {
+      const count = (some: readonly PendingEvent[]) => pendingIn(selected, reached, some).length;
+      return count(pending) > Math.max(1, ...this.sequences.map(count));
+    });
     if (!changed) return;
     const names = changed.aggregate.events.map(({ type }) => type).join(', ');
     const message = `a command loads a state of ${names} twice and appends several events to it, which neither load has seen: load it once, or combine commands with sequence()`;
     this.log.cluster.warnOnce(new VarveError('FAILED_PRECONDITION', message));
   }
 
-  private async track<T>(reading: () => Promise<T>): Promise<T> {
-    this.unfinished++;
+  /** A step of a sequence may use the outer command's decision, as in `sequence(first, () => second(decision))`. */
+  private async track<T>(reading: (own: RunningDecision) => Promise<T>): Promise<T> {
+    const current = deciding.getStore();
+    const own = current?.reads === this.reads ? current : this;
+    own.unfinished++;
     try {
       // The decision's own calls of the client are not the command's.
-      return await deciding.run(undefined, reading);
+      return await deciding.run(undefined, reading, own);
     } finally {
-      this.unfinished--;
+      own.unfinished--;
     }
   }
+}
+
+function isRepeated(load: Loaded<unknown>, index: number, loads: readonly Loaded<unknown>[]): boolean {
+  return loads.findIndex(({ aggregate, key }) => aggregate === load.aggregate && key === load.key) < index;
 }

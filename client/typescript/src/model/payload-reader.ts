@@ -1,6 +1,7 @@
 import { hasLongNumber, isShortestForm, JsonNumber, parseExactly, parseWithoutRounding } from '../json-numbers.js';
-import { check, decimalPaths, outputOf, type Schema } from './schema.js';
+import { check, type Schema, validate } from './schema.js';
 import { type Path, pathsWhere, replaceAt, valueAt } from './value-paths.js';
+import { withStoredDigits } from './zod-input.js';
 
 /** @internal */
 export interface Payload<Data = unknown> {
@@ -15,28 +16,24 @@ export interface Payload<Data = unknown> {
 /**
  * Validates stored JSON. Numbers reach the schema as doubles where they can, and with their digits where it needs them.
  *
- * @param stored the JSON, if it is parsed already
+ * @param plain the JSON, if it is parsed already
  * @internal
  */
 export function readPayload<Data>(
   schema: Schema<unknown, Data>,
   json: string,
-  stored = parseWithoutRounding(json),
+  plain = parseWithoutRounding(json),
 ): Payload<Data> {
   let parsed: unknown;
   const exact = () => (parsed ??= parseExactly(json, { parseNumber: (digits) => new JsonNumber(digits) }));
+  const withDecimals = (root: unknown) => withStoredDigits(schema, root, (path) => valueAt(exact(), path));
   const withDigits = (paths: readonly Path[]) =>
-    paths.reduce((root, path) => replaceAt(root, path, valueAt(exact(), path)), parseWithoutRounding(json));
-  const decimals = new Map<string, Path>();
-  let result = check(schema, stored);
-  while (result.issues) {
-    const { size } = decimals;
-    for (const path of decimalPaths(result.issues))
-      if (valueAt(exact(), path) instanceof JsonNumber) decimals.set(JSON.stringify(path), path);
-    if (decimals.size === size) break;
-    result = check(schema, (stored = withDigits([...decimals.values()])));
-  }
-  const payload = { stored, data: outputOf(result), freshInput: () => withDigits([...decimals.values()]) };
+    paths.reduce(
+      (root, path) => replaceAt(root, path, valueAt(exact(), path)),
+      withDecimals(parseWithoutRounding(json)),
+    );
+  const stored = withDecimals(plain);
+  const payload = { stored, data: validate(schema, stored), freshInput: () => withDigits([]) };
   if (!hasLongNumber(json)) return payload;
 
   // A double can hold 17 digits, but prints others if a shorter form exists.
@@ -47,7 +44,7 @@ export function readPayload<Data>(
   );
   const changed = printed.filter((path) => !isShortestForm(String(valueAt(exact(), path))));
   if (changed.length === 0) return payload;
-  const freshInput = () => withDigits([...decimals.values(), ...changed]);
+  const freshInput = () => withDigits(changed);
   const again = check(schema, freshInput());
   return again.issues ? payload : { stored, data: again.value, freshInput };
 }

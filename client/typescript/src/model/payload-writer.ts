@@ -7,6 +7,7 @@ import { coercedAbsence, generatedValue, USE_EXACT_SCHEMAS } from './payload-che
 import { readPayload } from './payload-reader.js';
 import { type Schema, SchemaError, validate } from './schema.js';
 import { describePath, difference, isContainer, type Path, pathsWhere, valueAt } from './value-paths.js';
+import { storableInput } from './zod-input.js';
 
 /**
  * Writes the payloads of one declaration.
@@ -19,15 +20,16 @@ export class PayloadWriter<Data> {
   constructor(private readonly schema: Schema<unknown, Data>) {}
 
   /** Validates a new event's data, and returns JSON that the schema always reads as the same value. */
-  write(input: unknown): { data: Data; json: string } {
+  write(given: unknown): { data: Data; json: string } {
+    const input = storableInput(this.schema, given, true);
     const data = validate(this.schema, input);
     const coerced = coercedAbsence(input, data);
     if (coerced) throw new TypeError(`${describePath(coerced)} has no value, but would get one; ${USE_EXACT_SCHEMAS}`);
     // The output has the schema's defaults and lacks unknown properties, but a transform needs its input again.
     const candidates = [
-      () => data,
-      () => restricted(input, data, true),
-      () => restricted(input, data, false),
+      () => this.complete(data),
+      () => this.complete(restricted(input, data, true)),
+      () => storableInput(this.schema, restricted(input, data, false), true),
       () => input,
     ];
     let failure;
@@ -41,6 +43,14 @@ export class PayloadWriter<Data> {
       }
     }
     throw new TypeError(`it would not be read back from JSON (${withCauses(failure)})${remedy(input, failure)}`);
+  }
+
+  /** Refuses a payload that reads back only because of a default, which a later release may change. */
+  private complete(payload: unknown): unknown {
+    const storable = storableInput(this.schema, payload, false);
+    const path = difference(storable, storableInput(this.schema, storable, true));
+    if (path) throw new SchemaError(`${describePath(path)} would not be stored`, path);
+    return storable;
   }
 
   private checkReadsAs(data: Data, json: string): void {

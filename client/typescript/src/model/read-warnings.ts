@@ -1,7 +1,7 @@
 import { clock } from '../clock.js';
 import { VarveError } from '../errors.js';
 import { CheckedShapes } from './checked-shapes.js';
-import { coercedAbsence, generatedValue, isUnused, USE_EXACT_SCHEMAS } from './payload-checks.js';
+import { coercedAbsence, currentTimeDefault, generatedValue, isUnused, USE_EXACT_SCHEMAS } from './payload-checks.js';
 import type { Payload } from './payload-reader.js';
 import type { Schema } from './schema.js';
 import { describePath, pathsWhere } from './value-paths.js';
@@ -37,7 +37,7 @@ export class ReadWarnings {
 
   checkValues(reader: Reader, payload: Payload): void {
     this.shapes.checkOnce(payload.stored, () => {
-      const generated = generatedValue(this.schema, payload);
+      const generated = generatedValue(this.schema, payload) ?? currentTimeDefault(this.schema, payload);
       const remedy = 'use a constant default, or add a generation whose upcaster derives it';
       if (generated) this.warn(reader, `${describePath(generated, '*')} differs at each read: ${remedy}`);
       const coerced = coercedAbsence(payload.stored, payload.data);

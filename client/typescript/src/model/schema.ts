@@ -28,13 +28,6 @@ export function typeOnly<T>(): Schema<T> {
 }
 
 /**
- * The issue by which `decimal()` refuses a value. For a stored number, it asks for that number's digits.
- *
- * @internal
- */
-export const NOT_A_DECIMAL = "must be a decimal as a string, such as '19.90', a JsonNumber or a bigint";
-
-/**
  * A value does not fit its schema.
  *
  * @internal
@@ -54,7 +47,9 @@ export class SchemaError extends TypeError {
  * @internal
  */
 export function validate<Output>(schema: Schema<unknown, Output>, value: unknown): Output {
-  return outputOf(check(schema, value));
+  const result = check(schema, value);
+  if (!result.issues) return result.value;
+  throw new SchemaError(result.issues.map(describe).join('; '), result.issues.map(pathOf)[0] ?? []);
 }
 
 /** @internal */
@@ -63,27 +58,6 @@ export function check<Output>(schema: Schema<unknown, Output>, value: unknown): 
   if (!('then' in result)) return result;
   result.catch(() => undefined);
   throw new TypeError('its schema is asynchronous, or has thrown');
-}
-
-/** @internal */
-export function outputOf<Output>(result: Validated<Output>): Output {
-  if (!result.issues) return result.value;
-  throw new SchemaError(result.issues.map(describe).join('; '), result.issues.map(pathOf)[0] ?? []);
-}
-
-/**
- * Returns where `decimal()` has refused a value. In a union of zod, that counts only for a branch without other issues.
- *
- * @internal
- */
-export function decimalPaths(issues: readonly Issue[]): Path[] {
-  return issues.flatMap((issue) => {
-    if (issue.message === NOT_A_DECIMAL) return [pathOf(issue)];
-    const branches =
-      'code' in issue && issue.code === 'invalid_union' ? (Reflect.get(issue, 'errors') as Issue[][] | undefined) : [];
-    const branch = branches?.find((inner) => inner.every((one) => decimalPaths([one]).length > 0));
-    return decimalPaths(branch ?? []).map((rest) => [...pathOf(issue), ...rest]);
-  });
 }
 
 function pathOf({ path = [] }: Issue): Path {

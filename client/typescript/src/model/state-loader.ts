@@ -83,8 +83,17 @@ export async function loadState<S>(
     const entry = earlier.find((other) => other.aggregate === aggregate && other.key === key())?.original;
     return entry && canContinue(selected, entry) ? (entry as Entry<S>) : undefined;
   }
-  const load = () => loadFrom(start(), log, aggregate, selected, purpose, key);
-  if (earlier || cache.get(key())) return load();
+  const from = (entry: Entry<S> | undefined) => loadFrom(entry, log, aggregate, selected, purpose, key);
+  const cached = start();
+  const continued = cached && (await from(cached));
+  if (continued) return continued;
+
+  async function load(): Promise<Loaded<S>> {
+    let loaded = earlier ? undefined : await from(start());
+    while (!loaded) loaded = await from(undefined);
+    return loaded;
+  }
+  if (earlier) return load();
   const running = cache.coldLoads.get(name);
   // That load may have begun before this call, so this one reads on from the state that it caches.
   if (running) return sleep(cluster.timeout(call), cluster.signals(call), running).then(load);
@@ -93,6 +102,7 @@ export async function loadState<S>(
   return own;
 }
 
+/** Returns undefined if events in the state may be gone. */
 async function loadFrom<S>(
   cached: Entry<S> | undefined,
   log: StateLog,
@@ -100,16 +110,16 @@ async function loadFrom<S>(
   selected: Selected,
   purpose: Purpose,
   key: () => string,
-): Promise<Loaded<S>> {
+): Promise<Loaded<S> | undefined> {
   const cache = StateCache.of(log.cluster, aggregate);
   const isGuess = purpose === 'guess' && !selected.filter;
   const skipsRead = isGuess && cached !== undefined && !cached.isBehind && cache.isOptimistic;
   const freshness = isGuess ? { local: true, atLeast: log.state.knownHead } : {};
-  let entry = skipsRead ? cached : cached && (await catchUp(log, aggregate, selected, freshness, cached));
-  while (!entry) {
+  const entry = skipsRead ? cached : await catchUp(log, aggregate, selected, freshness, cached);
+  if (!entry) {
     // The cached state may hold erased data, and the next read may fail.
     cache.delete(key());
-    entry = await catchUp(log, aggregate, selected, freshness, undefined);
+    return undefined;
   }
   if (cached && !skipsRead && purpose !== 'query' && !selected.filter) cache.record(entry.reached !== cached.reached);
 

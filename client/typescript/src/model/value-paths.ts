@@ -28,11 +28,15 @@ export function replaceAt(root: unknown, path: Path, value: unknown): unknown {
 export function pathsWhere(left: unknown, right: unknown, test: (left: unknown, right: unknown) => boolean): Path[] {
   const found: Path[] = [];
   const path: string[] = [];
+  // A transform's output may have cycles.
+  const visited = new Map<object, object>();
   function visit(one: unknown, other: unknown): void {
     if (!isContainer(one) || !isContainer(other)) {
       if (test(one, other)) found.push([...path]);
       return;
     }
+    if (visited.get(one) === other) return;
+    visited.set(one, other);
     const keys = Object.keys(one);
     for (const key of Object.keys(other)) if (!Object.hasOwn(one, key)) keys.push(key);
     for (const key of keys) {
@@ -55,8 +59,15 @@ export function difference(written: unknown, read: unknown): Path | undefined {
 }
 
 function isSame(written: unknown, read: unknown): boolean {
-  if (!(written instanceof JsonNumber)) return written === read || isDeepStrictEqual(written, read);
-  return read instanceof JsonNumber ? written.digits === read.digits : Number(written) === Number(read);
+  if (written instanceof JsonNumber)
+    return read instanceof JsonNumber ? written.digits === read.digits : Number(written) === Number(read);
+  if (written === read || (typeof written === 'function' && typeof read === 'function')) return true;
+  return isDeepStrictEqual(written, read) && isDeepStrictEqual(jsonForm(written), jsonForm(read));
+}
+
+/** It shows the private fields of a class, which a comparison cannot see. */
+function jsonForm(value: unknown): unknown {
+  return (value as { toJSON?: () => unknown } | null | undefined)?.toJSON?.();
 }
 
 /** @param anyIndex replaces the array indexes */

@@ -131,7 +131,8 @@ def _to_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
     if are_classes:
         # A class ignores unknown properties, so one without fields fits every object.
         written = [{field.written_as for field in fields_of(type(one))} for one in matches]
-        matches = [one for one, keys in zip(matches, written, strict=True) if keys == value.keys()] or matches
+        misfits = [(len(value.keys() - keys), keys != value.keys()) for keys in written]
+        matches = [one for one, misfit in zip(matches, misfits, strict=True) if misfit == min(misfits)]
     if len(matches) != 1:
         advice = f"; {UNION_ADVICE}" if are_classes else ""
         raise ValueError(f"{path}: must fit exactly one type of its union, but fits {len(matches)}{advice}")

@@ -2,15 +2,18 @@
 
 import contextlib
 import math
+import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from copy import deepcopy
 from dataclasses import asdict, is_dataclass
+from datetime import timedelta
 from decimal import Decimal
 from functools import partial
 from typing import Any, Protocol
 
 from .classes import extra_of, fields_of, is_model, root_of
+from .durations import parse_duration
 
 
 class Model(Protocol):
@@ -84,9 +87,11 @@ def _restore(dumped: Any, original: Any) -> object:
     if isinstance(dumped, list) and isinstance(original, Sequence) and len(dumped) == len(original):
         return (Unordered if isinstance(original, Unordered) else list)(map(_restore, dumped, original))
     quoted = isinstance(original, Decimal) and dumped == str(original)
+    # Java's Duration has no years.
+    in_years = isinstance(original, timedelta) and isinstance(dumped, str) and re.match(r"-?P\d+Y", dumped)
     masked = hasattr(original, "get_secret_value") and dumped == "**********"
     nulled = isinstance(original, float) and not math.isfinite(original) and dumped is None
-    return original if quoted or masked or nulled or isinstance(original, Iterator) else dumped
+    return original if quoted or in_years or masked or nulled or isinstance(original, Iterator) else dumped
 
 
 def load_model(kind: Any, value: object) -> object:
@@ -108,7 +113,7 @@ def load_model(kind: Any, value: object) -> object:
 
 
 def _adapt(value: Any, errors_of: Callable[[object], list[Any]]) -> object:
-    """Converts what pydantic 2 has rejected only for its form: fractions, and Java's omitted nulls and zone ids."""
+    """Converts what pydantic 2 has rejected only for its form: fractions, and Java's nulls, zone ids and durations."""
     own = errors_of(value)
     reasons = {error["type"] for error in own}
     if isinstance(value, dict):
@@ -120,4 +125,6 @@ def _adapt(value: Any, errors_of: Callable[[object], list[Any]]) -> object:
         return float(value)
     if isinstance(value, str) and reasons & {"datetime_parsing", "datetime_from_date_parsing"}:
         return value.partition("[")[0]
+    if isinstance(value, str) and "time_delta_parsing" in reasons:
+        return parse_duration(value)
     return value
