@@ -90,6 +90,7 @@ def test_load_by_a_tag_that_the_oldest_event_should_have_but_lacks_is_warned_of(
         ({"discount": 3}, 0, "data.discount"),
         ({"theLines": [{"sku": "a", "discount": 3}]}, 0, "data.lines[0].discount"),
         ({"discount": 3}, 1, None),
+        ({"remark": "a validator reads this"}, 0, None),
         ({"discount": None, "theLines": [{"sku": "a"}], "notes": {"any": 1}}, 0, None),
     ],
 )
@@ -102,6 +103,9 @@ def test_handler_that_drops_a_property_of_an_event_newer_than_its_process_warns(
     class Billed(BaseModel):
         lines: list[Line] = Field([], alias="theLines")
         notes: dict = {}
+
+        def __init__(self, **data):
+            super().__init__(**({"notes": {"remark": data["remark"]}} if "remark" in data else {}) | data)
 
     def handler(event: Billed, recorded, context): ...
 

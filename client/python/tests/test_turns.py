@@ -6,7 +6,7 @@ import pytest
 from bank import BALANCE, USED, VOUCHER, Deposited, Redeemed
 from simulated_log import SimulatedLog, now, simulate
 
-from varve_client import Aggregate, ClientClosedError, ConflictError, DeadlineExceededError, NewEvent
+from varve_client import Aggregate, ClientClosedError, ConflictError, DeadlineExceededError, Filter, NewEvent
 
 
 def deposit(source):
@@ -62,10 +62,12 @@ def test_simultaneous_commands_on_a_source_all_commit_and_a_turn_costs_no_read(r
     assert not rush.client._states.turns._queues
 
 
-def test_simultaneous_commands_on_a_filter_all_commit(rush):
+@pytest.mark.parametrize("overlap", [False, True])
+def test_simultaneous_commands_on_a_filter_all_commit(rush, overlap):
     async def command(decision):
         rush.runs += 1
-        await decision.load(USED, VOUCHER.filter("x"))
+        shared = VOUCHER.filter("x")
+        await decision.load(USED, Filter(any_of=[shared, VOUCHER.filter(str(rush.runs))]) if overlap else shared)
         return NewEvent.of(f"account/{rush.runs}", Redeemed("x"))
 
     async def main():

@@ -65,4 +65,15 @@ test('a handler that drops a property of an event newer than its process warns o
 test('a property that a transform renames is not dropped', () => {
   const renaming = z.object({ e_mail: z.string() }).transform((data) => ({ email: data.e_mail }));
   assert.deepEqual(warningsOf(eventType('T', renaming), { e_mail: 'x' }), []);
+  const withDefault = z.object({ vat_rate: z.int().default(25) }).transform((data) => ({ vatRate: data.vat_rate }));
+  assert.deepEqual(warningsOf(eventType('T', withDefault), { vat_rate: 25 }), []);
+});
+
+test("the warning quotes no record's key", () => {
+  const schema = z.object({ people: z.record(z.string(), z.object({})) });
+  const warnings = warningsOf(eventType('T', schema), { people: { ada: { age: 1 }, bob: { age: 2 } } });
+  assert.deepEqual(
+    warnings.map((message) => /data\S*/.exec(message)?.[0]),
+    ['data.people.*.age,'],
+  );
 });

@@ -73,6 +73,16 @@ for (const [which, command, options] of [
     assert.ok((await millisOf(bank.decide(command, options))) < 100);
   });
 
+test('commands whose filters share an item take turns', async (t) => {
+  const { simulation, bank } = start(t);
+  const enrol = (student: number): Command => {
+    const filter = { anyOf: [{ tags: ['parity:0'] }, { source: `student/${student}` }] };
+    return async ({ load }) => (await load(Balance, { filter }), Added(`student/${student}`, 2));
+  };
+  await simulation.run(Promise.all(Array.from({ length: 100 }, (_, student) => bank.decide(enrol(student)))));
+  assert.ok(bank.runs <= 205, String(bank.runs));
+});
+
 test('a signal or the closing of the client ends a wait', async (t) => {
   const { simulation, bank, millisOf } = await withHungTurn(t);
   const stop = new AbortController();

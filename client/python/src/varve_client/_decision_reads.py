@@ -53,11 +53,13 @@ class DecisionReads:
     def claims(self, entries: Sequence[Entry]) -> Claims:
         """A filter's fields are assumed to match, because only a node can tell."""
         events = [entry for entry in entries if isinstance(entry, NewEvent)]
+        # Filters that differ still conflict at an alternative that they share, such as one course's tag.
+        parts = [part for one in self._selected for part in getattr(one, "any_of", None) or [one]]
         return {
             state_name(self.log._state, one): any(
                 event.source == one if isinstance(one, str) else matches_labels(one, event) for event in events
             )
-            for one in self._selected
+            for one in parts
         }
 
     async def again_at_one_position(self) -> "DecisionReads":

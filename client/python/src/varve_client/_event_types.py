@@ -202,7 +202,8 @@ class EventType:
         if path := self._first_varying(value, members):
             remedy = "add a generation, or use a constant default"
             self._warn_once("generated", f"{_describe(event)} lacks a value in {path}, so its reads differ: {remedy}")
-        if warns_of_dropped and (path := first_dropped(value, members)):
+        checks = warns_of_dropped and "dropped" not in self._warned
+        if checks and (path := first_dropped(value, members, lambda: convert(members, self.kind, "data"))):
             self._warn_once(
                 "dropped",
                 f"{_describe(event)} has {path}, which {self.kind.__name__} lacks, so its handler does not get it. If"

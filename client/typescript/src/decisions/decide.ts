@@ -2,12 +2,12 @@ import type { Appended } from '../append/types.js';
 import { integer } from '../checks.js';
 import { ConflictError, hasCode } from '../errors.js';
 import type { NewEvent } from '../events.js';
-import { foldNewEvents, mayChange, toPending } from '../model/new-events.js';
+import { foldNewEvents, toPending } from '../model/new-events.js';
 import { Backoff, sleep } from '../waiting.js';
 import { Attempt, type Reading } from './attempt.js';
 import { isFailedCall, isRefusal } from './failures.js';
 import { RunningDecision } from './running-decision.js';
-import { type Claims, type Turn, Turns } from './turns.js';
+import { type Claims, claimsOf, type Turn, Turns } from './turns.js';
 import type { Command, DecideOptions, DecisionLog } from './types.js';
 
 /** A run has appended nothing, and the command runs again. */
@@ -85,7 +85,7 @@ class Execution {
       throw refusal;
     }
     if (events.length === 0) return this.checkReads(attempt);
-    this.claims = () => conditions.map((condition) => ({ condition, writes: mayChange(events, condition) }));
+    this.claims = () => claimsOf(conditions, events);
     if (this.wouldOvertake(log)) return this.takeTurn(log);
     try {
       const appended = await log.append(events, { ...log.call, conditions, appendId: this.options.appendId });

@@ -1,5 +1,8 @@
 import type { Condition } from '../append/types.js';
 import { clock } from '../clock.js';
+import type { NewEvent } from '../events.js';
+import type { FilterItem } from '../filters.js';
+import { itemsOf, matchesLabels, toPending } from '../model/new-events.js';
 import type { StateLog } from '../model/state-loader.js';
 import type { Cluster } from '../transport/cluster.js';
 import { sleep } from '../waiting.js';
@@ -16,11 +19,23 @@ export interface Turn {
 }
 
 /**
- * The conditions of a command's append, and for each whether its events may change that state.
+ * The sources and filter items that a command has read, and for each whether its events may change that state.
  *
  * @internal
  */
-export type Claims = readonly { readonly condition: Condition; readonly writes: boolean }[];
+export type Claims = readonly { readonly item: FilterItem; readonly writes: boolean }[];
+
+/**
+ * Filters that differ still conflict at an item that they share, such as one course's tag.
+ *
+ * @internal
+ */
+export function claimsOf(conditions: readonly Condition[], events: readonly NewEvent[]): Claims {
+  const pending = toPending(events);
+  return conditions
+    .flatMap((condition) => itemsOf(condition))
+    .map((item) => ({ item, writes: pending.some(({ event }) => matchesLabels(item, event)) }));
+}
 
 /** A fair read-write lock. Its promises resolve once those who have joined so far have left. */
 interface Queue {
@@ -33,7 +48,7 @@ interface Queue {
 const byClient = new WeakMap<Cluster, Turns>();
 
 /**
- * One client's queues of commands, by the source or filter that they have read. They only avoid conflicts: the
+ * One client's queues of commands, by the sources and filter items that they have read. They only avoid conflicts: the
  * conditions of each append keep it correct, in turn or not.
  *
  * @internal
@@ -53,9 +68,7 @@ export class Turns {
   }
 
   wouldWait(log: StateLog, claims: Claims): boolean {
-    return claims.some(
-      ({ condition, writes }) => this.queues.get(keyOf(log, condition))?.[writes ? 'members' : 'writers'],
-    );
+    return claims.some(({ item, writes }) => this.queues.get(keyOf(log, item))?.[writes ? 'members' : 'writers']);
   }
 
   /**
@@ -67,7 +80,7 @@ export class Turns {
     const hasWaited = this.wouldWait(log, claims);
     let leave!: () => void;
     const left = new Promise<void>((resolve) => (leave = resolve));
-    const writesByKey = new Map(claims.map(({ condition, writes }) => [keyOf(log, condition), writes]));
+    const writesByKey = new Map(claims.map(({ item, writes }) => [keyOf(log, item), writes]));
     const rivalsLeft = Promise.all(Array.from(writesByKey, ([key, writes]) => this.join(key, writes, left)));
     try {
       if (hasWaited) await sleep(cluster.timeout(call), cluster.signals(call), rivalsLeft);
@@ -101,6 +114,6 @@ export class Turns {
   }
 }
 
-function keyOf({ state }: StateLog, condition: Condition): string {
-  return JSON.stringify([state.name, 'filter' in condition ? condition.filter : condition.source]);
+function keyOf({ state }: StateLog, item: FilterItem): string {
+  return JSON.stringify([state.name, item]);
 }

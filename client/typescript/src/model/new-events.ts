@@ -1,5 +1,5 @@
 // A decision's events before their commit, as its states and its later commands see them.
-import type { Appended, Condition } from '../append/types.js';
+import type { Appended } from '../append/types.js';
 import { withCauses } from '../causes.js';
 import { invalid } from '../checks.js';
 import { type NewEvent, type RecordedEvent, toNewEvent, toRecordedEvent } from '../events.js';
@@ -61,15 +61,6 @@ export function checkCanMatch(selected: Selected, pending: readonly PendingEvent
   if (!unknown) return;
   const problem = `cannot tell whether the ${unknown.event.type} of an earlier command matches`;
   throw invalid('filter.fields', `${problem}: name the filter's types, select by a tag, or run this command first`);
-}
-
-/**
- * Whether the events may change what a condition is about.
- *
- * @internal
- */
-export function mayChange(events: readonly NewEvent[], condition: Condition): boolean {
-  return toPending(events).some(({ event }) => mayMatch(condition, event));
 }
 
 /**
@@ -149,11 +140,13 @@ function mayMatch(selected: Selected, event: RecordedEvent): boolean {
   return itemsOf(selected).some((item) => matchesLabels(item, event));
 }
 
-function itemsOf(selected: Selected): readonly FilterItem[] {
+/** @internal */
+export function itemsOf(selected: Selected): readonly FilterItem[] {
   return selected.filter ? (selected.filter.anyOf ?? []) : [{ source: selected.source }];
 }
 
-function matchesLabels({ types, tags = [], ...labels }: FilterItem, event: RecordedEvent): boolean {
+/** @internal */
+export function matchesLabels({ types, tags = [], ...labels }: FilterItem, event: RecordedEvent): boolean {
   return (
     (!types || types.includes(event.type)) &&
     tags.every((tag) => event.tags.includes(tag)) &&

@@ -52,13 +52,13 @@ export function coercedAbsence(given: unknown, data: unknown): Path | undefined 
 }
 
 /**
- * Whether the output is the same without a stored value, as it is not if a transform renames it.
+ * Whether the output is the same with an invalid value in place of a stored one, as it is not if a transform renames it.
  *
  * @internal
  */
 export function isUnused(schema: Schema, { data, freshInput }: Payload, path: Path): boolean {
-  const without = check(schema, replaceAt(freshInput(), path, undefined));
-  return !without.issues && !difference(data, without.value);
+  const changed = check(schema, replaceAt(freshInput(), path, Number.NaN));
+  return !changed.issues && !difference(data, changed.value);
 }
 
 /** @internal */

@@ -4,7 +4,7 @@ import { CheckedShapes } from './checked-shapes.js';
 import { coercedAbsence, currentTimeDefault, generatedValue, isUnused, USE_EXACT_SCHEMAS } from './payload-checks.js';
 import type { Payload } from './payload-reader.js';
 import type { Schema } from './schema.js';
-import { describePath, pathsWhere } from './value-paths.js';
+import { describeProperty, pathsWhere } from './value-paths.js';
 
 const MAX_CHECKED_PROPERTIES = 100;
 const PROCESS_START = Date.now() - clock.now();
@@ -39,10 +39,10 @@ export class ReadWarnings {
     this.shapes.checkOnce(payload.stored, () => {
       const generated = generatedValue(this.schema, payload) ?? currentTimeDefault(this.schema, payload);
       const remedy = 'use a constant default, or add a generation whose upcaster derives it';
-      if (generated) this.warn(reader, `${describePath(generated, '*')} differs at each read: ${remedy}`);
+      if (generated) this.warn(reader, `${describeProperty(generated)} differs at each read: ${remedy}`);
       const coerced = coercedAbsence(payload.stored, payload.data);
       if (coerced)
-        this.warn(reader, `${describePath(coerced, '*')} has no value, but is read as one: ${USE_EXACT_SCHEMAS}`);
+        this.warn(reader, `${describeProperty(coerced)} has no value, but is read as one: ${USE_EXACT_SCHEMAS}`);
     });
   }
 
@@ -51,7 +51,7 @@ export class ReadWarnings {
     if (!reader.isHandler || recorded.getTime() < PROCESS_START) return;
     const isLost = (stored: unknown, read: unknown) => read === undefined && stored !== undefined && stored !== null;
     for (const path of pathsWhere(payload.stored, payload.data, isLost)) {
-      const property = describePath(path, '*');
+      const property = describeProperty(path);
       if (this.checkedProperties.has(property) || this.checkedProperties.size === MAX_CHECKED_PROPERTIES) continue;
       this.checkedProperties.add(property);
       if (!isUnused(this.schema, payload, path)) continue;

@@ -70,7 +70,13 @@ function jsonForm(value: unknown): unknown {
   return (value as { toJSON?: () => unknown } | null | undefined)?.toJSON?.();
 }
 
-/** @param anyIndex replaces the array indexes */
-export function describePath(path: Path, anyIndex?: string): string {
-  return ['data', ...path.map((key) => (anyIndex && /^\d+$/.test(key) ? anyIndex : key))].join('.');
+export function describePath(path: Path): string {
+  return ['data', ...path].join('.');
+}
+
+/** Hides array indexes, and the steps between the first and the last, which may be keys with personal data. */
+export function describeProperty(path: Path): string {
+  return describePath(
+    path.map((key, index) => ((index === 0 || index === path.length - 1) && !/^\d+$/.test(key) ? key : '*')),
+  );
 }

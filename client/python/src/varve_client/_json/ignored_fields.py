@@ -1,19 +1,32 @@
 """Finds the properties of a payload that decoding has ignored."""
 
+from collections.abc import Callable
 from typing import Any
 
 from .classes import extra_of, fields_of, fields_set, normalize, paired
+from .round_trip import difference
 
 
-def first_dropped(decoded: Any, value: Any) -> str | None:
-    """Returns the path of a property that has a value, but no field."""
+def first_dropped(decoded: Any, value: Any, decode_again: Callable[[], object]) -> str | None:
+    """Returns the path of a property that has a value, but no field, and that no validator uses."""
     for one, members, path in paired(decoded, value, "data"):
         names = [name for field in fields_of(type(one)) for name in (field.name, field.written_as, *field.read_as)]
         for key in sorted(members.keys() - names - extra_of(one).keys()) if isinstance(members, dict) else ():
             # A dataclass inside a model follows the model's alias generator.
             if members[key] is not None and normalize(key) not in map(normalize, names):
-                return f"{path}.{key}"
+                if _is_unused(members, key, decoded, decode_again):
+                    return f"{path}.{key}"
     return None
+
+
+def _is_unused(members: dict[str, Any], key: str, decoded: Any, decode_again: Callable[[], object]) -> bool:
+    stored, members[key] = members[key], object()
+    try:
+        return not difference(decoded, decode_again(), "data")
+    except Exception:  # A validator may raise anything for such a value.
+        return False
+    finally:
+        members[key] = stored
 
 
 def require_none_ignored(decoded: Any, value: Any, path: str) -> None:

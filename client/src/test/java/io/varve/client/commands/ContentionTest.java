@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.Filter;
+import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
@@ -89,7 +90,7 @@ class ContentionTest extends CommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"blocking", "async", "filter", "update", "two states"})
+  @ValueSource(strings = {"blocking", "async", "filter", "overlap", "update", "two states"})
   void rushOnOneStateCommitsWithAboutTwoRunsEach(String way) {
     Aggregates<Long> counters = Aggregates.of(client, EventTypes.of(Counted.class), count);
     EventSourceId other = id("counter");
@@ -101,6 +102,11 @@ class ContentionTest extends CommandTest {
                       commands.executeAsync(increment()).thenApply(one -> one.orThrow());
                   case "filter" ->
                       onOwnThread(() -> commands.run(increment(it -> it.load(count, byTag))));
+                  case "overlap" -> {
+                    FilterItem own = FilterItem.builder().tags("batch:" + batch + i).build();
+                    Filter either = Filter.anyOf(byTag.anyOf().get(0), own);
+                    yield onOwnThread(() -> commands.run(increment(it -> it.load(count, either))));
+                  }
                   case "update" -> onOwnThread(() -> update(counters));
                   case "two states" ->
                       onOwnThread(

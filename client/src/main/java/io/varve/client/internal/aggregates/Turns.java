@@ -27,7 +27,7 @@ public final class Turns {
   private static final long MAX_TURN_MILLIS = 1_000;
   private static final CompletableFuture<Void> FREE = CompletableFuture.completedFuture(null);
 
-  /** The selector is a source's name or a filter. */
+  /** The selector is a source's name, or a filter of one item. */
   private record State(String log, Object selector) {}
 
   /** Guarded by its {@code Turns}. */
@@ -115,9 +115,11 @@ public final class Turns {
     Map<State, Boolean> states = new HashMap<>();
     for (Condition condition : request.conditions()) {
       if (condition instanceof ConcurrencyScope scope) {
-        states.put(
-            new State(log, scope.filter()),
-            request.events().stream().anyMatch(event -> mayMatch(scope.filter(), event)));
+        for (Filter part : alternatives(scope.filter())) {
+          states.put(
+              new State(log, part),
+              request.events().stream().anyMatch(event -> mayMatch(part, event)));
+        }
       } else if (condition instanceof ExpectedVersion version
           && !version.equals(ExpectedVersion.exists(version.source()))) {
         states.put(
@@ -126,6 +128,13 @@ public final class Turns {
       }
     }
     return states;
+  }
+
+  /** Filters that differ still conflict at an item that they share, such as one course's tag. */
+  private static List<Filter> alternatives(Filter filter) {
+    return filter.anyOf().size() > 1
+        ? filter.anyOf().stream().map(Filter::anyOf).toList()
+        : List.of(filter);
   }
 
   /** Only a node can match fields. */
