@@ -6,7 +6,7 @@ import pytest
 from bank import BALANCE, USED, VOUCHER, Deposited, Redeemed
 from simulated_log import SimulatedLog, now, simulate
 
-from varve_client import Aggregate, ClientClosedError, ConflictError, DeadlineExceededError, Filter, NewEvent
+from varve_client import Aggregate, ClientClosedError, ConflictError, Filter, NewEvent
 
 
 def deposit(source):
@@ -166,8 +166,7 @@ def test_wait_ends_at_its_timeout_cancellation_or_the_close_and_leaves_the_queue
     async def main():
         holder = await rush.hang_in_turn("a")
         cancelled, closed = rush.start("a"), rush.start("a")
-        with pytest.raises(DeadlineExceededError, match="nothing was appended"):
-            await rush.start("a", timeout=0.1)
+        assert await rush.start("a", timeout=0.1)
         cancelled.cancel()
         await rush.client.close()
         with pytest.raises(ClientClosedError):
@@ -175,6 +174,26 @@ def test_wait_ends_at_its_timeout_cancellation_or_the_close_and_leaves_the_queue
         holder.cancel()
         await asyncio.wait([holder, cancelled])
         assert now() < 0.2 and not rush.client._states.turns._queues
+
+    simulate(main())
+
+
+@pytest.mark.parametrize(("work", "interval"), [(0.1, 0.05), (0.1, 0.02), (1.5, 0.05)])
+def test_commands_that_work_before_their_load_form_no_lasting_queue(rush, work, interval):
+    async def slow(decision):
+        await decision.load(BALANCE, "prices")
+        await asyncio.sleep(work)
+        await decision.load(BALANCE, "a")
+        return deposit("a")
+
+    async def latency(number):
+        await asyncio.sleep(max(0, number - 2) * interval)
+        began = now()
+        await rush.client.decide(slow)
+        return now() - began
+
+    async def main():
+        assert sorted(await asyncio.gather(*map(latency, range(300))))[150] < 1.5 * work
 
     simulate(main())
 

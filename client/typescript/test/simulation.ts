@@ -23,6 +23,7 @@ export class Simulation {
       Math.random = random;
     });
     Object.assign(clock, {
+      now: () => this.now,
       setTimeout: (fire: () => void, millis: number) => {
         const timer = { due: this.now + millis, fire };
         this.timers.add(timer);

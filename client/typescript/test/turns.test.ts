@@ -1,8 +1,9 @@
 // The cost and the limits of turns and shared folds, in simulated time.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { type Command, ConflictError } from '../src/index.js';
+import { type Command, ConflictError, Rejection } from '../src/index.js';
 import { loadState } from '../src/model/state-loader.js';
+import { MockNode } from './mock-node.js';
 import { ALL, Balance, ModelBank } from './model-bank.js';
 import { Added } from './model-log.js';
 import { Simulation } from './simulation.js';
@@ -81,6 +82,37 @@ test('commands whose filters share an item take turns', async (t) => {
   };
   await simulation.run(Promise.all(Array.from({ length: 100 }, (_, student) => bank.decide(enrol(student)))));
   assert.ok(bank.runs <= 205, String(bank.runs));
+});
+
+for (const [workMs, intervalMs] of [
+  [100, 50],
+  [100, 20],
+  [1_500, 50],
+] as const)
+  test(`commands that work ${workMs} ms before their load, one every ${intervalMs} ms, form no lasting queue`, async (t) => {
+    const { simulation, bank } = start(t);
+    const slow: Command = async (decision) => {
+      await decision.load(Balance, 'prices');
+      await simulation.pause(workMs);
+      return deposit('a')(decision);
+    };
+    const latencies = Array.from({ length: 300 }, async (_, i) => {
+      await simulation.pause(Math.max(0, i - 2) * intervalMs);
+      const began = simulation.now;
+      await bank.decide(slow);
+      return simulation.now - began;
+    });
+    const sorted = (await simulation.run(Promise.all(latencies))).sort((a, b) => a - b);
+    assert.ok(Number(sorted[150]) < 1.5 * workMs, String(sorted[150]));
+  });
+
+test('a command can reject after more loads than an append has conditions', async (t) => {
+  const [, client] = await MockNode.start(t);
+  const rejects: Command = async ({ load }) => {
+    for (let i = 0; i < 70; i++) await load(Balance, { filter: { anyOf: [{ source: `account/${i}` }] } });
+    throw new Rejection('none fits');
+  };
+  await assert.rejects(client.decide(rejects), new Rejection('none fits'));
 });
 
 test('a signal or the closing of the client ends a wait', async (t) => {

@@ -210,6 +210,7 @@ class AsyncClient(AsyncLog):
                 await asyncio.wait(self._cluster.workers)
             # Lets appends begin whose tasks are scheduled.
             await asyncio.sleep(0)
+            await self._states.tag_checks.wait(timeout=1)
             self._cluster.draining = True
             if appends := [result for log in list(self._handles.values()) for result in log._appender.open]:
                 await asyncio.wait(appends)

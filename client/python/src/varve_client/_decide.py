@@ -11,11 +11,15 @@ from ._conditions import ConflictError
 from ._decision import AsyncDecider, AsyncDecision
 from ._decision_reads import REFUSALS, DecisionReads, is_failed_call
 from ._errors import AppendIdReusedError, LogIdentityMismatchError, VarveError
+from ._events import Entry
 from ._log_base import LogBase
 from ._model.pending_events import fold_new_events
 from ._model.turns import Claims, Turn
 from ._values import integer
 from ._waiting import Backoff
+
+# Of one append.
+_MAX_CONDITIONS = 64
 
 
 class _Repeat(Enum):
@@ -54,6 +58,7 @@ class _Execution:
     has_had_turn: bool = False
     #: Those of its latest run that has returned events.
     claims: Claims = field(default_factory=dict)
+    events: list[Entry] = field(default_factory=list)
 
     async def run(self) -> Appended | None:
         turn = Turn(self.log._states.turns)
@@ -66,6 +71,7 @@ class _Execution:
         left, backoff = integer("attempts", self.attempts, 1), Backoff()
         reads = self._new_reads(may_guess=left > 1)
         while True:
+            backs_off = False
             try:
                 outcome = await self._attempt(reads)
                 if outcome is _Repeat.INCONSISTENT:
@@ -76,22 +82,23 @@ class _Execution:
                 is_final = isinstance(error, LogIdentityMismatchError) and not reads.log._state.is_forgotten
                 if is_final or (left := left - 1) == 0:
                     raise
-                outcome = _Repeat.CONTENDED
-                if left < self.attempts - 1:
-                    turn.leave()
-                    await asyncio.sleep(backoff.next())
+                outcome, backs_off = _Repeat.CONTENDED, left < self.attempts - 1
             if not isinstance(outcome, _Repeat):
                 return outcome
-            reads = self._new_reads(may_guess=outcome is _Repeat.CONTENDED and await self._take(turn))
+            length = reads.turn_length(self.events)
+            if backs_off:
+                turn.leave()
+                await asyncio.sleep(backoff.next())
+            reads = self._new_reads(may_guess=outcome is _Repeat.CONTENDED and await self._take(turn, length))
 
     def _new_reads(self, may_guess: bool) -> DecisionReads:
         return DecisionReads(self.log._pinned(), self.timeout, may_guess)
 
-    async def _take(self, turn: Turn) -> bool:
+    async def _take(self, turn: Turn, length: float) -> bool:
         """Returns whether to trust the cache, which the command before has just updated."""
         # Only once, because a wrong guess is not counted.
         is_first, self.has_had_turn = not self.has_had_turn, True
-        return await turn.take(self.claims, self.log._cluster.timeout(self.timeout)) and is_first
+        return await turn.take(self.claims, length, self.log._cluster.timeout(self.timeout)) and is_first
 
     async def _attempt(self, reads: DecisionReads) -> Appended | _Repeat | None:
         log = reads.log
@@ -106,7 +113,7 @@ class _Execution:
             raise
         if not events:
             return await self._check(reads)
-        self.claims = reads.claims(events)
+        self.claims, self.events = reads.claims(events), events
         if self.attempts > 1 and not self.has_had_turn and log._states.turns.would_wait(self.claims):
             return _Repeat.CONTENDED
         try:
@@ -128,6 +135,8 @@ class _Execution:
         """
         if reads.is_unproven:
             return _Repeat.UNPROVEN
+        if not reads.show_one_moment and len(reads.conditions) > _MAX_CONDITIONS and self._may_repeat(reads):
+            return _Repeat.INCONSISTENT
         if not reads.show_one_moment or (self.reaction and reads.conditions):
             try:
                 checked = await reads.log._append([], reads.conditions, None, self.reaction, self.timeout)
@@ -136,10 +145,13 @@ class _Execution:
             # The log finds an earlier reaction before it checks conditions.
             except ConflictError:
                 if not reads.show_one_moment:
-                    if self.attempts == 1 or reads.as_of:
+                    if not self._may_repeat(reads):
                         raise
                     return _Repeat.INCONSISTENT
         return await self._committed(reads.log)
+
+    def _may_repeat(self, reads: DecisionReads) -> bool:
+        return self.attempts > 1 and not reads.as_of
 
     async def _committed(self, log: LogBase) -> Appended | None:
         return await log.get_append(self.append_id, timeout=self.timeout) if self.append_id else None

@@ -1,5 +1,6 @@
 """The reads of one run of a command, and the conditions that they add to its append."""
 
+import asyncio
 import contextlib
 from collections.abc import Sequence
 from typing import Any, TypeVar
@@ -11,7 +12,7 @@ from ._filters import Filter, index_names, matches_labels
 from ._log_base import LogBase
 from ._model.aggregate import Aggregate
 from ._model.states import AsOf, Loaded, state_name, up_to
-from ._model.turns import Claims
+from ._model.turns import Claims, turn_length
 from ._protocol import pb, rpc
 from ._values import text
 
@@ -38,7 +39,10 @@ class DecisionReads:
         #: Whether a state may be stale, so that only a committed append proves it.
         self.is_unproven = False
         self.conditions: list[Condition] = []
-        self._selected: list[str | Filter] = []
+        self._now = asyncio.get_running_loop().time
+        self._began = self._now()
+        # What it has read, and when each read began.
+        self._selected: list[tuple[str | Filter, float]] = []
         self.loads: list[Loaded[Any]] = []
         #: If set, all reads show the log at one position.
         self.as_of: AsOf | None = None
@@ -54,13 +58,20 @@ class DecisionReads:
         """A filter's fields are assumed to match, because only a node can tell."""
         events = [entry for entry in entries if isinstance(entry, NewEvent)]
         # Filters that differ still conflict at an alternative that they share, such as one course's tag.
-        parts = [part for one in self._selected for part in getattr(one, "any_of", None) or [one]]
+        parts = [part for one, _ in self._selected for part in getattr(one, "any_of", None) or [one]]
         return {
             state_name(self.log._state, one): any(
                 event.source == one if isinstance(one, str) else matches_labels(one, event) for event in events
             )
             for one in parts
         }
+
+    def turn_length(self, entries: Sequence[Entry]) -> float:
+        """The longest turn for the next run, by when this one has first read a state that its events may change."""
+        sources = {entry.source for entry in entries if isinstance(entry, NewEvent)}
+        changed = (began for one, began in self._selected if isinstance(one, Filter) or one in sources)
+        first = min(changed, default=self._began)
+        return turn_length(first - self._began, self._now() - first)
 
     async def again_at_one_position(self) -> "DecisionReads":
         again = DecisionReads(self.log, self._timeout)
@@ -74,23 +85,25 @@ class DecisionReads:
         for earlier in self.loads:
             if earlier.aggregate is aggregate and earlier.selected == what:
                 return earlier
+        began = self._now()
         guess = await self._guess(aggregate, what) if self._may_guess and isinstance(what, str) else None
         loaded = guess or await self.log._load(aggregate, what, self._timeout, self.as_of or "decision")
-        self._record(loaded.selected, loaded.entry.reached, loaded.entry.head)
+        self._record(loaded.selected, loaded.entry.reached, loaded.entry.head, began)
         self.loads.append(loaded)
         return loaded
 
     async def read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
         if source is None and filter is None:
             raise invalid("source", "a decision reads a source or a filter")
+        began = self._now()
         read = self.log._read(source, filter, pb.ReadRequest(tell_missing=True), self._timeout)
         events, position = await read.all(), read.head or 0
         if self.as_of:
             events, position = up_to(self.as_of.position, events), self.as_of.position
         if filter:
-            self._record(filter, position, position)
+            self._record(filter, position, position, began)
         elif source is not None:
-            self._record(source, events[-1].version if events else 0, position)
+            self._record(source, events[-1].version if events else 0, position, began)
         gone = [event for event in events if event.type in (ERASED, MISSING)]
         if gone and not include_gone:
             how = "is erased" if gone[0].is_erased else "has expired"
@@ -105,6 +118,7 @@ class DecisionReads:
         return events
 
     async def version(self, source: str) -> int:
+        began = self._now()
         found = await self.log._call(rpc.GetSource, pb.GetSourceRequest(source=text("source", source)), self._timeout)
         version, position = found.version, found.head
         if self.as_of and found.last_position <= self.as_of.position:
@@ -113,7 +127,7 @@ class DecisionReads:
             # A token may get a version without the right to read.
             with contextlib.suppress(PermissionDeniedError):
                 version, position = await self._version_at(source, self.as_of.position), self.as_of.position
-        self._record(source, version, position)
+        self._record(source, version, position, began)
         return version
 
     async def has_share(self, source: str, access: str, user: str | None, client: str | None) -> bool:
@@ -143,9 +157,9 @@ class DecisionReads:
         newest = await self.log._read(source, None, request, self._timeout).all() if position else []
         return newest[0].version if newest else 0
 
-    def _record(self, selected: str | Filter, reached: int, position: int) -> None:
+    def _record(self, selected: str | Filter, reached: int, position: int, began: float) -> None:
         """`reached` is a source's version, or a filter's position."""
-        self._selected.append(selected)
+        self._selected.append((selected, began))
         self._moments.add(position)
         self._require(ExpectedVersion(selected, reached) if isinstance(selected, str) else Scope(selected, reached))
         # A scope after position 0 does not conflict with the drop of an index.

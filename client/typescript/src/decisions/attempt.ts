@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Condition } from '../append/types.js';
+import { clock } from '../clock.js';
 import { VarveError } from '../errors.js';
-import { OwnType, type RecordedEvent } from '../events.js';
+import { type NewEvent, OwnType, type RecordedEvent } from '../events.js';
 import { indexNames } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import type { Aggregate } from '../model/aggregate.js';
@@ -9,6 +10,7 @@ import { type Loaded, loadState, type Selected } from '../model/state-loader.js'
 import type { Caller, ShareCheck } from '../shares.js';
 import { isFailedCall } from './failures.js';
 import { snapshotOf } from './snapshot.js';
+import { turnLength } from './turns.js';
 import type { DecideOptions, DecisionLog } from './types.js';
 
 /**
@@ -30,6 +32,8 @@ export class Attempt {
   /** What each read has selected and reached. Equal reads count once. */
   private readonly observations = new Set<string>();
   private readonly shareChecks: string[] = [];
+  private readonly began = clock.now();
+  private readonly reads: { selected: Selected; began: number }[] = [];
   /** Whether a state may be stale, so that only a committed append proves it. */
   isUnproven = false;
 
@@ -56,19 +60,29 @@ export class Attempt {
     return repeated !== undefined && this.shareChecks.every((check) => repeated.observations.has(check));
   }
 
+  /** The longest turn for the next run, by when this one has first read a state that its events may change. */
+  turnLength(events: readonly NewEvent[]): number {
+    const changed = ({ filter, source }: Selected) => filter ?? events.some((event) => event.source === source);
+    const times = this.reads.filter(({ selected }) => changed(selected)).map(({ began }) => began);
+    const first = times.length > 0 ? Math.min(...times) : this.began;
+    return turnLength(first - this.began, clock.now() - first);
+  }
+
   async load<S>(aggregate: Aggregate<S>, what: unknown): Promise<Loaded<S>> {
+    const began = clock.now();
     const guess = this.reading === 'guess' && typeof what === 'string' ? await this.guess(aggregate, what) : undefined;
     const loaded = guess ?? (await loadState(this.log, aggregate, what, 'decision', this.repeated?.loads));
-    this.observe(loaded.selected, loaded.reached);
+    this.observe(loaded.selected, loaded.reached, began);
     this.loads.push(loaded as Loaded<unknown>);
     return loaded;
   }
 
   async read(selection: Selected): Promise<RecordedEvent[]> {
+    const began = clock.now();
     const read = this.log.read({ ...selection, tellMissing: true });
     const events = [];
     for await (const event of read.events()) events.push(event);
-    this.observe(selection, (selection.filter ? read.head : events.at(-1)?.version) ?? 0n);
+    this.observe(selection, (selection.filter ? read.head : events.at(-1)?.version) ?? 0n, began);
     const gone = this.options.includeGone
       ? undefined
       : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
@@ -90,8 +104,9 @@ export class Attempt {
   }
 
   async version(source: string): Promise<bigint> {
+    const began = clock.now();
     const { version } = await this.log.source(source);
-    this.observe({ source }, version);
+    this.observe({ source }, version, began);
     return version;
   }
 
@@ -116,7 +131,8 @@ export class Attempt {
     }
   }
 
-  private observe(selected: Selected, reached: bigint): void {
+  private observe(selected: Selected, reached: bigint, began: number): void {
+    this.reads.push({ selected, began });
     this.observations.add(`${JSON.stringify(selected)} ${reached}`);
     if (selected.filter) this.scope(selected.filter, reached);
     else this.expect(selected.source, reached);

@@ -1,4 +1,4 @@
-import type { Appended } from '../append/types.js';
+import type { Appended, Condition } from '../append/types.js';
 import { integer } from '../checks.js';
 import { ConflictError, hasCode } from '../errors.js';
 import type { NewEvent } from '../events.js';
@@ -9,6 +9,9 @@ import { isFailedCall, isRefusal } from './failures.js';
 import { RunningDecision } from './running-decision.js';
 import { type Claims, claimsOf, type Turn, Turns } from './turns.js';
 import type { Command, DecideOptions, DecisionLog } from './types.js';
+
+/** Of one append. */
+const MAX_CONDITIONS = 64;
 
 /** A run has appended nothing, and the command runs again. */
 const AGAIN = Symbol('again');
@@ -43,8 +46,8 @@ class Execution {
   private readonly backoff = new Backoff();
   private number = 1;
   private nextReading: Reading;
-  /** Those of its latest run that has returned events. */
-  private claims: () => Claims = () => [];
+  /** Its latest run that has returned events. */
+  private decided: { conditions: readonly Condition[]; events: readonly NewEvent[] } = { conditions: [], events: [] };
 
   constructor(
     private readonly command: Command,
@@ -68,8 +71,7 @@ class Execution {
         (appendId && hasCode(error, 'APPEND_ID_REUSED'));
       if (!overtaken || this.number === this.attempts) throw error;
       this.turn?.end();
-      await sleep(this.number++ === 1 ? 0 : this.backoff.next(), log.cluster.signals(log.call));
-      return this.takeTurn(log);
+      return this.takeTurn(attempt, this.number++ === 1 ? 0 : this.backoff.next());
     }
   }
 
@@ -85,15 +87,15 @@ class Execution {
       throw refusal;
     }
     if (events.length === 0) return this.checkReads(attempt);
-    this.claims = () => claimsOf(conditions, events);
-    if (this.wouldOvertake(log)) return this.takeTurn(log);
+    this.decided = { conditions, events };
+    if (this.wouldOvertake(log)) return this.takeTurn(attempt);
     try {
       const appended = await log.append(events, { ...log.call, conditions, appendId: this.options.appendId });
       committed(appended);
       return appended;
     } catch (error) {
       if (!attempt.isUnproven || !(error instanceof ConflictError || isRefusal(error))) throw error;
-      return error instanceof ConflictError && !this.turn ? this.takeTurn(log) : AGAIN;
+      return error instanceof ConflictError && !this.turn ? this.takeTurn(attempt) : AGAIN;
     }
   }
 
@@ -105,6 +107,8 @@ class Execution {
     const { log, conditions, hasSeveralReads, isAtOnePosition } = attempt;
     const { appendId } = this.options;
     if (attempt.isUnproven) return hasSeveralReads ? this.repeatAtOnePosition(attempt) : AGAIN;
+    if (conditions.length > MAX_CONDITIONS && !attempt.repeated && this.attempts > 1)
+      return this.repeatAtOnePosition(attempt);
     if ((hasSeveralReads && !isAtOnePosition) || (log.reacts && conditions.length > 0))
       try {
         const checked = await log.append([], { ...log.call, conditions: isAtOnePosition ? [] : conditions });
@@ -128,10 +132,17 @@ class Execution {
     return !turns.isEmpty && turns.wouldWait(log, this.claims());
   }
 
-  private async takeTurn(log: DecisionLog): Promise<typeof AGAIN> {
+  private claims(): Claims {
+    return claimsOf(this.decided.conditions, this.decided.events);
+  }
+
+  private async takeTurn(attempt: Attempt, backoffMs?: number): Promise<typeof AGAIN> {
+    const { log } = attempt;
+    const lengthMs = attempt.turnLength(this.decided.events);
+    if (backoffMs !== undefined) await sleep(backoffMs, log.cluster.signals(log.call));
     // A command needs a second turn if another process writes, whose events the cache lacks.
     const isFirstTurn = !this.turn;
-    this.turn = await Turns.of(log.cluster).take(log, this.claims());
+    this.turn = await Turns.of(log.cluster).take(log, this.claims(), lengthMs);
     if (isFirstTurn && this.turn.hasWaited) this.nextReading = 'guess';
     return AGAIN;
   }

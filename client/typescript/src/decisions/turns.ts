@@ -9,6 +9,7 @@ import { sleep } from '../waiting.js';
 
 /** Bounds how long a slow or hung command delays the next one. */
 const MAX_TURN_MS = 1_000;
+const MIN_TURN_MS = 5;
 
 /** @internal */
 export interface Turn {
@@ -35,6 +36,18 @@ export function claimsOf(conditions: readonly Condition[], events: readonly NewE
   return conditions
     .flatMap((condition) => itemsOf(condition))
     .map((item) => ({ item, writes: pending.some(({ event }) => matchesLabels(item, event)) }));
+}
+
+/**
+ * Returns the longest turn for a command whose last run has taken these times before and after its load. Runs conflict
+ * only after their loads. So those that spend most of their time before them are only staggered, or a steady load would
+ * form a queue that never drains.
+ *
+ * @internal
+ */
+export function turnLength(beforeLoadMs: number, afterLoadMs: number): number {
+  const stagger = Math.max(MIN_TURN_MS, 2 * afterLoadMs);
+  return Math.min(beforeLoadMs > stagger ? stagger : Infinity, MAX_TURN_MS);
 }
 
 /** A fair read-write lock. Its promises resolve once those who have joined so far have left. */
@@ -75,7 +88,7 @@ export class Turns {
    * Joins all queues at once, so that they have one order and cannot deadlock. Resolves when no earlier command could
    * conflict with this one, or after the call's timeout.
    */
-  async take(log: StateLog, claims: Claims): Promise<Turn> {
+  async take(log: StateLog, claims: Claims, lengthMs: number): Promise<Turn> {
     const { cluster, call } = log;
     const hasWaited = this.wouldWait(log, claims);
     let leave!: () => void;
@@ -88,7 +101,7 @@ export class Turns {
       leave();
       throw error;
     }
-    const limit = clock.setTimeout(leave, MAX_TURN_MS);
+    const limit = clock.setTimeout(leave, lengthMs);
     const end = () => {
       clock.clearTimeout(limit);
       leave();

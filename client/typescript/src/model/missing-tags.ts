@@ -1,4 +1,4 @@
-import { VarveError } from '../errors.js';
+import { hasCode, VarveError } from '../errors.js';
 import { readGeneration } from '../event-json.js';
 import type { RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
@@ -42,7 +42,9 @@ export class MissingTags {
         if (!isSelected(type, name) || this.checked.has(key)) continue;
         this.checked.add(key);
         // The token may not read that much, or the event may be unreadable.
-        const event = await oldestWithout(name, type, read, reader).catch(() => undefined);
+        const event = await oldestWithout(name, type, read, reader).catch((error: unknown) => {
+          if (hasCode(error, 'ABORTED') || hasCode(error, 'UNAVAILABLE')) this.checked.delete(key);
+        });
         if (!event) continue;
         const message = `the '${type.type}' at position ${event.position} lacks the tag '${name}' that its type declares, so loads and erasures by that tag miss such events: use a field index instead`;
         reader.warn(new VarveError('FAILED_PRECONDITION', message, { field: `tags.${name}` }));

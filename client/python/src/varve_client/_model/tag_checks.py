@@ -28,9 +28,9 @@ class TagChecks:
                 self._tasks.add(task := asyncio.create_task(_check(log, declared, tag, read)))
                 task.add_done_callback(self._tasks.discard)
 
-    async def wait(self) -> None:
+    async def wait(self, timeout: float | None = None) -> None:
         if self._tasks:
-            await asyncio.wait(self._tasks)
+            await asyncio.wait(self._tasks, timeout=timeout)
 
 
 async def _check(log: str, declared: EventType, tag: str, read: ReadOldest) -> None:

@@ -6,14 +6,25 @@ from collections import defaultdict
 from collections.abc import Hashable, Mapping
 from typing import TypeAlias
 
-from .._errors import ClientClosedError, DeadlineExceededError
+from .._errors import ClientClosedError
 
 #: The states that a command has read, and for each whether its events change it.
 Claims: TypeAlias = Mapping[Hashable, bool]
 
 # A slow or hung command delays the next one by at most so many seconds.
 _MAX_TURN_SECONDS = 1.0
+_MIN_TURN_SECONDS = 0.005
 _arrivals = itertools.count()
+
+
+def turn_length(before_load: float, after_load: float) -> float:
+    """Returns the longest turn for a command whose last run has taken so many seconds before and after its load.
+
+    Runs conflict only after their loads. So those that spend most of their time before them are only staggered, or a
+    steady load would form a queue that never drains.
+    """
+    stagger = max(_MIN_TURN_SECONDS, 2 * after_load)
+    return min(stagger, _MAX_TURN_SECONDS) if before_load > stagger else _MAX_TURN_SECONDS
 
 
 class _Queue:
@@ -47,25 +58,25 @@ class Turn:
     def __init__(self, turns: Turns) -> None:
         self._queues = turns._queues
         self._claims: Claims = {}
-        self._arrival = 0
+        self._arrival, self._length = 0, 0.0
         self._started: asyncio.Future[None] | None = None
         self._timer: asyncio.TimerHandle | None = None
 
-    async def take(self, claims: Claims, timeout: float) -> bool:
-        """Waits until no command before it could conflict with it. Returns whether there was one."""
+    async def take(self, claims: Claims, length: float, timeout: float) -> bool:
+        """Waits until no command before it could conflict with it, or `timeout`. Returns whether there was one."""
         if claims.items() <= self._claims.items():
             return False
         self.leave()
         loop = asyncio.get_running_loop()
         self._claims, self._arrival, self._started = claims, next(_arrivals), loop.create_future()
+        self._length = length
         for state, writes in claims.items():
             self._queues[state].everyone[self] = None
             if writes:
                 self._queues[state].writers[self] = None
         self._start_if_due()
         if waits := not self._started.done():
-            problem = f"the command has waited {timeout:g} s for others at the same state; nothing was appended"
-            self._timer = loop.call_later(timeout, self._fail, DeadlineExceededError(problem))
+            self._timer = loop.call_later(timeout, self._start)
             await self._started
         return waits
 
@@ -87,11 +98,15 @@ class Turn:
 
     def _start_if_due(self) -> None:
         rivals = (self._queues[state].first_rival(writes) for state, writes in self._claims.items())
-        if self._started and not self._started.done() and all(one._arrival >= self._arrival for one in rivals if one):
+        if all(one._arrival >= self._arrival for one in rivals if one):
+            self._start()
+
+    def _start(self) -> None:
+        if self._started and not self._started.done():
             self._started.set_result(None)
             if self._timer:
                 self._timer.cancel()
-            self._timer = asyncio.get_running_loop().call_later(_MAX_TURN_SECONDS, self.leave)
+            self._timer = asyncio.get_running_loop().call_later(self._length, self.leave)
 
     def _fail(self, error: Exception) -> None:
         if self._started and not self._started.done():

@@ -188,22 +188,24 @@ public final class Attempts implements AutoCloseable {
    */
   public CompletableFuture<Void> pause(Next next, AppendRequest request) {
     repeatOnLog();
+    long before = states.nanosBeforeLoad(request.events());
+    long turnNanos = Turns.lengthNanos(before, states.elapsedNanos() - before);
     if (next != Next.RUN_AFTER_DELAY) {
-      return next == Next.RUN_IN_TURN ? takeTurn(request) : NOW;
+      return next == Next.RUN_IN_TURN ? takeTurn(request, turnNanos) : NOW;
     }
     // The decisions behind this one need not share its backoff.
     close();
     return new CompletableFuture<Void>()
         .completeOnTimeout(null, retries.nextNanos(), TimeUnit.NANOSECONDS)
-        .thenCompose(unused -> takeTurn(request));
+        .thenCompose(unused -> takeTurn(request, turnNanos));
   }
 
-  private CompletableFuture<Void> takeTurn(AppendRequest request) {
+  private CompletableFuture<Void> takeTurn(AppendRequest request, long turnNanos) {
     long remainingNanos = Waits.maxNanos(client) - waitedNanos;
     if (turn != null || remainingNanos <= 0) {
       return NOW;
     }
-    turn = turns.take(client.logName(), request);
+    turn = turns.take(client.logName(), request, turnNanos);
     if (turn.started().isDone()) {
       return NOW;
     }

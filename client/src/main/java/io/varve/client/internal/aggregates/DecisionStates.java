@@ -16,24 +16,28 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * The states that one run of a command and its nested commands has loaded. It checks the new events
  * against them before the append, and advances the cache afterwards. Not thread-safe.
  */
 public final class DecisionStates {
-  private record OfSource<S>(StateLoader<S> states, StateCache.Entry<S> entry) {}
+  private record OfSource<S>(StateLoader<S> states, StateCache.Entry<S> entry, long beganNanos) {}
 
   private record OfFilter<S>(
-      StateLoader<S> states, Filter filter, StateCache.FilterEntry<S> entry) {}
+      StateLoader<S> states, Filter filter, StateCache.FilterEntry<S> entry, long beganNanos) {}
 
   private final List<OfSource<?>> sources = new ArrayList<>();
   private final List<OfFilter<?>> filters = new ArrayList<>();
   private final List<Consumer<AppendResult.Appended>> cacheUpdates = new ArrayList<>();
   private final long position;
+  private final long beganNanos = System.nanoTime();
 
   /** The states of the run before, which are not after {@link #position}. */
   private final List<OfSource<?>> earlierSources;
@@ -77,6 +81,23 @@ public final class DecisionStates {
     return hasSeveralReads() && position == StateLoader.LATEST;
   }
 
+  /** The time from the start of the run to its first load of a state that events may change. */
+  long nanosBeforeLoad(List<NewEvent> events) {
+    Set<String> changed = events.stream().map(NewEvent::source).collect(Collectors.toSet());
+    return LongStream.concat(
+            sources.stream()
+                .filter(one -> changed.contains(one.entry.state().source()))
+                .mapToLong(OfSource::beganNanos),
+            filters.stream().mapToLong(OfFilter::beganNanos))
+        .map(began -> began - beganNanos)
+        .min()
+        .orElse(0);
+  }
+
+  long elapsedNanos() {
+    return System.nanoTime() - beganNanos;
+  }
+
   /** Has the run repeated unless its append commits. */
   public void distrust() {
     unverified = true;
@@ -108,6 +129,7 @@ public final class DecisionStates {
    */
   public <S> StateCache.Entry<S> load(
       StateLoader<S> states, String source, boolean mayBeStale, Freshness freshness) {
+    long began = System.nanoTime();
     Optional<StateCache.Entry<S>> cached =
         mayBeStale ? states.probablyCurrent(source) : Optional.empty();
     if (cached.isPresent()) {
@@ -121,18 +143,19 @@ public final class DecisionStates {
                     ? read(states, source, mayBeStale ? freshness : Freshness.LINEARIZABLE)
                     : states.at(source, position, earlier(states, source)));
     unverified |= entry.state().position() > position;
-    sources.add(new OfSource<>(states, entry));
+    sources.add(new OfSource<>(states, entry, began));
     countRead();
     return entry;
   }
 
   /** Returns a filter's committed state. */
   public <S> StateCache.FilterEntry<S> load(FilterLoader<S> loader) {
+    long began = System.nanoTime();
     StateCache.FilterEntry<S> entry =
         position == StateLoader.LATEST
             ? loader.caughtUp()
             : loader.at(position, earlier(loader.states(), loader.filter()));
-    filters.add(new OfFilter<>(loader.states(), loader.filter(), entry));
+    filters.add(new OfFilter<>(loader.states(), loader.filter(), entry, began));
     countRead();
     return entry;
   }

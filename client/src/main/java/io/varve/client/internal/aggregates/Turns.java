@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Queues the decisions that would conflict with each other, like a fair read-write lock per state.
@@ -24,7 +24,8 @@ import java.util.function.UnaryOperator;
  * there is no deadlock. A queue exists only while it has members.
  */
 public final class Turns {
-  private static final long MAX_TURN_MILLIS = 1_000;
+  private static final long MIN_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long MAX_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final CompletableFuture<Void> FREE = CompletableFuture.completedFuture(null);
 
   /** The selector is a source's name, or a filter of one item. */
@@ -55,15 +56,28 @@ public final class Turns {
   }
 
   private final Map<State, Queue> queues = new ConcurrentHashMap<>();
-  private final UnaryOperator<CompletableFuture<Void>> timeLimit;
+  private final ObjLongConsumer<CompletableFuture<Void>> timeLimit;
 
   public Turns() {
-    this(turn -> turn.completeOnTimeout(null, MAX_TURN_MILLIS, TimeUnit.MILLISECONDS));
+    this(
+        (turn, nanos) -> {
+          var unused = turn.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
+        });
   }
 
-  /** The operator is called when a turn starts, and completes its argument to end the turn. */
-  Turns(UnaryOperator<CompletableFuture<Void>> timeLimit) {
+  /** The timer is called when a turn starts, and completes the future after the turn's length. */
+  Turns(ObjLongConsumer<CompletableFuture<Void>> timeLimit) {
     this.timeLimit = timeLimit;
+  }
+
+  /**
+   * Returns the longest turn for a decision whose last run has taken these times before and after
+   * its load. Runs conflict only after their loads. So those that spend most of their time before
+   * them are only staggered, or a steady load would form a queue that never drains.
+   */
+  static long lengthNanos(long beforeLoad, long afterLoad) {
+    long stagger = Math.max(MIN_TURN_NANOS, 2 * afterLoad);
+    return Math.min(beforeLoad > stagger ? stagger : Long.MAX_VALUE, MAX_TURN_NANOS);
   }
 
   /** Whether an append would overtake a decision in a queue that it conflicts with. */
@@ -83,7 +97,7 @@ public final class Turns {
   }
 
   /** Joins the queues of the states that an append depends on. */
-  Turn take(String log, AppendRequest request) {
+  Turn take(String log, AppendRequest request, long lengthNanos) {
     Map<State, Boolean> states = states(log, request);
     CompletableFuture<Void> released = new CompletableFuture<>();
     synchronized (this) {
@@ -93,7 +107,12 @@ public final class Turns {
               before.add(queues.computeIfAbsent(state, any -> new Queue()).predecessors(writes)));
       CompletableFuture<Void> started =
           CompletableFuture.allOf(before.toArray(CompletableFuture<?>[]::new));
-      CompletableFuture<Void> ended = started.thenCompose(unused -> timeLimit.apply(released));
+      CompletableFuture<Void> ended =
+          started.thenCompose(
+              unused -> {
+                timeLimit.accept(released, lengthNanos);
+                return released;
+              });
       states.forEach((state, writes) -> queues.get(state).add(ended, writes));
       var unused = ended.thenRun(() -> leave(states));
       return new Turn(started, released);

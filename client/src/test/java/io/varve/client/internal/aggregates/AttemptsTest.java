@@ -24,7 +24,7 @@ class AttemptsTest {
   @RegisterExtension static final RealNodes NODES = new RealNodes();
 
   private final VarveClient client = NODES.of(getClass()).client();
-  private final Turns turns = new Turns(turn -> turn);
+  private final Turns turns = new Turns((turn, nanos) -> {});
   private final String source = RealNode.unique("source");
   private int runs;
 
@@ -64,7 +64,7 @@ class AttemptsTest {
 
   @Test
   void waitForATurnEndsAtTheDeadlineAndUsesNoAttempt() {
-    var unused = turns.take(client.logName(), expecting(0));
+    var unused = turns.take(client.logName(), expecting(0), 1);
     try (VarveClient brief =
             VarveClient.builder()
                 .target(NODES.of(getClass()).address())
@@ -83,7 +83,7 @@ class AttemptsTest {
 
   @Test
   void interruptEndsTheWait() {
-    var unused = turns.take(client.logName(), expecting(0));
+    var unused = turns.take(client.logName(), expecting(0), 1);
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(() -> execute(client, RetryPolicy.defaults(), 0))

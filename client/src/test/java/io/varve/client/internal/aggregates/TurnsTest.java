@@ -19,12 +19,7 @@ class TurnsTest {
   /** The turns that have started, which only the test lets expire. */
   private final List<CompletableFuture<Void>> timers = new ArrayList<>();
 
-  private final Turns turns =
-      new Turns(
-          turn -> {
-            timers.add(turn);
-            return turn;
-          });
+  private final Turns turns = new Turns((turn, nanos) -> timers.add(turn));
 
   /** The states are tags for even numbers and sources for odd ones; true = it writes there. */
   private record Decision(String log, Map<Integer, Boolean> states) {
@@ -87,10 +82,19 @@ class TurnsTest {
             });
   }
 
+  @Test
+  void decisionThatWorksMostlyBeforeItsLoadGetsAShortTurn() {
+    long millis = 1_000_000;
+    assertThat(Turns.lengthNanos(100 * millis, millis)).isEqualTo(5 * millis);
+    assertThat(Turns.lengthNanos(100 * millis, 20 * millis)).isEqualTo(40 * millis);
+    assertThat(Turns.lengthNanos(100 * millis, 60 * millis)).isEqualTo(1_000 * millis);
+    assertThat(Turns.lengthNanos(4 * millis, 0)).isEqualTo(1_000 * millis);
+  }
+
   private void join(List<Member> members, Decision decision) {
     assertThat(turns.wouldOvertake(decision.log, decision.request()))
         .isEqualTo(conflicts(members, decision));
-    members.add(new Member(decision, turns.take(decision.log, decision.request())));
+    members.add(new Member(decision, turns.take(decision.log, decision.request(), 1)));
   }
 
   private static boolean conflicts(List<Member> members, Decision decision) {
@@ -113,9 +117,9 @@ class TurnsTest {
   @Test
   void longQueueOfAbandonedTurnsDoesNotOverflowTheStack() {
     AppendRequest request = new Decision("log", Map.of(1, true)).request();
-    Turns.Turn first = turns.take("log", request);
-    IntStream.range(0, 20_000).forEach(i -> turns.take("log", request).release());
-    Turns.Turn last = turns.take("log", request);
+    Turns.Turn first = turns.take("log", request, 1);
+    IntStream.range(0, 20_000).forEach(i -> turns.take("log", request, 1).release());
+    Turns.Turn last = turns.take("log", request, 1);
 
     first.release();
 
