@@ -222,6 +222,13 @@ test('an upcaster that generates a value is warned of', (t) => {
   assert.match(String(warned.mock.calls[0]?.arguments[0]), /data.id differs at each read/);
 });
 
+test('a stored event that fits no type of its union is not blamed on a valid decimal', () => {
+  const paid = z.object({ kind: z.literal('paid'), amount: decimal(), by: z.string() });
+  const Type = eventType('T', z.discriminatedUnion('kind', [z.object({ kind: z.literal('free') }), paid]));
+  const event = stored({ source: 's', type: 'T', data: '{"kind":"paid","amount":1.50}' });
+  assert.throws(() => Type.decode(event), /cannot be read: by: [^;]*$/);
+});
+
 test('a property that a transform removes is not stored', () => {
   const withSecret = z.object({ secret: z.string().optional(), debug: z.boolean().default(false) });
   assert.equal(

@@ -85,7 +85,8 @@ function rewrite(schema: Schema | null | undefined, value: unknown, path: Path, 
         const rewritten = as(option);
         if (!check(option, rewritten).issues) return rewritten;
       }
-      return value;
+      // None fits. With their digits, valid decimals are not among the reported issues.
+      return changes.digitsAt ? definition.options?.reduce((given, option) => as(option, given), value) : value;
     case 'intersection':
       return as(definition.right, as(definition.left));
     case 'lazy':
