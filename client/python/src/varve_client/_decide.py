@@ -56,8 +56,8 @@ class _Execution:
     timeout: float | None
     #: From then on it appends even if its turn has ended. Otherwise a slow command would queue for ever.
     has_had_turn: bool = False
-    #: Those of its latest run that has returned events.
-    claims: Claims = field(default_factory=dict)
+    #: Its latest run that has returned events.
+    decided: DecisionReads | None = None
     events: list[Entry] = field(default_factory=list)
 
     async def run(self) -> Appended | None:
@@ -94,11 +94,18 @@ class _Execution:
     def _new_reads(self, may_guess: bool) -> DecisionReads:
         return DecisionReads(self.log._pinned(), self.timeout, may_guess)
 
+    def _claims(self) -> Claims:
+        return self.decided.claims(self.events) if self.decided else {}
+
+    def _would_overtake(self) -> bool:
+        turns = self.log._states.turns
+        return self.attempts > 1 and not self.has_had_turn and not turns.is_empty and turns.would_wait(self._claims())
+
     async def _take(self, turn: Turn, length: float) -> bool:
         """Returns whether to trust the cache, which the command before has just updated."""
         # Only once, because a wrong guess is not counted.
         is_first, self.has_had_turn = not self.has_had_turn, True
-        return await turn.take(self.claims, length, self.log._cluster.timeout(self.timeout)) and is_first
+        return await turn.take(self._claims(), length, self.log._cluster.timeout(self.timeout)) and is_first
 
     async def _attempt(self, reads: DecisionReads) -> Appended | _Repeat | None:
         log = reads.log
@@ -113,8 +120,8 @@ class _Execution:
             raise
         if not events:
             return await self._check(reads)
-        self.claims, self.events = reads.claims(events), events
-        if self.attempts > 1 and not self.has_had_turn and log._states.turns.would_wait(self.claims):
+        self.decided, self.events = reads, events
+        if self._would_overtake():
             return _Repeat.CONTENDED
         try:
             appended = await log._append(events, reads.conditions, self.append_id, self.reaction, self.timeout)

@@ -127,9 +127,10 @@ class AsyncDecision:
             raise invalid("command", f"must be a function of a decision, but is {type(command).__name__}")
         async with self._one_command:
             entries = await AsyncDecision(self._reads, self)._decide(command)
-            self._pending += to_pending(entries)
+            added = to_pending(entries)
+            self._pending += added
             self._entries += entries
-            self._outdated += [one for one in self._loaded if _types_added_to(one, entries)]
+            self._outdated += [one for one in self._loaded if _types_added_to(one, added)]
             self._loaded.clear()
 
     async def _load(self, aggregate: Aggregate[S], what: str | Filter) -> S:
@@ -158,15 +159,17 @@ class AsyncDecision:
 
     def _warn_of_called_commands(self, entries: list[Entry]) -> None:
         """A command that is called as a plain function adds events to a state that lacks those of another command."""
-        repeated = [one for one in self._loaded if sum(_is_same_state(one, other) for other in self._loaded) > 1]
-        for loaded in repeated if len(entries) > 1 else ():
-            if len(types := _types_added_to(loaded, entries)) > 1:
+        loads = self._loaded if len(entries) > 1 else []
+        repeated = [one for one in loads if sum(_is_same_state(one, other) for other in loads) > 1]
+        added = to_pending(one for one in entries if isinstance(one, NewEvent)) if repeated or self._outdated else []
+        for loaded in repeated:
+            if len(types := _types_added_to(loaded, added)) > 1:
                 return self._log._cluster.warn_once(
                     f"a decider loads one state twice, and then adds {types[0]} and {types[1]} to it. If it calls"
                     " several commands, none sees the others' events: pass each to decision.run"
                 )
         for loaded in self._outdated:
-            if types := _types_added_to(loaded, entries):
+            if types := _types_added_to(loaded, added):
                 return self._log._cluster.warn_once(
                     f"a decider adds {types[0]} to a state that it has loaded before a command changed it: load the"
                     " state again, or decide that event in a command that you pass to decision.run"
@@ -177,9 +180,8 @@ def _is_same_state(one: Loaded[Any], other: Loaded[Any]) -> bool:
     return one.aggregate is other.aggregate and one.selected == other.selected
 
 
-def _types_added_to(loaded: Loaded[Any], entries: list[Entry]) -> list[str]:
-    events = (one.event for one in to_pending(one for one in entries if isinstance(one, NewEvent)))
-    return [event.type for event in events if selects(loaded.selected, event)]
+def _types_added_to(loaded: Loaded[Any], added: list[Pending]) -> list[str]:
+    return [one.event.type for one in added if not one.is_timed and selects(loaded.selected, one.event)]
 
 
 AsyncDecider: TypeAlias = Callable[[AsyncDecision], Awaitable[Entries | None] | Entries | None]

@@ -199,7 +199,7 @@ class EventType:
             remedy = _STORE_IT if field.is_excluded else "add a generation"
             raise _unreadable(event, f"it lacks {field.name}, whose default differs at each read: {remedy}")
         # Earlier releases have read these.
-        if path := self._first_varying(value, members):
+        if "generated" not in self._warned and (path := self._first_varying(value, members)):
             remedy = "add a generation, or use a constant default"
             self._warn_once("generated", f"{_describe(event)} lacks a value in {path}, so its reads differ: {remedy}")
         checks = warns_of_dropped and "dropped" not in self._warned

@@ -75,7 +75,7 @@ function restricted(input: unknown, output: unknown, addsDefaults: boolean): unk
 
 function remedy(input: unknown, failure: unknown): string {
   const isCollection = (value: unknown) => types.isSet(value) || types.isMap(value);
-  // A circular input has no path, and cannot be walked.
+  // The serializer's error has no path.
   const lost = withCauses(failure).includes('would be lost') ? pathsWhere(input, input, isCollection)[0] : undefined;
   const path = failure instanceof SchemaError ? failure.path : lost;
   const advice = path && adviceFor(valueAt(input, path));

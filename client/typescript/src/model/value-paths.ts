@@ -55,7 +55,7 @@ function ownValue(container: unknown, key: string): unknown {
 
 /** The path of the first value that differs. An undefined property equals a missing one. */
 export function difference(written: unknown, read: unknown): Path | undefined {
-  return pathsWhere(written, read, (one, other) => !isSame(one, other))[0];
+  return written === read ? undefined : pathsWhere(written, read, (one, other) => !isSame(one, other))[0];
 }
 
 function isSame(written: unknown, read: unknown): boolean {

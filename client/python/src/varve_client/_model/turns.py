@@ -44,6 +44,10 @@ class Turns:
     def __init__(self) -> None:
         self._queues: defaultdict[Hashable, _Queue] = defaultdict(_Queue)
 
+    @property
+    def is_empty(self) -> bool:
+        return not self._queues
+
     def would_wait(self, claims: Claims) -> bool:
         return any(self._queues[state].first_rival(claims[state]) for state in claims if state in self._queues)
 
