@@ -7,8 +7,8 @@ package io.varve.client;
  *     none
  * @param head the head at the time of the read
  * @param lostEvents how many numbers since the buffer's newest event were lost in a restore. They
- *     are voids, because a later number was erased and must not be resent. Only the last 100,000
- *     numbers are counted
+ *     are voids, because they were cut, or a later number was erased and must not be resent. Only
+ *     the last 100,000 numbers are counted
  */
 public record OriginProgress(long lastSequence, long head, long lostEvents) {
 

@@ -376,6 +376,19 @@ public interface VarveClient extends AutoCloseable {
   OriginProgress originProgress(String clientId, String bufferId, ReadConsistency consistency);
 
   /**
+   * Finds out, with a linearizable read, whether a buffer may resend its events after a restore.
+   *
+   * @param formerLog the log's identity when the buffer sent them
+   * @return if the operator chose the restore point, the sequence number after which the buffer's
+   *     committed events were cut, and must not be resent; otherwise empty
+   * @throws UnsupportedOperationException in the default implementation
+   */
+  default CompletableFuture<OptionalLong> originCutAsync(
+      String clientId, String bufferId, UUID formerLog) {
+    throw new UnsupportedOperationException("originCutAsync");
+  }
+
+  /**
    * Reads the chain hash of one node's replica at a position, once the node has applied it; 0 = its
    * head. To query a specific node, build a client with only that target and {@link
    * Builder#learnAddresses} off.

@@ -112,6 +112,9 @@ public interface LogReader {
   /** How many numbers after a buffer's newest event are voids for events that a restore lost. */
   long lostEvents(String clientId, String bufferId);
 
+  /** A buffer's last sequence number before the voids for events that a restore has cut. */
+  long lastUncutSequence(String clientId, String bufferId);
+
   /** Whether a buffer's sequence number has committed as an event that is now erased or expired. */
   boolean isGone(String clientId, String bufferId, long sequence);
 

@@ -482,6 +482,12 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   }
 
   @Override
+  public CompletableFuture<OptionalLong> originCutAsync(
+      String clientId, String bufferId, UUID formerLog) {
+    return calls.originCut(clientId, bufferId, formerLog);
+  }
+
+  @Override
   public OriginProgress originProgress(
       String clientId, String bufferId, ReadConsistency consistency) {
     return await(() -> originProgressAsync(clientId, bufferId, consistency));

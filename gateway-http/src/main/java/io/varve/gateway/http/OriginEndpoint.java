@@ -1,10 +1,13 @@
 package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.OriginProgress;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,28 +19,47 @@ final class OriginEndpoint implements Endpoint {
     String bufferId = exchange.query().required("bufferId");
     String clientId = exchange.caller().origin(exchange.query().name("clientId"));
     var consistency = exchange.query().consistency(false);
+    Optional<UUID> formerLog = exchange.query().uuid("formerLog");
     return ServedLogs.of(exchange)
         .call(
             exchange.expectedIdentity(),
             client ->
                 client
                     .originProgressAsync(clientId, bufferId, consistency)
-                    .thenApply(
-                        progress -> {
-                          UUID identity = client.logIdentity().orElseThrow();
-                          return HttpResponses.json(
-                              identity,
-                              HttpResponses.object(
-                                  identity,
-                                  out -> {
-                                    out.writeStringField("clientId", clientId);
-                                    out.writeStringField("bufferId", bufferId);
-                                    out.writeNumberField("landedThrough", progress.lastSequence());
-                                    out.writeNumberField("head", progress.head());
-                                    if (progress.lostEvents() > 0) {
-                                      out.writeNumberField("lostEvents", progress.lostEvents());
-                                    }
-                                  }));
-                        }));
+                    .thenCombine(
+                        formerLog
+                            .map(former -> client.originCutAsync(clientId, bufferId, former))
+                            .orElse(CompletableFuture.completedFuture(OptionalLong.empty())),
+                        (progress, cutAfter) ->
+                            response(
+                                client.logIdentity().orElseThrow(),
+                                clientId,
+                                bufferId,
+                                progress,
+                                cutAfter)));
+  }
+
+  private static HttpResponse response(
+      UUID identity,
+      String clientId,
+      String bufferId,
+      OriginProgress progress,
+      OptionalLong cutAfter) {
+    return HttpResponses.json(
+        identity,
+        HttpResponses.object(
+            identity,
+            out -> {
+              out.writeStringField("clientId", clientId);
+              out.writeStringField("bufferId", bufferId);
+              out.writeNumberField("landedThrough", progress.lastSequence());
+              out.writeNumberField("head", progress.head());
+              if (progress.lostEvents() > 0) {
+                out.writeNumberField("lostEvents", progress.lostEvents());
+              }
+              if (cutAfter.isPresent()) {
+                out.writeNumberField("cutAfter", cutAfter.getAsLong());
+              }
+            }));
   }
 }

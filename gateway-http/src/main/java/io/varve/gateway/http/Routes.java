@@ -154,7 +154,13 @@ public final class Routes implements AutoCloseable {
         server,
         "/v1/origin",
         Operation.of(
-            "origin", new OriginEndpoint(), "bufferId", "clientId", "consistency", "atLeast"));
+            "origin",
+            new OriginEndpoint(),
+            "bufferId",
+            "clientId",
+            "formerLog",
+            "consistency",
+            "atLeast"));
     server.service(
         "/v1/events",
         router.route(

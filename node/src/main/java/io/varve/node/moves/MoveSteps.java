@@ -275,7 +275,7 @@ public final class MoveSteps {
         step.setRestoreRecord(
             RestoreRecords.event(
                 new RestoreRecords.Restored(
-                    NodeIdentity.uuid(copy.getLogIdentity()), copy.getHead(), 0),
+                    NodeIdentity.uuid(copy.getLogIdentity()), copy.getHead(), 0, false),
                 NodeIdentity.uuid(copy.getLogIdentity())));
       }
       default -> {}

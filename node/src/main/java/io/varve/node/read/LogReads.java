@@ -352,6 +352,7 @@ public final class LogReads implements AutoCloseable {
         log -> {
           selections.name(request.getClientId(), "client_id");
           selections.name(request.getBufferId(), "buffer_id");
+          PointReads.check(request);
           return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
         log -> log.points().origin(request));

@@ -1,6 +1,7 @@
 package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.records.RestoreRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Outcomes;
@@ -114,9 +115,26 @@ final class PointReads {
     }
   }
 
+  static void check(GetOriginRequest request) {
+    int bytes = request.getFormerLogIdentity().size();
+    if (bytes != 0 && bytes != UUID_BYTES) {
+      throw new ErrorException(
+          Errors.invalid(
+              "former_log_identity",
+              "former_log_identity has " + bytes + " bytes; a UUID has " + UUID_BYTES));
+    }
+  }
+
   GetOriginResponse origin(GetOriginRequest request) {
     long head = reader.head();
-    return GetOriginResponse.newBuilder()
+    GetOriginResponse.Builder response = GetOriginResponse.newBuilder();
+    ByteString former = request.getFormerLogIdentity();
+    if (!former.isEmpty()
+        && !former.equals(logIdentity.get())
+        && RestoreRecords.wasCut(reader, uuid(former))) {
+      response.setCutAfter(reader.lastUncutSequence(request.getClientId(), request.getBufferId()));
+    }
+    return response
         .setLogIdentity(logIdentity.get())
         .setLastSequence(reader.lastSequence(request.getClientId(), request.getBufferId()))
         .setLostEvents(reader.lostEvents(request.getClientId(), request.getBufferId()))

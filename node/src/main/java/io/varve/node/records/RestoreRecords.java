@@ -39,8 +39,22 @@ public final class RestoreRecords {
    * @param logIdentity the previous identity
    * @param lastPosition the last restored position; the old log may have had more
    * @param appendIdsAfter append ids at or below this position are no longer known
+   * @param isCut the operator chose that position, so the later events are unwanted
    */
-  public record Restored(UUID logIdentity, long lastPosition, long appendIdsAfter) {}
+  public record Restored(UUID logIdentity, long lastPosition, long appendIdsAfter, boolean isCut) {}
+
+  /**
+   * Whether the events that a former identity had, and the log lacks, were cut. The record of an
+   * identity may itself be cut, or be newer than the backup, so any cut applies to an unknown one.
+   */
+  public static boolean wasCut(LogReader reader, UUID formerIdentity) {
+    List<Restored> restores = read(reader);
+    return restores.stream()
+        .filter(restore -> restore.logIdentity().equals(formerIdentity))
+        .findFirst()
+        .map(Restored::isCut)
+        .orElseGet(() -> restores.stream().anyMatch(Restored::isCut));
+  }
 
   /** Returns all restores in order, skipping other events in the source. */
   public static List<Restored> read(LogReader reader) {
@@ -63,7 +77,8 @@ public final class RestoreRecords {
         new Restored(
             UUID.fromString(data.required("logIdentity").asText()),
             data.required("lastPosition").asLong(),
-            data.required("appendIdsAfter").asLong()));
+            data.required("appendIdsAfter").asLong(),
+            data.path("cut").asBoolean()));
   }
 
   /**
@@ -108,6 +123,7 @@ public final class RestoreRecords {
             .put("logIdentity", restored.logIdentity().toString())
             .put("lastPosition", restored.lastPosition())
             .put("appendIdsAfter", restored.appendIdsAfter())
+            .put("cut", restored.isCut())
             .put("lineage", lineage.toString()));
   }
 

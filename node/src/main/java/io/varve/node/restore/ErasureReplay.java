@@ -11,6 +11,7 @@ import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.sources.Origins;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
@@ -22,6 +23,7 @@ import io.varve.statemachine.Stub;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.expiry.RelatedRecords;
+import io.varve.statemachine.store.column.OriginName;
 import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.time.Instant;
@@ -259,10 +261,31 @@ final class ErasureReplay {
   private void voidErasedNumbers(ErasureRecord record) {
     for (Origin origin : record.origins()) {
       for (String name : logs.reachedFrom(record.log(), record.lineage())) {
-        if (core.restored(name).voidErasedNumbers(origin)) {
-          commands.activate(Capability.ERASURE_OF_EXPIRED);
-        }
+        voidNumbers(
+            name,
+            new OriginName(origin.getClientId(), origin.getBufferId()),
+            origin.getFirstSequence(),
+            Set.copyOf(origin.getVoidsList()));
       }
+    }
+  }
+
+  /**
+   * Keeps devices of any release from resending what a cut has removed. An import that is run again
+   * must store its events again, so it gets no voids.
+   */
+  void voidCutNumbers(String log, Map<OriginName, Long> origins) {
+    origins.forEach(
+        (origin, last) -> {
+          if (logs.find(log).isPresent() && !origin.client().equals(Origins.IMPORT_CLIENT)) {
+            voidNumbers(log, origin, last, Set.of());
+          }
+        });
+  }
+
+  private void voidNumbers(String log, OriginName origin, long last, Set<Long> erased) {
+    if (core.restored(log).voidNumbers(origin, last, erased)) {
+      commands.activate(Capability.ERASURE_OF_EXPIRED);
     }
   }
 

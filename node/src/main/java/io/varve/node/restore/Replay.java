@@ -61,6 +61,7 @@ public final class Replay {
   private final ErasureReplay erasures;
   private final WithdrawalReplay withdrawals;
   private final MoveReplay moves;
+  private Map<String, RestoreResult> cuts = Map.of();
 
   /**
    * Requires that logs with a new identity have their restore record, which holds their lineage.
@@ -78,6 +79,7 @@ public final class Replay {
 
   /** Adjusts groups and erasure notices to the logs' cuts. Call it before {@link #add}. */
   void cutBack(Map<String, RestoreResult> logs) {
+    cuts = logs;
     RestoredGroups.cutBack(
         core,
         Maps.transformValues(logs, RestoreResult::position),
@@ -124,6 +126,7 @@ public final class Replay {
     erasures.finish();
     // After the erasures, or a withdrawal would name an erased user again.
     List<Withdrawn> withdrawn = withdrawals.finish();
+    cuts.forEach((name, log) -> erasures.voidCutNumbers(name, log.cutOrigins()));
     erasures.repairRows();
     return new Result(
         erasures.erased(),

@@ -225,7 +225,7 @@ public final class Restoration {
     }
     Result result;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
-      result = replay(core, logs, uncut, revocations);
+      result = replay(core, logs, uncut, until, revocations);
       purge(core, logs.values());
       beginRaftLog(core);
     }
@@ -255,6 +255,7 @@ public final class Restoration {
       StoreCore core,
       Map<String, RestoreResult> logs,
       Map<String, UncutLog> uncut,
+      RestorePoint until,
       LaterRecords later)
       throws IOException {
     long position = logs.get(LogNames.DEFAULT).position();
@@ -271,7 +272,7 @@ public final class Restoration {
               .filter(CatalogEntry::dropped)
               .ifPresent(log -> droppedBeforeBackup.add(log.name()));
         });
-    note(core, logs, uncut, revoked);
+    note(core, logs, name -> uncut.get(name).restoreRecord(logs.get(name), until), revoked);
     List<String> pausedBefore =
         logs.keySet().stream()
             .filter(name -> find(core, name).orElseThrow().timersPaused())
@@ -377,9 +378,8 @@ public final class Restoration {
   private void note(
       StoreCore core,
       Map<String, RestoreResult> logs,
-      Map<String, UncutLog> uncut,
+      Function<String, NewEvent> record,
       List<NewEvent> revocations) {
-    Function<String, NewEvent> record = name -> uncut.get(name).restoreRecord(logs.get(name));
     Append.Builder append =
         Append.newBuilder().addEvents(record.apply(LogNames.DEFAULT)).addAllEvents(revocations);
     membership(RosterRecords.read(core.reader()), append);

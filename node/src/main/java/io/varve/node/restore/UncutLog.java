@@ -8,6 +8,7 @@ import io.varve.node.records.SystemRecords;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.util.List;
 import java.util.UUID;
@@ -28,12 +29,13 @@ record UncutLog(UUID lineage, List<RawRecord> indexDrops) {
         .toList();
   }
 
-  NewEvent restoreRecord(RestoreResult cut) {
+  NewEvent restoreRecord(RestoreResult cut, RestorePoint until) {
     return RestoreRecords.event(
         new Restored(
             NodeIdentity.uuid(cut.logIdentity()),
             cut.position(),
-            Math.min(cut.position(), cut.idsForgottenUpTo())),
+            Math.min(cut.position(), cut.idsForgottenUpTo()),
+            until.isChosen()),
         lineage);
   }
 }

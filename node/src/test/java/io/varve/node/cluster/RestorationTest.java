@@ -91,7 +91,8 @@ class RestorationTest extends WithOwnCluster {
           .isEqualTo(NodeIdentity.bytes(result.logIdentity()));
       assertThat(RestoreRecords.read(cluster.node(id).reader()))
           .containsExactly(
-              new RestoreRecords.Restored(NodeIdentity.uuid(result.taken().logIdentity()), 15, 0));
+              new RestoreRecords.Restored(
+                  NodeIdentity.uuid(result.taken().logIdentity()), 15, 0, true));
     }
 
     // The log survives a restart and the loss of the restored node's disk.

@@ -120,6 +120,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public long lastUncutSequence(String clientId, String bufferId) {
+    return read(reader -> reader.lastUncutSequence(clientId, bufferId));
+  }
+
+  @Override
   public long lastSequence(String clientId, String bufferId) {
     return read(reader -> reader.lastSequence(clientId, bufferId));
   }

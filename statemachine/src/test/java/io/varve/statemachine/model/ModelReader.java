@@ -212,6 +212,11 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public long lastUncutSequence(String clientId, String bufferId) {
+    return lastSequence(clientId, bufferId);
+  }
+
+  @Override
   public long lastSequence(String clientId, String bufferId) {
     return model.lastSequence(clientId, bufferId);
   }

@@ -1,5 +1,6 @@
 package io.varve.client.internal.read;
 
+import com.google.protobuf.ByteString;
 import io.varve.client.AppendId;
 import io.varve.client.AppendLookup;
 import io.varve.client.ChainHash;
@@ -41,6 +42,7 @@ import io.varve.proto.v1.GetChainHashRequest;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.GetOriginRequest;
+import io.varve.proto.v1.GetOriginResponse;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
@@ -58,6 +60,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -400,6 +404,36 @@ public final class PointCalls {
   /** Reads a buffer's last committed sequence number. */
   public CompletableFuture<OriginProgress> origin(
       String clientId, String bufferId, ReadConsistency consistency) {
+    return origin(
+        clientId,
+        bufferId,
+        consistency,
+        ByteString.EMPTY,
+        response ->
+            new OriginProgress(
+                response.getLastSequence(), response.getHead(), response.getLostEvents()));
+  }
+
+  /** Reads the sequence number after which a restore has cut a buffer's events. */
+  public CompletableFuture<OptionalLong> originCut(
+      String clientId, String bufferId, UUID formerLog) {
+    return origin(
+        clientId,
+        bufferId,
+        ReadConsistency.linearizable(),
+        Uuids.toBytes(Objects.requireNonNull(formerLog, "formerLog")),
+        response ->
+            response.hasCutAfter()
+                ? OptionalLong.of(response.getCutAfter())
+                : OptionalLong.empty());
+  }
+
+  private <T> CompletableFuture<T> origin(
+      String clientId,
+      String bufferId,
+      ReadConsistency consistency,
+      ByteString formerLog,
+      Function<GetOriginResponse, T> result) {
     Objects.requireNonNull(clientId, "clientId");
     Objects.requireNonNull(bufferId, "bufferId");
     Objects.requireNonNull(consistency, "consistency");
@@ -411,12 +445,12 @@ public final class PointCalls {
                 .setLogIdentity(log.identity())
                 .setClientId(clientId)
                 .setBufferId(bufferId)
+                .setFormerLogIdentity(formerLog)
                 .setConsistency(Convert.consistency(consistency))
                 .build(),
         response -> {
           log.learn(response.getLogIdentity(), response.getHead());
-          return new OriginProgress(
-              response.getLastSequence(), response.getHead(), response.getLostEvents());
+          return result.apply(response);
         },
         !consistency.answersLocally(),
         deadline);

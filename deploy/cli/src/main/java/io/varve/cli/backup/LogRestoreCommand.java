@@ -33,6 +33,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestoreException;
+import io.varve.statemachine.store.restore.RestorePoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,7 +170,7 @@ public final class LogRestoreCommand extends ClientCommand {
                 : source.prepareEvents(until.point());
         requireNotMovedOrDropped(result);
         if (copy.isPresent()) {
-          sendImage(source, result, copy.get(), backup, output);
+          sendImage(source, until.point(), result, copy.get(), backup, output);
         } else {
           sendEvents(source, result, backup, client, output);
         }
@@ -244,6 +245,7 @@ public final class LogRestoreCommand extends ClientCommand {
 
   private void sendImage(
       LogRestoration source,
+      RestorePoint until,
       LogRestoration.Result result,
       ExactCopy copy,
       Backup backup,
@@ -278,6 +280,7 @@ public final class LogRestoreCommand extends ClientCommand {
         backup,
         from,
         as,
+        until,
         result,
         copy.send(store, from, output),
         continuing,

@@ -86,6 +86,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
       RestoreReport.print(
           backup,
+          until,
           result,
           RestoreGaps.of(backup, found.catalog(), result),
           config,

@@ -20,6 +20,7 @@ import io.varve.node.restore.RestoredTimers;
 import io.varve.proto.v1.ImageSummary;
 import io.varve.sources.LogNames;
 import io.varve.sources.TimerRecords;
+import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
 import java.time.Instant;
@@ -40,8 +41,17 @@ final class RestoreReport {
 
   private RestoreReport() {}
 
+  private static String devicesText(RestorePoint until) {
+    return until.isChosen()
+        ? "\nDevices do not resend the events that were cut, and offer them as rejected. Devices"
+            + " before 0.9 report them as lost, but resend those that are newer than the backup."
+        : "\nDevices resend their own events that are newer than the backup. To prevent that,"
+            + " restore with --until-time.";
+  }
+
   static void print(
       Backup backup,
+      RestorePoint until,
       Restoration.Result result,
       RestoreGaps gaps,
       ClusterConfig config,
@@ -78,6 +88,7 @@ final class RestoreReport {
           writeFollowUps(out, replayed, result.droppedIndexes());
           writeTimers(out, result.timers());
           Json.writeTexts(out, "pausedBefore", result.pausedBefore());
+          out.writeBooleanField("devicesResend", !until.isChosen());
           gaps.write(out);
           writeLogs(out, backup, result);
           out.writeNumberField("head", result.head());
@@ -95,7 +106,7 @@ final class RestoreReport {
             seconds,
             logLines(backup, result),
             result.logIdentity(),
-            repeated(result) + gaps.text(),
+            repeated(result) + devicesText(until) + gaps.text(),
             config.nodeId(),
             others.isEmpty()
                 ? ""
@@ -106,6 +117,7 @@ final class RestoreReport {
       Backup backup,
       String from,
       String as,
+      RestorePoint until,
       LogRestoration.Result result,
       ImageSummary copy,
       List<String> groupsContinuing,
@@ -130,6 +142,7 @@ final class RestoreReport {
           Json.writeTexts(out, "groupsContinuing", groupsContinuing);
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
           Json.writeTexts(out, "groupsLeftOut", groupsLeftOut);
+          out.writeBooleanField("devicesResend", !until.isChosen());
           writeTimers(out, timers);
         },
         as
@@ -139,6 +152,7 @@ final class RestoreReport {
             + identity
             + "."
             + (log.cut() > 0 ? CUT_REACTIONS : "")
+            + devicesText(until)
             + names(
                 "Prefix groups of the original that do not consume the copy (to keep one's progress, restore under a name that it matches in this cluster)",
                 groupsLeftOut)

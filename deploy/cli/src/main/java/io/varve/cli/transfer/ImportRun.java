@@ -11,6 +11,7 @@ import io.varve.client.ErrorCode;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
 import io.varve.proto.features.Capability;
+import io.varve.sources.Origins;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
@@ -66,7 +67,7 @@ final class ImportRun {
     if (keepRecorded) {
       requireRecordedTimes();
     }
-    OriginProgress before = client.originProgress(OriginImport.CLIENT, buffer);
+    OriginProgress before = client.originProgress(Origins.IMPORT_CLIENT, buffer);
     ProgressBar progress = new ProgressBar(output);
     // Resend the last committed entry: the log compares it, and so detects a different file
     // imported under the same name.

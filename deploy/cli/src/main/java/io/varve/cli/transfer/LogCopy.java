@@ -11,6 +11,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
+import io.varve.sources.Origins;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
@@ -43,7 +44,7 @@ public final class LogCopy {
 
   /** Copies what has not committed yet. */
   public ImportResult into(VarveClient copy, Output output) {
-    long committed = copy.originProgress(OriginImport.CLIENT, buffer).lastSequence();
+    long committed = copy.originProgress(Origins.IMPORT_CLIENT, buffer).lastSequence();
     if (committed == 0 && copy.head().position() > 0) {
       throw CommandException.invalid("that log already has other events; name a new one", "--as");
     }

@@ -15,6 +15,7 @@ import io.varve.client.SequenceGapException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.text.Printable;
+import io.varve.sources.Origins;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * append). Not thread-safe.
  */
 final class OriginImport {
-
-  /** The origin's client id. */
-  static final String CLIENT = "varve-import";
 
   private static final int RUNS = 16;
   private static final int MAX_LINES = 500;
@@ -246,7 +244,7 @@ final class OriginImport {
     AppendRequest.Builder request =
         AppendRequest.builder()
             .events(run.lines.stream().flatMap(line -> line.event().stream()).toList())
-            .origin(new Origin(CLIENT, buffer, run.first(), without));
+            .origin(new Origin(Origins.IMPORT_CLIENT, buffer, run.first(), without));
     run.lines.get(0).recorded().ifPresent(request::recorded);
     run.result = client.appendAsync(request.build());
   }

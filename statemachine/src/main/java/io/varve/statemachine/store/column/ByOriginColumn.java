@@ -74,6 +74,18 @@ public final class ByOriginColumn extends Column {
     return lost;
   }
 
+  /**
+   * An origin's last number that a restore has not cut. An erased number counts as one, so that
+   * devices offer neither it nor its predecessors for resending.
+   */
+  public long lastUncut(OriginsColumn.Value origin) {
+    long number = origin.last();
+    while (number > origin.last() - MAX_SCANNED_VOIDS && isLost(origin.number(), number)) {
+      number--;
+    }
+    return number;
+  }
+
   /** Whether a sequence number has a row. */
   public boolean contains(long origin, long number) {
     return get(key(origin, number)) != null;

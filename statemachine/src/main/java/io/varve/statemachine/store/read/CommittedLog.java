@@ -252,6 +252,12 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
+  public long lastUncutSequence(String clientId, String bufferId) {
+    return reading(
+        () -> log.byOrigin().lastUncut(log.origins().find(new OriginName(clientId, bufferId))));
+  }
+
+  @Override
   public long mark(Reaction reaction) {
     return readingUnbounded(() -> log.marks().version(MarksColumn.key(reaction)));
   }

@@ -12,6 +12,11 @@ public record RestorePoint(long position, long recordedMicros) {
   /** Restores all events. */
   public static final RestorePoint NEWEST = new RestorePoint(Long.MAX_VALUE, Long.MAX_VALUE);
 
+  /** Whether the operator has set a limit, so that later events are unwanted, not lost. */
+  public boolean isChosen() {
+    return !equals(NEWEST);
+  }
+
   /** Restores up to a position, which the backup must contain. */
   public static RestorePoint at(long position) {
     return new RestorePoint(position, Long.MAX_VALUE);

@@ -1,7 +1,6 @@
 package io.varve.statemachine.store.restore;
 
 import com.google.protobuf.ByteString;
-import io.varve.proto.v1.Origin;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.store.LogColumns;
@@ -31,20 +30,17 @@ public final class RestoredLog {
   }
 
   /**
-   * Keeps a device from resending erased events: all its numbers up to the highest erased one
+   * Keeps a device from resending events: all its numbers up to {@code last} that the log lacks
    * become voids. Those that nobody erased are marked as lost, which the device reports.
    *
-   * @param erased a buffer's erased numbers as its voids, and the highest as its first
    * @return whether a number was marked as lost, which needs format level 5
    */
-  public boolean voidErasedNumbers(Origin erased) {
-    OriginName name = new OriginName(erased.getClientId(), erased.getBufferId());
+  public boolean voidNumbers(OriginName name, long last, Set<Long> erased) {
     OriginsColumn.Value stored = log.origins().find(name);
     OriginsColumn.Value origin = stored.number() == 0 ? newOrigin() : stored;
-    Set<Long> numbers = Set.copyOf(erased.getVoidsList());
     boolean lost = false;
-    for (long number = origin.last() + 1; number <= erased.getFirstSequence(); number++) {
-      if (numbers.contains(number)) {
+    for (long number = origin.last() + 1; number <= last; number++) {
+      if (erased.contains(number)) {
         log.byOrigin().put(batch, origin.number(), number, 0);
       } else {
         log.byOrigin().putLost(batch, origin.number(), number);
@@ -52,12 +48,11 @@ public final class RestoredLog {
       }
       log.store().writeIfLarge(batch);
     }
-    // An earlier erasure of a higher number has marked these.
-    numbers.stream()
+    // A cut, or an earlier erasure of a higher number, has marked these.
+    erased.stream()
         .filter(number -> log.byOrigin().isLost(origin.number(), number))
         .forEach(number -> log.byOrigin().put(batch, origin.number(), number, 0));
-    log.origins()
-        .put(batch, name, origin.number(), Math.max(origin.last(), erased.getFirstSequence()));
+    log.origins().put(batch, name, origin.number(), Math.max(origin.last(), last));
     log.store().writeAndClear(batch);
     return lost;
   }

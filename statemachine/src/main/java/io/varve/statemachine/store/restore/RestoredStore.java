@@ -13,6 +13,7 @@ import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.MarksColumn;
+import io.varve.statemachine.store.column.OriginName;
 import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.rocksdb.Batch;
@@ -43,6 +44,7 @@ public final class RestoredStore {
    * @param firstUnnoticed from this position on, stubs may have lost their notices and need new
    *     ones
    * @param lackingKeys sources in which a key's value at the restore point may have expired
+   * @param cutOrigins the origins that lost sequence numbers, each with its former last one
    */
   public record RestoreResult(
       ByteString logIdentity,
@@ -55,7 +57,8 @@ public final class RestoredStore {
       long cut,
       boolean maySplitAppend,
       long firstUnnoticed,
-      List<String> lackingKeys) {}
+      List<String> lackingKeys,
+      Map<OriginName, Long> cutOrigins) {}
 
   /**
    * Gives a store's logs new identities, truncates them at the restore point, and resets the
@@ -186,7 +189,8 @@ public final class RestoredStore {
         retained - kept,
         maySplitAppend,
         remarks.firstUnnoticed(),
-        remarks.lackingKeys());
+        remarks.lackingKeys(),
+        remarks.cutOrigins());
   }
 
   /** Caps marks at their source's version; a higher mark would suppress reactions to new events. */

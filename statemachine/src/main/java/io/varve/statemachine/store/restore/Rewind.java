@@ -29,8 +29,10 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.RowIterator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,6 +57,7 @@ final class Rewind {
   private final Batch batch = new Batch();
   private long firstUnnoticed;
   private final Set<String> lackingKeys = new TreeSet<>();
+  private final Map<OriginName, Long> cutOrigins = new HashMap<>();
 
   /**
    * Whether expired sequence numbers, whose positions are unknown, are kept. They are if they may
@@ -77,8 +80,9 @@ final class Rewind {
    *
    * @param firstUnnoticed the first stub whose notice was cut off; above the position if none
    * @param lackingKeys sources in which a key's value at the position may have expired
+   * @param cutOrigins the origins that lost sequence numbers, each with its former last one
    */
-  record Remarks(long firstUnnoticed, List<String> lackingKeys) {}
+  record Remarks(long firstUnnoticed, List<String> lackingKeys, Map<OriginName, Long> cutOrigins) {}
 
   /**
    * Rewinds a log whose index tails have been written.
@@ -91,7 +95,8 @@ final class Rewind {
       if (position < log.state().head()) {
         rewind.run();
       }
-      return new Remarks(rewind.firstUnnoticed, List.copyOf(rewind.lackingKeys));
+      return new Remarks(
+          rewind.firstUnnoticed, List.copyOf(rewind.lackingKeys), Map.copyOf(rewind.cutOrigins));
     }
   }
 
@@ -323,6 +328,7 @@ final class Rewind {
     if (last == kept.last()) {
       return;
     }
+    cutOrigins.put(OriginName.of(key), kept.last());
     if (origin > count) {
       log.origins().delete(batch, key);
     } else {
