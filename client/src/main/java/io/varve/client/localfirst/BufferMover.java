@@ -37,31 +37,18 @@ final class BufferMover {
   }
 
   /**
-   * Switches to a new log identity: discards the pulled state, and requeues the local events that
-   * the new log lacks under a new buffer id.
+   * Switches to a new log identity: discards the pulled state, and moves the local events that the
+   * new log lacks to a new buffer id.
    *
-   * @param through the new log's highest sequence number per buffer id; a restored log may have
-   *     some
-   * @param lostInRestore how many of those events the restore lost
+   * @param buffers what the new log has of each of the {@link #heldBuffers}
    */
-  BufferMove changeLog(UUID log, Map<String, Long> through, long lostInRestore) {
-    List<String> held = new ArrayList<>();
-    long firstHeld = identity.lastNumber() + 1;
-    for (Committed committed : store.committed().values()) {
-      if (committed.number() > through.getOrDefault(committed.bufferId(), 0L)) {
-        held.add(committed.json());
-        firstHeld =
-            committed.bufferId().equals(identity.bufferId())
-                ? Math.min(firstHeld, committed.number())
-                : firstHeld;
-      }
-    }
-    long known = through.getOrDefault(identity.bufferId(), 0L);
-    firstHeld = Math.min(firstHeld, collectQueued(known, true, held));
+  BufferMove changeLog(UUID log, Map<String, RestoredBuffer> buffers) {
+    Resending resending = new Resending(store, identity, buffers);
     store.committed().keySet().forEach(store::clearCommitted);
     store.logIdentity(log);
+    store.wasCut(buffers.values().stream().anyMatch(RestoredBuffer::isCut));
     sources.rereadFromStart();
-    return move("LOG_IDENTITY_MISMATCH", held, lostInRestore + Math.max(0, firstHeld - 1 - known));
+    return move("LOG_IDENTITY_MISMATCH", resending.withheld, resending.queued, resending.lost);
   }
 
   /**
@@ -84,28 +71,29 @@ final class BufferMover {
         store.clearCommitted(entry.getKey());
       }
     }
-    firstHeld = Math.min(firstHeld, collectQueued(through, false, held));
-    return Optional.of(move(reason, held, Math.max(0, firstHeld - 1 - through)));
+    firstHeld = Math.min(firstHeld, collectQueued(through, held));
+    return Optional.of(move(reason, List.of(), held, Math.max(0, firstHeld - 1 - through)));
   }
 
   /** Adds the events queued after {@code above} to {@code held}; returns their first number. */
-  private long collectQueued(long above, boolean seenToo, List<String> held) {
+  private long collectQueued(long above, List<String> held) {
     long firstHeld = identity.lastNumber() + 1;
     Cursor<Long, String> queue = store.queuedFrom(above + 1);
     while (queue.hasNext()) {
       long number = queue.next();
       firstHeld = Math.min(firstHeld, number);
       // Drop voids: they only fill gaps, and the new sequence has none.
-      if (!queue.getValue().isEmpty() && (seenToo || !store.seen(number))) {
+      if (!queue.getValue().isEmpty() && !store.seen(number)) {
         held.add(queue.getValue());
       }
     }
     return firstHeld;
   }
 
-  private BufferMove move(String reason, List<String> held, long lost) {
+  private BufferMove move(
+      String reason, List<Resending.Withheld> withheld, List<String> held, long lost) {
     String before = identity.bufferId();
-    outbox.restart(held);
+    outbox.restart(withheld, held);
     sources.rebuildOverlays();
     return new BufferMove(reason, before, identity.bufferId(), held.size(), lost);
   }

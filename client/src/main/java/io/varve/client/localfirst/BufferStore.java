@@ -36,13 +36,13 @@ import org.slf4j.LoggerFactory;
  *
  * <table>
  *   <caption>Maps</caption>
- *   <tr><td>{@code meta}<td>buffer id, log identity, last assigned and last sent sequence number,
+ *   <tr><td>{@code meta}<td>buffer id, log identity, whether that log was cut, last assigned and last sent sequence number,
  *       client id
  *   <tr><td>{@code queue}<td>sequence number → event JSON, or empty for a void (a number without an
  *       event); contiguous
  *   <tr><td>{@code seen}<td>sequence number → position of a queued event that was already pulled
  *   <tr><td>{@code problems}<td>sequence number → reason for a permanent rejection
- *   <tr><td>{@code invalid}<td>sequence number → event and its schema violation, and whether it is superseded; the number is
+ *   <tr><td>{@code invalid}<td>sequence number → event and its schema violation or why a restore withholds it, and whether it is superseded; the number is
  *       voided
  *   <tr><td>{@code landed}<td>position → local event that has committed but was not pulled yet
  *   <tr><td>{@code sources}<td>source → local source number, fold kind, pulled position
@@ -290,6 +290,15 @@ final class BufferStore implements AutoCloseable {
     meta.put("log", identity.toString());
   }
 
+  /** Whether the last change of the log's identity was a restore to a chosen point. */
+  boolean wasCut() {
+    return Boolean.parseBoolean(meta.get("cut"));
+  }
+
+  void wasCut(boolean wasCut) {
+    meta.put("cut", Boolean.toString(wasCut));
+  }
+
   /** The last assigned sequence number, or 0. */
   long lastNumber() {
     return Long.parseLong(required("last"));
@@ -353,6 +362,11 @@ final class BufferStore implements AutoCloseable {
 
   boolean seen(long number) {
     return seen.containsKey(number);
+  }
+
+  /** The position at or before which a queued event has committed; 0 if it was not pulled. */
+  long seenAt(long number) {
+    return seen.getOrDefault(number, 0L);
   }
 
   void problem(long number, LocalProblem problem) {
@@ -424,6 +438,7 @@ final class BufferStore implements AutoCloseable {
   private Invalid readInvalid(long number, String json) {
     try {
       ResponseParser.Fields fields = ResponseParser.fields(json);
+      Optional<String> rule = Optional.of(fields.text("rule")).filter(text -> !text.isEmpty());
       RejectedEvent rejected =
           new RejectedEvent(
               number,
@@ -431,8 +446,8 @@ final class BufferStore implements AutoCloseable {
               new LocalProblem(
                   fields.text("code"),
                   fields.text("detail"),
-                  Optional.of(fields.text("pointer")),
-                  Optional.of(fields.text("rule"))));
+                  rule.isPresent() ? Optional.of(fields.text("pointer")) : Optional.empty(),
+                  rule));
       return new Invalid(rejected, fields.byName().containsKey("superseded"));
     } catch (GatewayException e) {
       throw new LocalBufferException(file + " is damaged at the rejected event " + number, e);
@@ -489,6 +504,10 @@ final class BufferStore implements AutoCloseable {
 
   void state(int source, String key, String json) {
     states.put(prefix(source) + key, json);
+  }
+
+  Optional<String> state(int source, String key) {
+    return Optional.ofNullable(states.get(prefix(source) + key));
   }
 
   void clearState(int source, String key) {

@@ -11,12 +11,13 @@ import java.util.TreeMap;
  * The newest event of each key; a tombstone removes its key; events without a key are not shown.
  */
 final class LatestFold implements Fold<Map<String, LocalEvent>> {
+  static final String KIND = "latest";
 
   private final TreeMap<String, LocalEvent> latest = new TreeMap<>();
 
   @Override
   public String kind() {
-    return "latest";
+    return KIND;
   }
 
   @Override

@@ -80,10 +80,20 @@ final class Outbox {
   }
 
   /**
-   * Queues an intent that the log has lost. It was accepted before, so the limit does not apply.
+   * Queues an intent that the log has lost, unless it was cut. It was accepted before, so the limit
+   * does not apply.
    */
   void requeue(NewEvent intent) {
-    long unused = enqueue(intent, EventJson.writeExactly(intent));
+    if (store.wasCut()) {
+      refuse(intent, Resending.CUT);
+    } else {
+      long unused = enqueue(intent, EventJson.writeExactly(intent));
+    }
+  }
+
+  private void refuse(NewEvent intent, LocalProblem problem) {
+    String reason = problem.code() + ": " + problem.detail();
+    sources.together(() -> sources.intents().refused(intent.id(), reason));
   }
 
   // --- pushing ---
@@ -177,8 +187,7 @@ final class Outbox {
     if (intent.isPresent()) {
       // The rejection is the intent's verdict, so it need not block later events.
       var unused = makeVoid(number);
-      String reason = problem.code() + ": " + problem.detail();
-      sources.together(() -> sources.intents().refused(intent.get().id(), reason));
+      refuse(intent.get(), problem);
     } else if (problem.rule().isPresent()) {
       // Schema violation: push a void instead, so that later events are not blocked.
       makeVoid(number)
@@ -291,20 +300,31 @@ final class Outbox {
   // --- buffer moves ---
 
   /** Switches to a new buffer id and replaces the queue with the given events. */
-  void restart(List<String> events) {
+  void restart(List<Resending.Withheld> withheld, List<String> events) {
     List<Invalid> invalidEvents = takeInvalid();
     store.clearQueue();
     rejected.clear();
     identity.renew();
+    // These come first, so that the unsent events supersede them.
+    for (Resending.Withheld one : withheld) {
+      if (Intents.areIn(one.event().source())) {
+        refuse(one.event(), one.problem());
+      } else {
+        renumber(one.event(), one.problem(), one.problem().equals(Resending.SUPERSEDED));
+      }
+    }
     for (String json : events) {
       store.enqueue(identity.nextNumber(), json);
     }
     // Renumber the invalid events, because their old numbers will be reused.
     for (Invalid invalid : invalidEvents) {
-      long number = identity.nextNumber();
-      store.enqueue(number, "");
-      RejectedEvent old = invalid.rejected();
-      putInvalid(new RejectedEvent(number, old.event(), old.problem()), invalid.superseded());
+      renumber(invalid.rejected().event(), invalid.rejected().problem(), invalid.superseded());
     }
+  }
+
+  private void renumber(NewEvent rejected, LocalProblem problem, boolean superseded) {
+    long number = identity.nextNumber();
+    store.enqueue(number, "");
+    putInvalid(new RejectedEvent(number, rejected, problem), superseded);
   }
 }

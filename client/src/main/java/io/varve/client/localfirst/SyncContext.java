@@ -102,10 +102,29 @@ final class SyncContext {
 
   /** Fetches a buffer's last committed sequence number, whatever the log's current identity. */
   ResponseParser.Fields origin(String bufferId) throws GatewayException, InterruptedException {
-    return ResponseParser.fields(
-        gateways.get(
-            "/v1/origin"
-                + new Gateways.Query().add("bufferId", bufferId).add("clientId", clientId)));
+    return ResponseParser.fields(gateways.get("/v1/origin" + originQuery(bufferId)));
+  }
+
+  /** The same, and where a restore has cut the events that the buffer sent to a former log. */
+  private ResponseParser.Fields origin(String bufferId, Optional<UUID> formerLog)
+      throws GatewayException, InterruptedException {
+    try {
+      if (formerLog.isPresent()) {
+        return ResponseParser.fields(
+            gateways.get(
+                "/v1/origin" + originQuery(bufferId).add("formerLog", formerLog.get().toString())));
+      }
+    } catch (GatewayException e) {
+      // A gateway before 0.9 does not know the parameter.
+      if (!e.field().equals("formerLog")) {
+        throw e;
+      }
+    }
+    return origin(bufferId);
+  }
+
+  private Gateways.Query originQuery(String bufferId) {
+    return new Gateways.Query().add("bufferId", bufferId).add("clientId", clientId);
   }
 
   /**
@@ -144,21 +163,18 @@ final class SyncContext {
   }
 
   private void goOver(Optional<UUID> before) throws GatewayException, InterruptedException {
-    Map<String, Long> through = new HashMap<>();
+    Map<String, RestoredBuffer> buffers = new HashMap<>();
     Optional<UUID> now = Optional.empty();
-    long lost = 0;
     for (String bufferId : read(ledger -> ledger.moving().heldBuffers())) {
-      ResponseParser.Fields origin = origin(bufferId);
+      ResponseParser.Fields origin = origin(bufferId, before);
       UUID identity = origin.logIdentity();
       if (now.isPresent() && !now.get().equals(identity)) {
         throw GatewayException.invalidAnswer("the gateways serve different logs");
       }
       now = Optional.of(identity);
-      through.put(bufferId, origin.number("landedThrough"));
-      lost += origin.byName().containsKey("lostEvents") ? origin.number("lostEvents") : 0;
+      buffers.put(bufferId, RestoredBuffer.of(origin));
     }
     UUID identity = now.orElseThrow();
-    long lostInRestore = lost;
     if (before.equals(now)) {
       throw GatewayException.of(
           409, "LOG_IDENTITY_MISMATCH", "the gateways disagree about the log's identity");
@@ -166,7 +182,7 @@ final class SyncContext {
     on(
         true,
         ledger -> {
-          moved.accept(ledger.moving().changeLog(identity, through, lostInRestore));
+          moved.accept(ledger.moving().changeLog(identity, buffers));
           return true;
         });
   }

@@ -80,6 +80,8 @@ final class FakeGateway implements AutoCloseable {
   /** Rejects every client as revoked. */
   volatile boolean revoked;
 
+  volatile boolean losesPushResponses;
+
   /** Events of this type break their schema. */
   volatile String invalidType = "";
 
@@ -384,7 +386,7 @@ final class FakeGateway implements AutoCloseable {
             }
           });
     }
-    if (happens(faults.dropAfter())) {
+    if (losesPushResponses || happens(faults.dropAfter())) {
       droppedAfter.incrementAndGet();
       return;
     }
@@ -449,13 +451,17 @@ final class FakeGateway implements AutoCloseable {
       throws IOException {
     String clientId = keys ? caller : query.get("clientId").get(0);
     String bufferId = query.get("bufferId").get(0);
-    answer(
-        exchange,
+    long through = log.landedThrough(clientId, bufferId);
+    ObjectNode origin =
         identified()
             .put("clientId", clientId)
             .put("bufferId", bufferId)
-            .put("landedThrough", log.landedThrough(clientId, bufferId))
-            .put("head", log.head()));
+            .put("landedThrough", through)
+            .put("head", log.head());
+    log.cutAfter(clientId, bufferId)
+        .filter(any -> query.containsKey("formerLog"))
+        .ifPresent(kept -> origin.put("cutAfter", kept).put("lostEvents", through - kept));
+    answer(exchange, origin);
   }
 
   // --- pulling ---

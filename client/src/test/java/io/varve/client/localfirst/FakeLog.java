@@ -30,6 +30,7 @@ final class FakeLog {
   private UUID identity = UUID.randomUUID();
   private final List<Event> events = new ArrayList<>();
   private final Map<String, List<Taken>> origins = new HashMap<>();
+  private final Map<String, Long> cutAfter = new HashMap<>();
   private final Map<String, Long> versions = new HashMap<>();
 
   synchronized UUID identity() {
@@ -55,6 +56,26 @@ final class FakeLog {
     kept.forEach(event -> versions.put(event.source(), event.version()));
     changes++;
     notifyAll();
+  }
+
+  /** Simulates a restore to a chosen position, from a backup that ends at {@code backedUp}. */
+  synchronized void cut(long toPosition, long backedUp) {
+    Map<String, Long> numbers = new HashMap<>();
+    origins.forEach(
+        (origin, taken) ->
+            numbers.put(origin, taken.stream().filter(one -> one.position() <= backedUp).count()));
+    restore(toPosition);
+    origins.forEach(
+        (origin, taken) -> {
+          cutAfter.put(origin, (long) taken.size());
+          while (taken.size() < numbers.getOrDefault(origin, 0L)) {
+            taken.add(new Taken(null, 0));
+          }
+        });
+  }
+
+  synchronized Optional<Long> cutAfter(String clientId, String bufferId) {
+    return Optional.ofNullable(cutAfter.get(clientId + "|" + bufferId));
   }
 
   /** Drops an origin's sequence numbers starting at {@code from}, which a real log never does. */

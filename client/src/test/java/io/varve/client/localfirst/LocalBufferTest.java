@@ -603,6 +603,62 @@ class LocalBufferTest {
   }
 
   @Test
+  void eventsThatARestoreHasCutAreOfferedInsteadOfResent() {
+    LocalBuffer buffer = buffer("a");
+    List<BufferMove> moves = new CopyOnWriteArrayList<>();
+    buffer.onMove(moves::add);
+    LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
+    for (int i = 1; i <= 3; i++) {
+      canvas.append(paint("" + i, "red"));
+    }
+    Eventually.holds("pulled", () -> canvas.view().position() == 3);
+    canvas.close();
+    buffer.append(paint("4", "red"));
+    get(buffer.landed());
+    buffer.simulateOffline(true);
+    buffer.append(paint("2", "unsent"));
+
+    log.cut(1, 2);
+    buffer.simulateOffline(false);
+
+    Eventually.holds("sent", () -> log.head() == 2 && moves.size() == 1);
+    assertThat(log.events().get(1).data().toUtf8()).contains("unsent");
+    assertThat(moves.get(0).lost()).isZero();
+    assertThat(buffer.rejected())
+        .extracting(one -> one.event().key() + " " + one.problem().code())
+        .containsExactly("2 CUT_BY_RESTORE", "3 CUT_BY_RESTORE", "4 CUT_BY_RESTORE");
+    assertThat(buffer.rejected().get(0).problem().rule()).isEmpty();
+
+    buffer.retry();
+    get(buffer.landed());
+    assertThat(log.events()).extracting(Event::key).containsExactly("1", "2", "3", "4");
+  }
+
+  @Test
+  void supersededEventIsNotResentAfterARestore() {
+    LocalBuffer buffer = buffer("a");
+    LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
+    Eventually.holds("caught up", () -> canvas.view().caughtUp());
+    gateway.losesPushResponses = true;
+    canvas.append(paint("1", "red"));
+    Eventually.holds("pulled", () -> canvas.view().position() == 1);
+    log.append(paint("1", "corrected"));
+    Eventually.holds("corrected", () -> canvas.view().position() == 2);
+    buffer.simulateOffline(true);
+    canvas.append(paint("2", "unsent"));
+
+    log.restore(0);
+    gateway.losesPushResponses = false;
+    buffer.simulateOffline(false);
+
+    Eventually.holds("sent", () -> log.head() > 0);
+    assertThat(log.events()).extracting(Event::key).containsExactly("2");
+    assertThat(buffer.rejected())
+        .extracting(one -> one.problem().code())
+        .containsExactly("SUPERSEDED");
+  }
+
+  @Test
   void divergedCloneContinuesUnderNewBufferId() throws Exception {
     try (LocalBuffer buffer = buffer("a")) {
       buffer.append(paint("1", "one"));
