@@ -72,6 +72,7 @@ final class ClientStream {
 
   // Guarded by this.
   private final FrameQueue queue;
+  private final Optional<Confirmations> confirmations;
   private Mode mode = Mode.BEHIND;
   private Optional<String> grantsTag;
   private long upTo;
@@ -90,6 +91,7 @@ final class ClientStream {
    *
    * @param after the exclusive start position
    * @param head the head reported in the hello frame
+   * @param openedNanos when the request arrived
    * @param loop the connection's event loop
    * @param out the response, with headers already written
    */
@@ -101,6 +103,7 @@ final class ClientStream {
       StreamAccess access,
       long after,
       long head,
+      long openedNanos,
       EventLoop loop,
       HttpResponseWriter out) {
     this.streams = streams;
@@ -111,6 +114,10 @@ final class ClientStream {
     this.access = access;
     this.omissions = query.omissions();
     this.takesMissing = query.missing();
+    this.confirmations =
+        query.confirm()
+            ? Optional.of(new Confirmations(history, openedNanos, streams.options().heartbeat()))
+            : Optional.empty();
     this.grantsTag = query.grantsTag();
     this.upTo = after;
     this.reported = after;
@@ -306,9 +313,14 @@ final class ClientStream {
   private void sendCaughtUp() {
     if (wantsCaughtUp) {
       wantsCaughtUp = false;
+      confirmIfDue(System.nanoTime());
       add(Frame.caughtUp(upTo));
       reported(upTo, System.nanoTime());
     }
+  }
+
+  private void confirmIfDue(long nowNanos) {
+    confirmations.flatMap(asked -> asked.due(upTo, nowNanos)).ifPresent(this::add);
   }
 
   private void sendCheckpointIfDue(long nowNanos) {
@@ -344,6 +356,9 @@ final class ClientStream {
     StreamOptions options = streams.options();
     boolean cut = false;
     synchronized (this) {
+      if (mode == Mode.LIVE) {
+        confirmIfDue(nowNanos);
+      }
       if (queue.isSilent(options.heartbeat(), nowNanos)
           && mode != Mode.ENDING
           && mode != Mode.ENDED) {

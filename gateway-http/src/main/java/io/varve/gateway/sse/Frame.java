@@ -105,6 +105,12 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
     return positioned("checkpoint", position);
   }
 
+  static Frame confirmed(long position, long sinceOpenedMillis) {
+    return of(
+        "event: confirmed\nid: %s\ndata: {\"position\":%s,\"sinceOpenedMs\":%s}\n\n"
+            .formatted(position, position, sinceOpenedMillis));
+  }
+
   static Frame reset(Optional<UUID> logIdentity, String reason) {
     return named(
         "reset",

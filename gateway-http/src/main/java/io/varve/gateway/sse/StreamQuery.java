@@ -26,6 +26,7 @@ import java.util.UUID;
  * @param logIdentity the expected log identity; empty accepts any
  * @param missing whether to send gap markers for expired events
  * @param grantsTag the tag of the grants that the client knows, if it asked for change notices
+ * @param confirm whether to send {@link Confirmations}
  */
 record StreamQuery(
     FeedSelection selection,
@@ -36,7 +37,8 @@ record StreamQuery(
     Optional<UUID> logIdentity,
     boolean missing,
     Omissions omissions,
-    Optional<String> grantsTag) {
+    Optional<String> grantsTag,
+    boolean confirm) {
 
   /** How many sources and prefixes one stream may name. */
   static final int MAX_SOURCES = 1_024;
@@ -61,6 +63,7 @@ record StreamQuery(
             "missing",
             "erasures",
             "grants",
+            "confirm",
             "ownClient",
             "ownBuffer",
             "ownFrom")
@@ -121,7 +124,8 @@ record StreamQuery(
         query.uuid("logIdentity"),
         query.flag("missing"),
         Omissions.of(query, sources, prefixes),
-        query.name("grants"));
+        query.name("grants"),
+        query.flag("confirm"));
   }
 
   /** Whether the path's query string identifies an {@code EventSource} polyfill. */

@@ -108,8 +108,9 @@ public final class StreamService implements Endpoint {
     Cluster log = ServedLogs.of(exchange);
     streams.requireCapacityFor(log);
     Runnable place = acquireSlot(exchange.caller());
+    long openedNanos = System.nanoTime();
     return StreamStart.find(() -> streams.history(log), query)
-        .thenApply(start -> begin(exchange, query, start, place))
+        .thenApply(start -> begin(exchange, query, start, openedNanos, place))
         .whenComplete(
             (response, failure) -> {
               if (failure != null) {
@@ -167,7 +168,7 @@ public final class StreamService implements Endpoint {
   }
 
   private HttpResponse begin(
-      Exchange exchange, StreamQuery query, StreamStart start, Runnable place) {
+      Exchange exchange, StreamQuery query, StreamStart start, long openedNanos, Runnable place) {
     HttpResponseWriter out = HttpResponse.streaming();
     out.write(stream().set(HttpResponses.LOG_IDENTITY, start.logIdentity().toString()).build());
     ClientStream stream =
@@ -180,6 +181,7 @@ public final class StreamService implements Endpoint {
                 logs.shares(), start.history().log(), query.selection(), exchange.caller()),
             start.after(),
             start.head(),
+            openedNanos,
             exchange.context().eventLoop().withoutContext(),
             out);
     applyStallTimeout(exchange.context());

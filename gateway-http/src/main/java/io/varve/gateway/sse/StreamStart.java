@@ -93,8 +93,7 @@ record StreamStart(
   /** Reads the head, falling back to a local read when there is no majority. */
   private static CompletableFuture<Long> head(LogHistory history) {
     return history
-        .client
-        .headAsync(ReadConsistency.linearizable())
+        .confirmHead()
         .exceptionallyCompose(
             failure ->
                 Retries.isRetryable(failure)
