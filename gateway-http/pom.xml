@@ -149,7 +149,7 @@
               <target>
                 <property name="local" location="../client/local"/>
                 <!-- The header, and the classes that others extend. -->
-                <property name="first" value="index.js, store/stored-outbox.js, store/memory-store.js, replica/open-scope.js"/>
+                <property name="first" value="index.js, store/stored-outbox.js, store/memory-store.js, replica/open-scope.js, replica/open-state.js"/>
                 <concat destfile="${local}/target/varve-local.js" force="false" fixlastline="true"
                         encoding="UTF-8" outputencoding="UTF-8" eol="unix">
                   <filelist dir="${local}/src" files="${first}"/>

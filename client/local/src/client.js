@@ -69,6 +69,7 @@ class Client {
     const { tab, writes, outbox, grants, times } = this.parts;
     const { users } = this.options;
     writes.migrate();
+    this.parts.cleanup.start();
     // Listen first, so that nothing is missed between the read and the first message.
     tab.connect();
     await outbox.reload();

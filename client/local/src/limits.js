@@ -21,6 +21,7 @@ const LIMITS = Object.freeze({
   askLogMs: 3_000, // for a gateway to say which log it has, while a buffer is opened that may be another's
   askUserMs: 1_000, // for the application's token, where the user can be taken to be the same without it
   keysAtOnce: 2000, // of a state that is replaced: the page runs between two such slices
+  foldEvents: 2000, // of a history that one transaction reads, and that are reduced before the page runs again
   restreamMs: 30, // sources opened within this time join the stream together
   recentChunks: 64, // of the stream, kept for sources that join it
   recentMs: 3000, // the same

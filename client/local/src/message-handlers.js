@@ -23,6 +23,7 @@ function messageHandlers(parts, { users, heardLeader, closeWith }) {
     replica.rebase();
     keep.rebase();
     times.clear();
+    retirement.rebase();
     sync.stream?.forget();
     for (const subscription of subscriptions.all) subscription.rebase();
     feeds.update();
@@ -96,9 +97,8 @@ function messageHandlers(parts, { users, heardLeader, closeWith }) {
     pulled: inThisLog((chunk) => {
       for (const subscription of subscriptions.of(chunk.sources)) subscription.receive(chunk);
       keep.streamed(chunk);
-      if (chunk.caughtUp || tab.leader.idle) times.reached(chunk.to);
     }),
-    heartbeat: inThisLog(({ position }) => times.reached(position)),
+    confirmed: inThisLog(({ position, time }) => times.reached(position, time)),
     refused: ({ sources }) => subscriptions.catchUp(subscriptions.of(sources)),
     reconnected: () => subscriptions.all.forEach(({ expiry }) => expiry.checkNow()),
     stored: inThisLog((message) => replica.stored(message)),

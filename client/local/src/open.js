@@ -12,7 +12,7 @@ import { Gateway } from './sync/gateway.js';
 import { publicVarve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'signer', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep', 'maxSentBytes']);
+const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'signer', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user', 'keep', 'maxSentBytes', 'stampEvents']);
 
 const isName = (text) => typeof text === 'string' && text.length >= 1 && text.length <= 512;
 
@@ -35,7 +35,8 @@ export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, maxSentBytes, signer } = options;
+  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token, maxSentBytes, signer, stampEvents = false } = options;
+  if (typeof stampEvents !== 'boolean') throw invalid('stampEvents', 'stampEvents must be true or false');
   if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
   if (!isName(given)) throw invalid('name', 'name must be a text of 1 to 512 characters');
   if (user !== undefined && !isName(user)) throw invalid('user', "user must be the user's id, a text of 1 to 512 characters");
@@ -88,7 +89,7 @@ export async function openVarve(options = {}) {
     const gatewayOf = () => new Gateway({ bases, log, fetch, identity, timing, cookie, login: token && (() => users.token()) });
     const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '') + (log === undefined ? '' : `?log=${log}`)));
     const place = await places.open(async () => (await askOrigin(gatewayOf(), identity.clientId)).logIdentity ?? null);
-    const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places, maxSentBytes };
+    const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places, maxSentBytes, stampEvents };
     const left = new Map(); // other places of the same log → what sends the events that they still hold
     const client = new Client({
       ...common, users, keep, store: place, name: name + places.suffix, gateway: gatewayOf(),

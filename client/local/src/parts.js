@@ -8,6 +8,7 @@ import { Replica } from './replica/replica.js';
 import { SyncTimes } from './replica/sync-times.js';
 import { WriteQueue } from './replica/write-queue.js';
 import { Status } from './status.js';
+import { Cleanup } from './sync/cleanup.js';
 import { Connection } from './sync/connection.js';
 import { Feeds } from './sync/feeds.js';
 import { Grants } from './sync/grants.js';
@@ -45,6 +46,7 @@ import { Views } from './views/views.js';
  * @property {typeof DEFAULT_TIMING} timing
  * @property {typeof LOG_LIMITS} limits
  * @property {boolean} overlay
+ * @property {boolean} [stampEvents]
  * @property {Kept} [keep]
  * @property {number} [maxSentBytes]
  * @property {(error: VarveError) => void} [onError]
@@ -77,7 +79,13 @@ class Parts {
 
     this.tab = tab;
     const sent = (this.sent = new SentEvents(clientId));
-    const reporter = (this.reporter = new Reporter({ tab, closing, onError, onChange: () => this.status.changed() }));
+    const reporter = (this.reporter = new Reporter({
+      tab,
+      closing,
+      onError,
+      onChange: () => this.status.changed(),
+      onFull: () => this.writes.run(() => this.cleanup.makeSpace()),
+    }));
     const common = { store, tab, reporter, timing, clientId, signal };
     const login = (this.login = new Login({ tab, users, gateway }));
     const connection = (this.connection = new Connection({
@@ -109,6 +117,8 @@ class Parts {
       limits,
       network: connection,
       requireWritable,
+      stampEvents: options.stampEvents ?? false,
+      deleteUnkept: () => this.cleanup.makeSpace(),
       onReplaced,
       onShown: () => this.views.notifyImmediately(),
     }));
@@ -128,9 +138,11 @@ class Parts {
       writes,
       outbox,
       keptHistories: histories,
+      partsOf: (scope) => this.grants.partsOf(scope),
       onChange,
       onRead: (open) => this.feeds.hasRead(open),
     }));
+    this.cleanup = new Cleanup({ ...common, connection, writes, replica, prefixes, histories });
     const views = (this.views = new Views({
       reporter,
       replica,
@@ -158,25 +170,28 @@ class Parts {
       connection,
       gateway,
       writes,
-      times,
       onProgress: (scope) => this.feeds.progressed(scope),
       onDenied: () => login.denied(),
       observe: (events) => events.length > 0 && [intents, verdicts, outbox].forEach((part) => part.pulled(events)),
     }));
-    const forSinks = { ...common, connection, intents, writes, replica, grants, subscriptions };
+    const retirement = (this.retirement = new Retirement({
+      ...common,
+      log: connection,
+      outbox,
+      replica,
+      grants,
+      subscriptions,
+      maxSentBytes,
+    }));
+    const forSinks = { ...common, connection, intents, writes, replica, grants, subscriptions, retirement };
     const keep = (this.keep = new Keep({ ...forSinks, prefixes, histories, onChange }));
     const feeds = (this.feeds = new Feeds({ ...forSinks, keep }));
-    this.retirement = new Retirement({ ...common, outbox, replica, grants, subscriptions, maxSentBytes });
 
     /** @type {() => [PushLoop, StreamLoop]} */
     const createLoops = () => {
-      const forLoops = { ...common, connection, login, intents, grants, verdicts, sent, sync: this.sync };
-      const storeKept = () =>
-        prefixes.length > 0 && writes.flush(({ isKept = false }, { isUrgent }) => isKept && isUrgent);
-      return [
-        new PushLoop({ ...forLoops, places, rejections, onLog }),
-        new StreamLoop({ ...forLoops, gateway, storeKept }),
-      ];
+      const forLoops = { ...common, connection, gateway, login, intents, grants, verdicts, sent, sync: this.sync };
+      const storeKept = () => prefixes.length > 0 && writes.flush(({ isKept = false }) => isKept);
+      return [new PushLoop({ ...forLoops, places, rejections, onLog }), new StreamLoop({ ...forLoops, storeKept })];
     };
     const sync = (this.sync = new Sync({ ...forSinks, login, keep, feeds, createLoops }));
     this.status = new Status({ ...forSinks, outbox, appends, views, verdicts, keep, feeds, sync, insecure });

@@ -13,6 +13,8 @@ export interface Shown<S> extends Pick<Source<S>, 'pending' | 'position' | 'caug
   readonly ready: boolean;
   readonly error: Source<S>['error'];
   readonly synced: boolean;
+  /** Always set. */
+  readonly confirmed?: boolean;
   /** As of the last render: like `position`, it causes none. */
   readonly syncedAt: number | undefined;
 }
@@ -20,16 +22,18 @@ export interface Shown<S> extends Pick<Source<S>, 'pending' | 'position' | 'caug
 export type ShownSource<S> = Shown<S> & Pick<Source<S>, 'append'>;
 
 /**
- * Keeps a source open while the component is mounted. It is opened anew when `source`, `keyPrefix` or `cacheAs` changes,
- * not when `reduce` or `initial` does.
+ * Keeps a source open while the component is mounted. It is opened again when `source`, `keyPrefix`, `cacheAs`, one of `deps`
+ * or a memoized `reduce` changes. An inline `reduce` needs `deps`: the values that it and `initial` use, as for `useMemo`.
  */
+export function useSource<S>(varve: Varve | null | undefined, source: string, options: ReduceOptions<S>, deps: readonly unknown[]): ShownSource<S>;
 export function useSource<S>(varve: Varve | null | undefined, source: string, options: ReduceOptions<S>): ShownSource<S>;
 export function useSource(varve: Varve, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
 export function useSource(varve: Varve | null | undefined, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
 export function useSource<S>(varve: Varve, source: string, options: ReduceOptions<S>): ShownSource<S>;
 export function useSource<S>(varve: Varve | null | undefined, source: string, options: ReduceOptions<S>): ShownSource<S>;
 
-/** Keeps a list open while the component is mounted. */
+/** Keeps a list open while the component is mounted. With a reducer, it follows `deps` as `useSource` does. */
+export function useList<S>(varve: Varve | null | undefined, prefix: string, options: ReduceOptions<S>, deps?: readonly unknown[]): Shown<ReadonlyMap<string, S>> & Pick<List, 'append'>;
 export function useList(varve: Varve, prefix: string, options?: KeyOptions): Shown<ListState> & Pick<List, 'append'>;
 export function useList(varve: Varve | null | undefined, prefix: string, options?: KeyOptions): Shown<ListState> & Pick<List, 'append'>;
 

@@ -1,7 +1,7 @@
 // @ts-check
 // The entry `varve-local/react`. It is no part of varve-local.js; its types are in react.d.ts.
 // @ts-ignore React is an optional peer, which this repository does not install
-import { useMemo, useSyncExternalStore } from 'react';
+import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import { readablePrefixes, VarveError } from 'varve-local';
 
 const INITIAL_STATUS = Object.freeze({
@@ -66,6 +66,7 @@ function storeOf(open, initial, copy) {
     loaded: 0,
     error: undefined,
     synced: false,
+    confirmed: false,
     syncedAt: undefined,
     append,
   };
@@ -79,6 +80,7 @@ function storeOf(open, initial, copy) {
     loaded: opened.loaded,
     error: opened.error,
     synced: opened.synced,
+    confirmed: opened.confirmed,
     // It advances without a change, and the component may render for another reason.
     get syncedAt() {
       return opened.syncedAt;
@@ -143,37 +145,62 @@ function useStore(varve, { subscribe, snapshot, initial }) {
   return useSyncExternalStore(varve ? subscribe : subscribeToNothing, varve ? snapshot : getInitial, getInitial);
 }
 
+/** @type {Set<string>} the text of the inline reducers that have been warned of */
+const warned = new Set();
+
 /**
- * @param {any} varve
- * @param {string} source
- * @param {any} options
+ * The newest reducer that was the same function in two renders in a row, or replaced such a one, as with `useCallback`. An
+ * inline reducer is new in each render, and following it would never end.
+ * @type {(reduce: Function | undefined) => Function | undefined}
  */
-export function useSource(varve, source, options = {}) {
-  const isReduced = options.reduce !== undefined;
-  const store = () =>
-    storeOf(
-      () => varve?.source(source, options),
-      isReduced ? options.initial : new Map(),
-      (now) => (isReduced ? now : new Map(now)),
+function useStableReducer(reduce) {
+  const last = useRef({ reduce, followed: reduce, isStable: false, misses: 0, hasRendered: false });
+  const before = last.current;
+  const isSame = reduce === before.reduce;
+  const followed = isSame || before.isStable ? reduce : before.followed;
+  const misses = followed === reduce ? 0 : before.misses + 1;
+  useEffect(() => {
+    // The first render is compared with itself.
+    last.current = { reduce, followed, misses, isStable: isSame && before.hasRendered, hasRendered: true };
+    if (misses < 2 || warned.has(String(reduce))) return;
+    warned.add(String(reduce));
+    console.warn(
+      'varve-local: this reducer is a new function in each render, so the hook keeps the first one. ' +
+        'Pass the values that it uses after the options, as for useMemo, or [] if there are none:',
+      reduce,
     );
-  // Not by `reduce` and `initial`, which are usually new objects in each render.
-  return useStore(varve, useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]))();
+  });
+  return followed;
 }
 
 /**
  * @param {any} varve
- * @param {string} prefix
+ * @param {'source' | 'list'} kind
+ * @param {string} name
  * @param {any} options
+ * @param {readonly unknown[] | undefined} deps
  */
-export function useList(varve, prefix, options = {}) {
-  return useStore(
-    varve,
-    useMemo(
-      () => storeOf(() => varve?.list(prefix, options), new Map(), copySources),
-      [varve, prefix, options.keyPrefix],
-    ),
-  )();
+function useView(varve, kind, name, options, deps) {
+  const { reduce, initial, keyPrefix, cacheAs } = options;
+  const followed = useStableReducer(deps ? undefined : reduce);
+  const named = useMemo(() => followed, [varve, name, keyPrefix, cacheAs]);
+  const store = () => {
+    // The cached state of other values must not be continued, so only those that can be part of its name keep the cache.
+    const isNameable = followed === named && !deps?.some((value) => Object(value) === value);
+    const suffix = deps?.map((value) => ` ${typeof value}:${encodeURIComponent(String(value))}`).join('') ?? '';
+    const open = () =>
+      varve?.[kind](name, { ...options, cacheAs: cacheAs !== undefined && isNameable ? cacheAs + suffix : undefined });
+    if (kind === 'list') return storeOf(open, new Map(), reduce ? (now) => new Map(now) : copySources);
+    return reduce ? storeOf(open, initial, (now) => now) : storeOf(open, new Map(), (now) => new Map(now));
+  };
+  return useStore(varve, useMemo(store, [varve, name, !reduce, keyPrefix, cacheAs, followed, ...(deps ?? [])]))();
 }
+
+/** @type {(varve: any, source: string, options?: object, deps?: readonly unknown[]) => unknown} */
+export const useSource = (varve, source, options = {}, deps) => useView(varve, 'source', source, options, deps);
+
+/** @type {(varve: any, prefix: string, options?: object, deps?: readonly unknown[]) => unknown} */
+export const useList = (varve, prefix, options = {}, deps) => useView(varve, 'list', prefix, options, deps);
 
 /** @param {any} varve */
 export function useStatus(varve) {

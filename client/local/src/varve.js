@@ -6,11 +6,17 @@ import { Scope } from './events/scope.js';
 
 // The objects that applications get. varve-local.d.ts documents them.
 
-/** @type {(method: string, options: object, known: string[]) => void} */
-const checkOptions = (method, options, known) => {
-  const unknown = Object.keys(options).find((option) => !known.includes(option));
+const VIEW_OPTIONS = ['reduce', 'initial', 'cacheAs', 'keyPrefix'];
+
+/** @type {(method: string, options: any) => void} */
+const checkOptions = (method, options) => {
+  const unknown = Object.keys(options).find((option) => !VIEW_OPTIONS.includes(option));
   if (unknown !== undefined)
-    throw invalid(unknown, `${method}() has no option '${unknown}'; it has ${known.join(', ')}`);
+    throw invalid(unknown, `${method}() has no option '${unknown}'; it has ${VIEW_OPTIONS.join(', ')}`);
+  if (options.reduce !== undefined && typeof options.reduce !== 'function')
+    throw invalid('reduce', 'reduce must be a function (state, event) → state');
+  if (options.reduce === undefined && (options.initial !== undefined || options.cacheAs !== undefined))
+    throw invalid('initial', 'initial and cacheAs go with reduce: the default fold starts empty and is always cached');
 };
 
 /** @type {(client: Client, field: 'source' | 'prefix', given: string, options: any) => object} */
@@ -57,6 +63,9 @@ const openPublicView = (client, field, given, { keyPrefix = '', ...reducer }) =>
     },
     get synced() {
       return freshness.current.synced;
+    },
+    get confirmed() {
+      return freshness.current.confirmed;
     },
     get syncedAt() {
       return freshness.syncedAt;
@@ -105,20 +114,12 @@ function publicVarve(client) {
     },
     /** @type {(source: string, options?: any) => object} */
     source(source, options = {}) {
-      checkOptions('source', options, ['reduce', 'initial', 'cacheAs', 'keyPrefix']);
-      if (options.reduce !== undefined && typeof options.reduce !== 'function')
-        throw invalid('reduce', 'reduce must be a function (state, event) → state');
-      if (options.reduce === undefined && (options.initial !== undefined || options.cacheAs !== undefined)) {
-        throw invalid(
-          'initial',
-          'initial and cacheAs go with reduce: the default fold starts empty and is always cached',
-        );
-      }
+      checkOptions('source', options);
       return openPublicView(client, 'source', source, options);
     },
     /** @type {(prefix: string, options?: object) => object} */
     list(prefix, options = {}) {
-      checkOptions('list', options, ['keyPrefix']);
+      checkOptions('list', options);
       return openPublicView(client, 'prefix', prefix, options);
     },
     grants() {

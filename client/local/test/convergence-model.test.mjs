@@ -2,26 +2,32 @@
 // convergence.test.mjs lets such steps overlap instead, and checks the end.
 import assert from 'node:assert/strict';
 import test, { describe } from 'node:test';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Scope } from '../src/events/scope.js';
-import * as library from '../target/varve-local.js';
 import { DeviceModel, lineOf, linesOf } from './device-model.mjs';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
-import { file } from './run-page.mjs';
+import { foldStored, libraryWith } from './scenario.mjs';
 
 const STEPS = 150;
 const PREFIXES = ['own/', 'p/a/', 'p/b/'];
+const KEPT_SCOPES = PREFIXES.map((name) => ({ name, keyPrefix: '' }));
 const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
 const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
 /** It has kept its name, but its state has another shape, so it cannot continue that of the other reducer. */
 const CHANGED = { reduce: (items, event) => [...items, { line: lineOf(event) }], initial: [], cacheAs: KEPT.cacheAs };
-/** Over a kept history, views have any of these: also a changed one, and one without a cache. */
-const OVER_HISTORY = [KEPT, CHANGED, { ...KEPT, cacheAs: undefined }];
+/** These have one name and one text, as all reducers of Immer have. Only the helper differs. */
+const withHelper = (helper) => ({ reduce: (lines, event) => [...lines, helper(event)], initial: [], cacheAs: 'helped' });
+const HELPED = ['old ', 'new '].map((mark) => ({ mark, ...withHelper((event) => mark + lineOf(event)) }));
+/** Over a kept history, views have any of these: also changed ones, and one without a cache. */
+const OVER_HISTORY = [KEPT, CHANGED, ...HELPED, ...HELPED, { ...KEPT, cacheAs: undefined }];
 const THROWING = { ...KEPT, cacheAs: 'throwing', reduce: (lines, event) => (event.key === 'y' ? assert.fail() : KEPT.reduce(lines, event)) };
 const KEEP_HISTORIES = ['own/', 'p/'].map((prefix) => ({ prefix, history: true }));
-const OF_HISTORY = /^(opened|while online|inside append|the (kept|throwing))/;
+const KEEP_LESS = ['p/', ...['own/', 'p/a/'].map((prefix) => ({ prefix, history: true }))];
+/** So that short sources get head starts too. */
+const SHORT_HEAD_STARTS = ['HEAD_START_EVENTS = 100', 'HEAD_START_EVENTS = 2'];
+const OF_HISTORY = /^(opened|while online|inside append|the (kept|throwing|totals))/;
 const OF_POSITION = new RegExp(`${OF_HISTORY.source}|^the (position|sync ends)`);
 const MAX_SENT_BYTES = 8_000;
 const MANY_VIEWS = 40;
@@ -29,7 +35,8 @@ const MANY_VIEWS = 40;
 const isPhoto = ({ source }) => source.startsWith('photos/');
 
 function shown({ kind, reducer, view: { state } }) {
-  if (reducer) return (reducer === CHANGED ? state.map(({ line }) => line) : [...state]).sort();
+  const lineIn = (item) => (reducer === CHANGED ? item.line : String(item).replace(reducer.mark ?? '', ''));
+  if (reducer) return (kind === 'totals' ? [...state.values()].flat() : state).map(lineIn).sort();
   return (kind === 'list' ? [...state.values()] : [state]).flatMap((keys) => [...keys.values()].map(lineOf)).sort();
 }
 
@@ -47,7 +54,12 @@ class Device {
   /** The sources whose events it has requested. */
   reads = [];
 
-  constructor({ openVarve, memoryStore }, options) {
+  /** The views over its history that it has ever opened. */
+  reduced = [];
+  /** Whether its next write of the replica finds the store full. */
+  isFull = false;
+
+  constructor({ openVarve, memoryStore, VarveError }, options) {
     this.store = memoryStore();
     this.keep = options.keep;
     this.keepsHistory = options.keep === KEEP_HISTORIES;
@@ -57,15 +69,35 @@ class Device {
       return this.isOnline ? fetch(url, init) : Promise.reject(new Error('offline'));
     };
     this.openTab = async () => {
-      this.tabs.push(await openVarve({ ...options, ...tab(), fetch: send, ...(this.keepsHistory && { maxSentBytes: MAX_SENT_BYTES }) }));
+      const { name, store } = tab();
+      const apply = store.replica.apply.bind(store.replica);
+      store.replica.apply = async (...change) => {
+        if (!this.isFull) return apply(...change);
+        this.isFull = false;
+        throw new VarveError('QUOTA_EXCEEDED', 'the store is full');
+      };
+      this.tabs.push(await openVarve({ ...options, keep: this.keep, name, store, fetch: send, ...(this.keepsHistory && { maxSentBytes: MAX_SENT_BYTES }) }));
       this.tabs.at(-1).grants();
       this.clocks.set(this.tabs.at(-1), this.tabs.at(-1).source('own/clock'));
     };
   }
 
-  /** Nothing is in flight between a tab's own action and its views. */
+  async restart(closed = this.tabs) {
+    this.tabs = this.tabs.filter((one) => !closed.includes(one));
+    this.views = this.views.filter((view) => !closed.includes(view.tab));
+    await Promise.all(closed.map((one) => one.close()));
+    while (this.tabs.length < 2) await this.openTab();
+  }
+
+  /** The prefixes whose sources it can reduce from a history. */
+  get histories() {
+    return this.keep === KEEP_LESS ? PREFIXES.slice(0, 2) : PREFIXES;
+  }
+
+  /** Nothing is in flight between a tab's own action and its views. Only a head start may differ, and it says so. */
   checkAtOnce(what, views) {
-    for (const view of views) assert.deepEqual(shown(view), this.model.view(view), `${what}: ${JSON.stringify([shown(view), this.model.view(view)])}`);
+    const isHeadStart = ({ kind, reducer, view }) => (kind === 'totals' || reducer?.mark) && !view.confirmed;
+    for (const view of views.filter((one) => !isHeadStart(one))) assert.deepEqual(shown(view), this.model.view(view), `${what}: ${JSON.stringify([shown(view), this.model.view(view)])}`);
   }
 
   async check(gateway) {
@@ -77,7 +109,7 @@ class Device {
     assert.ok(JSON.stringify(photos).length < MAX_SENT_BYTES, 'the sent events exceed their limit');
     for (const one of this.views) {
       await becomes(`the ${one.kind} ${one.name}`, () => shown(one), this.model.view(one));
-      if (this.isOnline && gateway.allows(one.name)) await becomes('the position', () => one.view.position, gateway.head);
+      if (this.isOnline && gateway.allows(one.name)) await becomes('the position', () => [one.view.position, one.view.confirmed], [gateway.head, true]);
     }
   }
 
@@ -92,8 +124,10 @@ class Device {
   }
 
   open(tab, kind, name, keyPrefix = '', kept = KEPT) {
-    const reducer = { reducer: REDUCER, kept, throwing: THROWING }[kind];
-    this.views.push({ tab, kind, name, keyPrefix, reducer, view: reducer ? tab.source(name, { ...reducer, keyPrefix }) : tab[kind](name, { keyPrefix }) });
+    const reducer = { reducer: REDUCER, kept, totals: kept, throwing: THROWING }[kind];
+    const { reduce, initial, cacheAs } = reducer ?? {};
+    const view = tab[kind === 'list' || kind === 'totals' ? 'list' : 'source'](name, { reduce, initial, cacheAs, keyPrefix });
+    this.views.push({ tab, kind, name, keyPrefix, reducer, view });
     return this.views.at(-1).view;
   }
 
@@ -103,9 +137,9 @@ class Device {
     const expected = model.units.flat().map(({ data, superseded }) => [data, Boolean(superseded)]);
     await becomes('the outbox', async () => (await store.load()).entries.map(({ body, superseded }) => [JSON.parse(body).data, Boolean(superseded)]), expected);
     await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)].filter((event) => !isPhoto(event)))), linesOf(model.known.filter((event) => !isPhoto(event))));
-    for (const name of this.keepsHistory ? PREFIXES.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
+    for (const name of this.keepsHistory ? this.histories.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
       const committed = model.view({ kind: 'kept', name, keyPrefix: '' }).filter((line) => !/[!?]$/.test(line));
-      await becomes(`the kept state of ${name}`, async () => (await store.histories.reduce({ scope: new Scope(name), reducer: KEPT, onError: assert.ifError }))?.state.sort() ?? [], committed);
+      await becomes(`the kept state of ${name}`, async () => (await foldStored(store, name, KEPT))?.toSorted() ?? [], committed);
     }
     // Its photos would evict the events that wait for this reducer.
     if (this.keepsHistory) return;
@@ -113,8 +147,16 @@ class Device {
   }
 }
 
-function stepsOf(pick, gateway, devices) {
+function stepsOf(pick, gateway, devices, log) {
   let count = 0;
+  const appendElsewhere = (source) => {
+    const event = { source, key: 'x', type: 'T', data: ++count };
+    log.push({ ...event, position: gateway.append(event) });
+  };
+  const pullKept = (device) => {
+    device.model.pull(log, KEPT_SCOPES, (name) => gateway.allows(name));
+    return device.checkStore();
+  };
   return {
     async append(device, tab) {
       const unit = Array.from({ length: pick([1, 1, 2, 3]) }, () => {
@@ -128,9 +170,12 @@ function stepsOf(pick, gateway, devices) {
       await stored;
     },
     async openView(device, tab) {
-      const kind = pick(['source', 'list', 'list', ...(device.keepsHistory ? ['kept', 'kept', 'throwing'] : ['reducer'])]);
-      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' ? pick(device.keep ? [...PREFIXES, 'p/'] : PREFIXES) : pick(PREFIXES) + pick([0, 1]), pick(['', '', 'x'])];
+      const kind = pick(['source', 'list', 'list', ...(device.keepsHistory ? ['kept', 'kept', 'totals', 'totals', 'throwing'] : ['reducer'])]);
+      const prefixes = kind === 'source' || kind === 'list' ? PREFIXES : device.histories;
+      const lists = device.keep && prefixes === PREFIXES ? [...prefixes, 'p/'] : prefixes;
+      const [name, keyPrefix] = kind === 'reducer' ? ['own/0', ''] : [kind === 'list' || kind === 'totals' ? pick(lists) : pick(prefixes) + pick([0, 1]), pick(['', '', 'x'])];
       const view = device.open(tab, kind, name, keyPrefix, pick(OVER_HISTORY));
+      if (kind === 'kept' || kind === 'totals') device.reduced.push(device.views.at(-1));
       await setImmediate();
       // The last step has left nothing in flight.
       if (tab.status.state === 'online' && gateway.allows(name)) device.checkAtOnce('opened while online', device.views.slice(-1));
@@ -166,12 +211,47 @@ function stepsOf(pick, gateway, devices) {
       });
     },
     closeView: ({ views }) => views.splice(views.indexOf(pick(views)), 1)[0]?.view.close(),
-    async reloadTabs(device, tab) {
-      const closed = pick([[tab], device.tabs]);
-      device.tabs = device.tabs.filter((one) => !closed.includes(one));
-      device.views = device.views.filter((view) => !closed.includes(view.tab));
-      await Promise.all(closed.map((one) => one.close()));
-      while (device.tabs.length < 2) await device.openTab();
+    reloadTabs: (device, tab) => device.restart(pick([[tab], device.tabs])),
+    /** A release opens earlier views again, with reducers that may have changed under their names. */
+    async changeReducers(device) {
+      if (!device.keepsHistory) return;
+      await device.restart();
+      if (device.isOnline) {
+        for (const source of ['own/0', 'own/1']) appendElsewhere(source);
+        await pullKept(device);
+      }
+      for (let i = 0; i < 4; i++) {
+        const { kind, name, keyPrefix, reducer } = pick(device.reduced) ?? {};
+        if (!device.histories.some((prefix) => name?.startsWith(prefix))) continue;
+        await device.open(pick(device.tabs), kind, name, keyPrefix, pick(OVER_HISTORY.filter(({ cacheAs }) => cacheAs === reducer.cacheAs))).ready;
+        device.checkAtOnce('opened again', device.views.slice(-1));
+      }
+    },
+    /** A release keeps other histories, and then the store fills up. */
+    async changeKeep(device) {
+      if (!device.keepsHistory || !device.isOnline) return;
+      await device.checkStore();
+      device.keep = device.keep === KEEP_LESS ? KEEP_HISTORIES : KEEP_LESS;
+      await device.restart();
+      await eventually('the sync ends', () => device.tabs.every(({ status }) => ['online', 'rejected'].includes(status.state)));
+      device.isFull = true;
+      appendElsewhere('own/1');
+      await eventually('the store fills up', () => !device.isFull);
+      const historyKeys = () => device.store.transaction('read', async (tx) => (await tx.scan('reducerData', 'p/b/', undefined, 9_999)).map(([key]) => key).filter((key) => key.includes('history')));
+      if (device.keep === KEEP_LESS) await becomes('the unkept history', historyKeys, []);
+      await pullKept(device);
+    },
+    /** The gateway loses its cluster, which gets another event. */
+    async cutOffGateway() {
+      const views = devices.flatMap((device) => device.views.map(({ view }) => view));
+      const clocks = devices.flatMap((device) => (device.isOnline ? device.tabs.map((tab) => device.clocks.get(tab)) : []));
+      gateway.isCutOff = true;
+      const changedAt = Date.now();
+      appendElsewhere(pick(PREFIXES) + pick([0, 1]));
+      await setTimeout(3 * gateway.heartbeatMs);
+      for (const { syncedAt } of [...views, ...clocks]) assert.ok(!(syncedAt > changedAt), 'syncedAt is later than an event that the view lacks');
+      gateway.rejoin();
+      await eventually('syncedAt moves again', () => clocks.every(({ syncedAt }) => syncedAt > changedAt));
     },
     async toggleNetwork(device) {
       if (device.isOnline) await device.checkStore();
@@ -207,13 +287,13 @@ function stepsOf(pick, gateway, devices) {
 async function run(tested, seed, often = ['append', 'append', 'append', 'append', 'openView', 'openView', 'closeView']) {
   const [random, network] = [seeded(seed), seeded(-seed)];
   const pick = (items) => items[Math.floor(random() * items.length)];
-  const gateway = Object.assign(await new FakeGateway().start(), { granted: ['own/', 'photos/'], pageEvents: 3 });
+  const gateway = Object.assign(await new FakeGateway().start(), { granted: ['own/', 'photos/'], pageEvents: 3, heartbeatMs: 40 });
   gateway.setShares('p/a/', 'p/b/');
   gateway.refuse = ({ type }) => type === 'Invalid' && { status: 400, code: 'INVALID_ARGUMENT' };
   gateway.fault = () => ['cut-before', 'cut-after', { status: 503 }, { delayMs: 20 }][Math.floor(network() * 30)];
   const [log, history, errors] = [[], [], new Set()];
   const devices = [seed % 3 === 0 ? 'all' : KEEP_HISTORIES, undefined].map((keep) => new Device(tested, { gateway: gateway.url, timing: FAST, keep, onError: ({ code }) => errors.add(code) }));
-  const steps = stepsOf(pick, gateway, devices);
+  const steps = stepsOf(pick, gateway, devices, log);
   try {
     for (const { store } of devices) await store.open().then(() => store.reducers.read(new Scope('own/0'), 'lines'));
     for (const device of [...devices, ...devices]) await device.openTab();
@@ -224,12 +304,12 @@ async function run(tested, seed, often = ['append', 'append', 'append', 'append'
       if (actor.isOnline) actor.model.push(log, ({ source, type }) => gateway.allows(source) && type !== 'Invalid');
       await becomes('the log', () => gateway.events.map(lineOf), log.map(lineOf));
       for (const device of devices) {
-        const kept = device.keep ? PREFIXES.map((name) => ({ name, keyPrefix: '' })) : [];
+        const kept = device.keep ? KEPT_SCOPES : [];
         if (device.isOnline) device.model.pull(log, [...kept, ...device.views], (name) => gateway.allows(name));
         await device.check(gateway);
       }
     }
-    assert.deepEqual([...errors].filter((code) => !['NETWORK', 'HTTP_503', 'PERMISSION_DENIED', 'REJECTED', 'REDUCE_FAILED'].includes(code)), []);
+    assert.deepEqual([...errors].filter((code) => !['NETWORK', 'HTTP_503', 'PERMISSION_DENIED', 'REJECTED', 'REDUCE_FAILED', 'QUOTA_EXCEEDED'].includes(code)), []);
   } catch (cause) {
     throw new Error(`${cause.message}\nat step ${history.length}, after: ${history.slice(-12).join(', ')}`, { cause });
   } finally {
@@ -238,15 +318,19 @@ async function run(tested, seed, often = ['append', 'append', 'append', 'append'
   }
 }
 
-describe('each view equals the model', { concurrency: 8 }, () => {
-  for (const seed of (process.env.VARVE_SEEDS ?? '1,2,3,4,5,6').split(',')) test(`VARVE_SEEDS=${seed}`, () => run(library, Number(seed)));
+describe('each view equals the model', { concurrency: 12 }, () => {
+  for (const seed of (process.env.VARVE_SEEDS ?? '1,2,3,4,5,6').split(',')) test(`VARVE_SEEDS=${seed}`, async () => run(await libraryWith(SHORT_HEAD_STARTS), Number(seed)));
 
   for (const [bug, right, wrong, message, ...steps] of [
     ['a view omits sent events', 'if (sent) this.overlay.addAll(sent);', '', /^(opened|while online|the (source|list|reducer))/, 'append', 'openView', 'reloadTabs', 'toggleNetwork'],
-    ['a cached state misses the events since', 'event.position > after && event.position <= history.position', '!after && event.position <= history.position', OF_HISTORY, 'append', 'openView', 'reloadTabs'],
-    ['changed reducers share a cache', '[...String(reduce)]', '[]', OF_HISTORY, 'append', 'openView', 'openView', 'toggleNetwork'],
-    ["only the leading tab's reducers follow the history", 'open.isKept && scope.contains', 'open.isKept && this.#deps.tab.leads && scope.contains', OF_POSITION, 'append', 'openView'],
-    ['a dropped state starts at the end of the history', 'const after = starts[i].position;', 'const after = starts[i].position || history.position;', OF_HISTORY, 'append', 'openView', 'dropStates'],
+    ['a head start misses the events since', 'event.position > from && event.position <=', '!from && event.position <=', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
+    ['visibly changed reducers share a head start', '[...String(reduce)]', '[]', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
+    ['a head start counts as confirmed', 'this.install([headStart], { isStale: true });', 'this.install([headStart]);', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
+    ['reducers with one text share a state', 'isKept || scope.isList', 'false', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
+    ["only the leading tab's reducers follow the history", '(open) => open instanceof OpenHistory', '(open) => this.#deps.tab.leads && open instanceof OpenHistory', OF_POSITION, 'append', 'openView'],
+    ['a list keeps the states of a withdrawn share', 'filter(([source]) => !isVoid(source))', 'filter(() => true)', OF_HISTORY, 'append', 'openView', 'changeShares'],
+    ['a full store keeps a former history', "await deleteHistories(store, '', histories)", 'false', /^the unkept history/, 'append', 'changeKeep'],
+    ['a heartbeat dates the views', 'if (to === 0) return;', "if (to === 0) return this.#host.tab.publish({ t: 'confirmed', logIdentity, position: this.#cursor, time: Date.now() });", /^syncedAt is later/, 'cutOffGateway'],
     ['a reducer that throws loses its state', /\n {6}return before;\n {4}}\n {2}}, state/, ' return []; } }, state', OF_HISTORY, 'append', 'openView'],
     ['the status ignores the views', 'else if (this.#isSyncing)', 'else if (pending > 0)', /while online/, 'append', 'openView', 'reconnectAndDiscardAll'],
     ['kept views sync for themselves', /this.#kept\(open\) \?\?[^;]*/, 'subscribe(open)', /^many views/, 'openManyViews'],
@@ -254,9 +338,7 @@ describe('each view equals the model', { concurrency: 8 }, () => {
     ['an append shows late', 'drafts: ready?.', 'drafts: ready?.slice(0, 0).', /^inside append/, 'append', 'openView'],
   ]) {
     test(`but not if ${bug}`, async () => {
-      const source = String(file('../target/varve-local.js'));
-      assert.notEqual(source.replace(right, wrong), source, 'the code of this bug has changed');
-      const faulty = await import(`data:text/javascript;base64,${Buffer.from(source.replace(right, wrong)).toString('base64')}`);
+      const faulty = await libraryWith(SHORT_HEAD_STARTS, [right, wrong]);
       await assert.rejects(async () => {
         // A seed fixes the steps but not their timing, so it may miss the bug.
         for (let seed = 1; seed <= 20; seed++) await run(faulty, seed, Array(10).fill(steps).flat());

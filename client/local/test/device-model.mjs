@@ -77,7 +77,7 @@ export class DeviceModel {
   view(scope) {
     const own = this.units.flat().filter((event) => selects(scope, event) && !event.superseded);
     const all = [...this.#history.filter((event) => selects(scope, event)), ...own];
-    if (scope.kind === 'kept') return all.map(lineOf).sort();
+    if (scope.kind === 'kept' || scope.kind === 'totals') return all.map(lineOf).sort();
     if (scope.kind === 'throwing') return all.filter(({ key }) => key !== 'y').map(lineOf).sort();
     if (scope.kind === 'reducer') return [...this.reduced, ...own].map(lineOf).sort();
     return linesOf([...this.known.filter((event) => selects(scope, event)), ...own]);

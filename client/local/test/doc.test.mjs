@@ -51,7 +51,7 @@ async function run(part, scope) {
 
 test('every piece of JavaScript on the page is run', () => {
   const all = [...PAGE.matchAll(/^```js$/gm)].length;
-  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|keep|counter|grants|rejected) -->\n```js$/gm)].length;
+  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|keep|counter|totals|grants|rejected) -->\n```js$/gm)].length;
   assert.equal(named, all);
 });
 
@@ -100,6 +100,16 @@ test('a kept history', async () => {
     return varve;
   };
   assert.deepEqual(await run('counter', { openVarve: syncedOffline }), ['15 after 2 bookings']);
+  await opened.at(-1).close();
+});
+
+test('a total and a feed', async () => {
+  gateway.append({ source: 'hours/pier/ada', type: 'Booked', data: 5 });
+  const synced = async (options) => {
+    const varve = await openVarve(options);
+    return eventually('online', () => varve.status.state === 'online' && varve);
+  };
+  assert.deepEqual(await run('totals', { openVarve: synced }), ['8 hours', 'hours/dam/ada: 3', 'hours/pier/ada: 5']);
   await opened.at(-1).close();
 });
 

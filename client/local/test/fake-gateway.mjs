@@ -23,6 +23,7 @@ export class FakeGateway {
   shares = []; // of every caller
   unknownParameters = []; // as of a gateway of an earlier release
   heartbeatMs = 0;
+  isCutOff = false; // from its cluster: it fails requests, and its streams have only heartbeats
   pageEvents = 1000;
   refuse = () => null; // (event) → problem or null: refused for good
   /** (request) → {status, headers, body} to answer instead, 'cut-before', 'cut-after', 'hang-after', 'twice', {delayMs}, or null */
@@ -30,6 +31,7 @@ export class FakeGateway {
   now = () => Date.now();
   /** (path, response) → whether it was a file, and was answered */
   files = () => false;
+  #cutLogs = new Set(); // the former identities that were restored to a chosen point
   #verdicts = new Map(); // an intent's position → its verdict's
   #goneKeys = new Map(); // position → the key of the event that is gone from there
 
@@ -115,13 +117,23 @@ export class FakeGateway {
   /** A restored log: only the first `positions` of its history, under a new identity. */
   restore(positions) {
     this.events = this.events.slice(0, positions);
-    for (const [key, numbers] of this.origins) this.origins.set(key, numbers.filter((n) => n.position <= positions));
+    for (const [key, numbers] of this.origins) this.origins.set(key, numbers.slice(0, prefixLength(numbers, (n) => n.position <= positions)));
     for (const [intent, verdict] of this.#verdicts) if (verdict > positions) this.#verdicts.delete(intent);
     this.logIdentity = randomUUID();
     for (const stream of [...this.streams]) {
       this.#send(stream, `event: reset\ndata: ${JSON.stringify({ logIdentity: this.logIdentity, reason: 'restored' })}\n\n`);
       stream.response.end();
     }
+  }
+
+  /** A restore to a chosen position, from a backup that ends at `backedUp`: the numbers that the backup had become voids. */
+  cut(position, backedUp = this.head) {
+    this.#cutLogs.add(this.logIdentity);
+    for (const [key, numbers] of this.origins) {
+      const [kept, end] = [position, backedUp].map((limit) => prefixLength(numbers, (n) => n.position <= limit));
+      this.origins.set(key, numbers.slice(0, end).map((n, i) => (i < kept ? n : { digest: '{"void":true}', position: 0, isLost: true })));
+    }
+    this.restore(position);
   }
 
   /** Ends all streams as a network does. */
@@ -175,7 +187,7 @@ export class FakeGateway {
     this.requests.push(seen);
     if (this.requests.length > 10_000) this.requests.shift();
     if (this.files(seen.path, response)) return;
-    const fault = this.fault(seen);
+    const fault = this.isCutOff ? { status: 503 } : this.fault(seen);
     if (fault === 'cut-before') return request.socket.destroy();
     if (fault?.delayMs) await new Promise((resolve) => setTimeout(resolve, fault.delayMs));
     if (fault?.status) {
@@ -226,7 +238,10 @@ export class FakeGateway {
         return this.#push(body, caller, response);
       case 'GET /v1/origin': {
         const numbers = this.origins.get(`${caller} ${seen.parameters.bufferId}`) ?? [];
-        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents: this.lostEvents });
+        const kept = prefixLength(numbers, ({ isLost }) => !isLost);
+        const cutAfter = this.#cutLogs.has(seen.parameters.formerLog) ? kept : undefined;
+        const lostEvents = this.lostEvents ?? (numbers.length - kept || undefined);
+        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents, cutAfter });
       }
       case 'GET /v1/grants':
         return this.#answer(response, { tag: json(this.shares), read: granted, append: granted, shares: this.shares });
@@ -371,7 +386,7 @@ export class FakeGateway {
   #stream(query, caller, login, response) {
     const after = query.get('after') === 'head' ? this.head : Number(query.get('after') ?? 0);
     response.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8', 'varve-log-identity': this.logIdentity });
-    const stream = { response, caller, login, query, sources: new Set(query.getAll('source')), after, caughtUp: false };
+    const stream = { response, caller, login, query, sources: new Set(query.getAll('source')), after, caughtUp: false, openedAt: Date.now() };
     this.streams.add(stream);
     response.on('close', () => this.streams.delete(stream));
     this.#send(stream, `retry: 20\n\nevent: hello\ndata: ${JSON.stringify({ logIdentity: this.logIdentity, head: this.head })}\n\n`);
@@ -382,7 +397,7 @@ export class FakeGateway {
     this.#feed(stream);
     this.#sendGrantsTag(stream);
     if (this.heartbeatMs > 0) {
-      const timer = setInterval(() => this.#send(stream, ': heartbeat\n\n'), this.heartbeatMs);
+      const timer = setInterval(() => this.#confirm(stream) || this.#send(stream, ': heartbeat\n\n'), this.heartbeatMs).unref();
       response.on('close', () => clearInterval(timer));
     }
   }
@@ -391,7 +406,20 @@ export class FakeGateway {
     for (const stream of this.streams) this.#feed(stream);
   }
 
+  #confirm(stream) {
+    if (!stream.query.has('confirm') || this.isCutOff || stream.after < this.head) return false;
+    this.#send(stream, `event: confirmed\nid: ${this.head}\ndata: ${json({ position: this.head, sinceOpenedMs: Date.now() - stream.openedAt })}\n\n`);
+    return true;
+  }
+
+  /** Its cluster is back. */
+  rejoin() {
+    this.isCutOff = false;
+    this.#publish();
+  }
+
   #feed(stream) {
+    if (this.isCutOff) return;
     let sent = false;
     for (const event of this.events.slice(stream.after)) {
       if (!isAskedFor(event, stream.query)) continue;
@@ -406,8 +434,9 @@ export class FakeGateway {
     else if (!sent && this.head > stream.after) {
       this.#send(stream, `event: checkpoint\nid: ${this.head}\ndata: {"position":${this.head}}\n\n`);
     }
-    stream.caughtUp = true;
     stream.after = this.head;
+    if (!stream.caughtUp) this.#confirm(stream);
+    stream.caughtUp = true;
   }
 
   #send(stream, text) {
@@ -426,6 +455,8 @@ export class FakeGateway {
     response.end(JSON.stringify({ type: `urn:varve:problem:${code}`, title: code, status, detail, code, ...more }));
   }
 }
+
+const prefixLength = (items, holds) => (items.every(holds) ? items.length : items.findIndex((item) => !holds(item)));
 
 const hasKey = (event, keyPrefix) => event.type.startsWith('_varve/') || (event.key ?? '').startsWith(keyPrefix);
 

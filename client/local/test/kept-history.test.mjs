@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { Scope } from '../src/events/scope.js';
+import { deleteUnused } from '../src/store/unkept-data.js';
 import { eventList, memoryStore, VarveError } from '../target/varve-local.js';
 import { eventually, FAST } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
-import { journalIn, OFFLINE, scenario } from './scenario.mjs';
+import { foldStored, journalIn, OFFLINE, scenario } from './scenario.mjs';
 
 const ITEMS = { reduce: (items, { data }) => [...items, data], initial: [], cacheAs: 'items' };
 const KEEP = { keep: [{ prefix: 'shop/', history: true }] };
@@ -37,12 +37,11 @@ scenario('every source opens offline with its state, without a request of its ow
   assert.deepEqual(readsBySource(gateway), []);
 });
 
-scenario('reducers that open together read the history once, each from its own cached state', async (gateway, open) => {
+scenario('reducers that open together read the history once', async (gateway, open) => {
   const store = memoryStore();
   gateway.append(book('tea', 1));
   const varve = await open('a', { ...KEEP, store });
   await online(varve);
-  await store.histories.reduce({ scope: new Scope('shop/tea'), reducer: ITEMS });
   gateway.append({ ...book('tea', 2), key: 'green' });
   await eventually('it is stored', async () => (await store.replica.historyProgress({ name: 'shop/' })).position === 2);
   let reads = 0;
@@ -281,7 +280,7 @@ scenario('an event that arrives while an expiry is applied stays in the view', a
   await shows(tea, '1,2');
   store.transaction = async (mode, work) => {
     const result = await Object.getPrototypeOf(store).transaction.call(store, mode, work);
-    if (result?.[0]?.state?.join() !== '2' || gateway.head > 2) return result;
+    if (result?.records?.flatMap(([, chunk]) => chunk.map(({ data }) => data)).join() !== '2' || gateway.head > 2) return result;
     gateway.append(book('tea', 3));
     return eventually('it has arrived', () => clock.position === 3).then(() => result);
   };
@@ -489,13 +488,13 @@ scenario('the cleanup spares an inner history, and states that no history has re
     gateway.append(book('tea/black', 1));
     await open('a', { store, ...options }).then((varve) => online(varve).then(varve.close));
   }
-  await open('a', { store, ...OFFLINE });
+  await store.open();
   const age = (key, record) => store.transaction('cache', async (tx) => tx.put('reducerData', key, { ...record, position: 3, writtenAt: 0 }));
   await age('shop/\0\0kept:_varve%2Fhistory', { cacheAs: '_varve/history', isComplete: true });
   await age('cafe/\0\0kept:old', { cacheAs: 'old' });
-  await store.replica.deleteUnusedHistories(['shop/', 'cafe/'].map((prefix) => ({ scope: new Scope(prefix, true) })), ['shop/tea/', 'cafe/']);
+  await deleteUnused(store, { prefixes: ['shop/', 'cafe/'], histories: ['shop/tea/', 'cafe/'] });
 
-  const stateOf = async (article) => (await store.histories.reduce({ scope: new Scope(`shop/${article}`), reducer: ITEMS }))?.state;
+  const stateOf = (article) => foldStored(store, `shop/${article}`, ITEMS);
   assert.deepEqual([await stateOf('tea/green'), await stateOf('rice')], [['tea/green'], undefined]);
   assert.ok(await store.transaction('read', (tx) => tx.get('reducerData', 'cafe/\0\0kept:old')));
 });

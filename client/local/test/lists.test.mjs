@@ -182,7 +182,7 @@ for (const unknownParameters of [[], ['keyPrefix', 'partOf', 'ownClient']]) {
 scenario('bad input is refused by name, and a list counts as one of 1,024', async (gateway, open) => {
   const varve = await open('a', OFFLINE);
   assert.throws(() => varve.list(''), { field: 'prefix' });
-  assert.throws(() => varve.list('job/', { reduce: () => 0 }), { field: 'reduce' });
+  assert.throws(() => varve.list('job/', { reduce: 0 }), { field: 'reduce' });
   assert.throws(() => varve.source('s', { keyPrefix: 1 }), { field: 'keyPrefix' });
   await assert.rejects(varve.list('job/').append('other', { type: 'T' }), { field: 'source' });
   await assert.rejects(varve.list('job/').append('job/\0', { type: 'T' }), { field: 'source' });

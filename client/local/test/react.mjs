@@ -2,14 +2,14 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
 import { parseHTML } from 'linkedom';
-import { createElement, Fragment, StrictMode, useEffect } from 'react';
+import { createElement, Fragment, StrictMode, useCallback, useEffect } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot, hydrateRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
 import { memoryStore, openVarve } from 'varve-local';
 import { useIntent, useIntents, useList, usePrefixes, useRejected, useSource, useStatus } from 'varve-local/react';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
-import { Seat } from './page.mjs';
+import { Hours, Seat } from './page.mjs';
 
 const { window, document } = parseHTML('<html><body></body></html>');
 Object.assign(globalThis, { window, document });
@@ -52,7 +52,7 @@ rendering("the manual's example takes a seat, and says why not", async ({ gatewa
 rendering('only the source that is mounted is open, and an inline reduce does not open it anew', async ({ gateway, render, shows }) => {
   const followed = (...sources) => eventually(`${sources} are followed`, () => [...gateway.streams].flatMap((stream) => [...stream.sources]).join() === sources.join());
   const Sum = ({ varve, source }) => {
-    const { state, ready } = useSource(varve, source, { reduce: (sum, { data }) => sum + data, initial: 0 });
+    const { state, ready } = useSource(varve, source, { reduce: (sum, { data }) => sum + data, initial: 0 }, []);
     return ready ? `${source} ${state}` : 'loading';
   };
   render(Sum, { source: 'a' });
@@ -64,6 +64,51 @@ rendering('only the source that is mounted is open, and an inline reduce does no
   await Promise.all([shows('b 0'), followed('b')]);
   render(() => null);
   await followed();
+});
+
+const bookHours = (gateway) => [['May', 8], ['June', 3]].forEach(([month, hours]) => gateway.append({ source: 'hours/ada', type: 'Booked', data: { month, hours } }));
+const hoursIn = (month) => (sum, { data }) => (data.month === month ? sum + data.hours : sum);
+
+for (const [what, Total] of Object.entries({
+  "the manual's inline reducer": Hours,
+  'a cached inline reducer': ({ varve, month }) => `${month}: ${useSource(varve, 'hours/ada', { reduce: hoursIn(month), initial: 0, cacheAs: 'hours' }, [month]).state}`,
+  'a cached, memoized reducer': ({ varve, month }) => `${month}: ${useSource(varve, 'hours/ada', { reduce: useCallback(hoursIn(month), [month]), initial: 0, cacheAs: 'hours' }).state}`,
+})) {
+  rendering(`${what} follows its month`, async ({ gateway, render, shows }) => {
+    bookHours(gateway);
+    for (const [month, hours] of [['May', 8], ['June', 3], ['May', 8]]) {
+      render(Total, { month });
+      await shows(`${month}: ${hours}`);
+    }
+  });
+}
+
+const warnings = [];
+console.warn = (message) => warnings.push(message);
+
+rendering('an inline reducer without deps is warned of once', async ({ gateway, render, shows }) => {
+  bookHours(gateway);
+  const Total = ({ varve, month }) => `${month}: ${useSource(varve, 'hours/ada', { reduce: hoursIn(month), initial: 0 }).state}`;
+  for (const month of ['May', 'June', 'July']) {
+    render(Total, { month });
+    await shows(`${month}: 8`);
+  }
+  await eventually('it warns', () => warnings.length > 0);
+  assert.deepEqual(warnings.map((message) => message.includes('as for useMemo')), [true]);
+});
+
+rendering('a list with a reducer makes a new state only for the source that changed', async ({ gateway, render, shows }) => {
+  const states = [];
+  render(({ varve }) => {
+    states.push(useList(varve, 'job/', { reduce: ({ n }) => ({ n: n + 1 }), initial: { n: 0 } }, []).state);
+    return [...states.at(-1)].map(([source, { n }]) => `${source}:${n}`).join();
+  });
+  for (const source of ['job/b', 'job/a']) gateway.append({ source, type: 'T' });
+  await shows('job/a:1,job/b:1');
+  const before = states.at(-1);
+  gateway.append({ source: 'job/b', type: 'T' });
+  await shows('job/a:1,job/b:2');
+  assert.deepEqual([states.at(-1).get('job/a') === before.get('job/a'), before.get('job/b')], [true, { n: 1 }]);
 });
 
 rendering('a list makes new Maps for the sources that changed, and a child can append at once', async ({ gateway, render, shows }) => {

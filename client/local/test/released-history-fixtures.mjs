@@ -23,8 +23,8 @@ export function assertHistoryResumed({ offline, online, restarted }, released, g
   assert.deepEqual(offline, {
     lines: ['shop/tea 13 = 2+4+7', 'shop/erased 6 = 1+5', ...unchanged, 'shop/new 0 = '],
     synced: true,
-    // The cached states cover all but the source that has had no view, and the unsent event.
-    folded: [3, 6, 20],
+    // The cached states are confirmed from the whole history.
+    folded: [1, 2, 3, 4, 5, 6, 7, 10, 20],
   });
   assert.deepEqual(online, ['shop/tea 21 = 2+4+7+8', 'shop/erased 5 = 5', ...unchanged, 'shop/new 9 = 9']);
   assert.deepEqual(restarted, online);

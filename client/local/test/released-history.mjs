@@ -8,7 +8,7 @@ const SOURCES = [...CACHED, 'shop/unviewed', 'shop/new'];
 /** Opens a cached sum of each source. `folded` collects the data that the reducer is called with. */
 async function openSums(varve, sources) {
   const folded = new Set();
-  // A cached state belongs to the text of its reducer, so this line must never change.
+  // A cached state shows only for the text of its reducer, so this line must never change.
   const reduce = (sum, { data }) => folded.add(data) && sum + data;
   const sums = sources.map((source) => varve.source(source, { reduce, initial: 0, cacheAs: 'sum' }));
   await Promise.all(sums.map(({ ready }) => ready));
@@ -31,7 +31,9 @@ const stateOf = ({ folded, sums, lists }) => ({
 
 async function offlineState(environment) {
   const varve = await connect(environment, { up: false }, KEEP);
-  const state = stateOf(await openViews(varve));
+  const views = await openViews(varve);
+  await until('the sums to be confirmed', () => views.sums.every(({ confirmed }) => confirmed));
+  const state = stateOf(views);
   await varve.close();
   return state;
 }

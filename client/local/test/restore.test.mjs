@@ -31,6 +31,20 @@ scenario('a device with the history resends everything in order', async (gateway
   assert.deepEqual(await afterRestore(gateway, open, { keep }, UNITS), { data: [1, 2, 3, 4, 5, 6, 7], isLost: false });
 });
 
+scenario('an intent that was cut is refused, and retry() sends only the cut events', async (gateway, open) => {
+  const varve = await open('a', { keep: [{ prefix: 'meter/', history: true }], whenRejected: 'discard' });
+  await varve.append([set('a', 1), set('b', 2)]);
+  const { id } = await varve.intend({ type: 'Wanted' });
+  await varve.drained();
+  gateway.cut(0);
+
+  assert.equal((await varve.verdict(id)).state, 'refused');
+  await eventually('they are offered', () => varve.rejected().map(({ problem }) => problem.code).join() === 'CUT_BY_RESTORE,CUT_BY_RESTORE');
+  assert.equal(gateway.head, 0);
+  await varve.retry().then(varve.drained);
+  assert.deepEqual(gateway.events.map(({ data }) => data), [1, 2]);
+});
+
 scenario('a discarded event is not reported as lost', async (gateway, open) => {
   const options = { keep: [{ prefix: 'meter/', history: true }] };
   gateway.refuse = ({ key }) => key === 'bad' && { status: 400, code: 'INVALID_ARGUMENT' };

@@ -47,6 +47,11 @@ await openVarve({ keep: ['job/', { prefix: 'shop/', history: true }] });
 console.log(varve.source('shop/tea', eventList).state[0]?.type, useSource(varve, 'shop/tea', eventList).synced);
 await varve.discard(varve.rejected().map(({ clientSeq }) => clientSeq));
 
+const totals: ReadonlyMap<string, number> = varve.list('shop/', stock).state;
+varve.list('shop/', eventList).onChange(({ state: feeds, changed }) => [...changed].map((source) => feeds.get(source)?.[0]?.id));
+const hours: number | undefined = useList(varve, 'shop/', stock, [counted]).state.get('shop/tea');
+console.log(totals, hours, useSource(varve, 's', stock, []).confirmed, varve.list('shop/').confirmed);
+
 // @ts-expect-error a kept reducer needs a name
 await openVarve({ keep: [{ prefix: 'shop/', reduce: stock.reduce, initial: 0 }] });
 // @ts-expect-error a list's append names the source

@@ -40,20 +40,28 @@ const copyEvent = (event) => seenEvent(deepCopy(event));
 /** @param {unknown} state of a reducer */
 const copyState = (state) => deepCopy(state, new Map());
 
+/** The classes whose contents can be compared. */
+const COMPARABLE = /^(Object|Array|Map|Set|Date|Uint8Array|undefined)$/;
+
 /**
- * Whether a structured clone has kept all values and classes of its original.
- * @type {(copy: any, original: any, seen?: Set<unknown>) => boolean}
+ * Whether two states have the same values and classes. Objects of other classes may hide values, and so differ, unless one is
+ * a structured clone of the other.
+ * @type {(one: any, other: any, isClone?: boolean, seen?: Map<unknown, unknown>) => boolean}
  */
-const isFaithful = (copy, original, seen = new Set()) => {
-  if (Object.is(copy, original) || seen.has(copy)) return true;
-  if (Object(copy) !== copy || Object(original) !== original) return false;
+const isSameState = (one, other, isClone = false, seen = new Map()) => {
+  if (Object.is(one, other)) return true;
+  if (Object(one) !== one || Object(other) !== other) return false;
+  if (seen.has(one)) return seen.get(one) === other;
   // By name, because a structured clone may be of another realm.
-  if (copy.constructor?.name !== original.constructor?.name) return false;
-  seen.add(copy);
-  const [now, before] = [copy, original].map((value) =>
-    value instanceof Map || value instanceof Set ? [...value] : Object.values(value),
+  const type = one.constructor?.name;
+  if (type !== other.constructor?.name || !(isClone || COMPARABLE.test(type))) return false;
+  seen.set(one, other);
+  const [these, those] = [one, other].map((value) =>
+    value instanceof Date
+      ? [+value]
+      : [...(value instanceof Map || value instanceof Set ? value.entries() : Object.entries(value))].flat(),
   );
-  return now.length === before.length && now.every((part, i) => isFaithful(part, before[i], seen));
+  return these.length === those.length && these.every((part, i) => isSameState(part, those[i], isClone, seen));
 };
 
-export { copyEvent, copyState, isFaithful };
+export { copyEvent, copyState, isSameState };

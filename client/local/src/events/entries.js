@@ -16,6 +16,7 @@ import { uuid } from '../runtime.js';
  * @property {any} [problem] why it was rejected
  * @property {number} [voidedAt] the head when a void took the number of this rejected event
  * @property {boolean} [superseded] it was rejected, and its key has a newer event
+ * @property {number} [overwrittenAt] it has committed, and a reducer has seen another writer's event for its key there
  * @property {{id: string, index: number, size: number}} [unit]
  * @property {any} [intent]
  * @property {string[]} [gateways] whose log it is for, when the buffer may be another log's
@@ -50,6 +51,9 @@ const movable = (entries, landedThrough) =>
   [...entries]
     .filter(({ state, seq }) => state === 'rejected' || (state !== 'void' && seq > landedThrough))
     .map(asUnsent);
+
+/** The problem of an event that the operator's restore has removed on purpose. */
+const CUT = 'CUT_BY_RESTORE';
 
 /** The position of an own event that is not known to have committed: after all others. */
 const UNCOMMITTED = Infinity;
@@ -100,6 +104,7 @@ const asUnit = (entries) => {
 const pushedBytes = (body) => utf8Length(body) + 40;
 
 export {
+  CUT,
   UNCOMMITTED,
   afterPush,
   asUnsent,

@@ -1,7 +1,9 @@
 // @ts-check
-import { VarveError } from '../errors.js';
-import { copyEvent } from './copies.js';
-/** @import { SeenEvent } from '../varve-local.js' */
+import { getOrCreate, groupBy } from '../collections.js';
+import { plainError, VarveError } from '../errors.js';
+import { copyEvent, copyState } from './copies.js';
+/** @import { ErrorInfo, SeenEvent } from '../varve-local.js' */
+/** @import { LogEvent } from './own-types.js' */
 
 /**
  * @typedef {object} Reducer
@@ -9,6 +11,15 @@ import { copyEvent } from './copies.js';
  * @property {unknown} initial
  * @property {string} [cacheAs]
  * @property {boolean} [holdsEvents] false if its state needs no expiry checks
+ *
+ * @typedef {object} Folded a reducer's state of one source
+ * @property {unknown} [state]
+ * @property {number | null} [firstVersion] of its oldest event
+ * @property {number | undefined} [count] of its events; absent if a release before 0.9 has begun it
+ * @property {ErrorInfo | undefined} [error] why it lacks an event
+ * @property {number} [cachedAt] its position, in a list that has none yet
+ *
+ * @typedef {Map<string, Folded>} Folds by source
  */
 
 /** The reducer whose state is a source's events, oldest first. */
@@ -41,11 +52,25 @@ const reduceEvents = ({ reduce }, state, events, onError) => {
   }, state);
 };
 
+/** @type {(reducer: Reducer, folds: Folds, events: LogEvent[], onError: (error: VarveError) => void) => void} */
+const foldEvents = (reducer, folds, events, onError) => {
+  for (const [source, ofSource] of groupBy(events, (event) => event.source)) {
+    const fold = getOrCreate(folds, source, () => ({ state: copyState(reducer.initial), count: 0 }));
+    fold.state = reduceEvents(reducer, fold.state, ofSource, (error) => {
+      fold.error ??= plainError(error);
+      onError(error);
+    });
+    fold.firstVersion ??= ofSource[0].version;
+    if (fold.count !== undefined) fold.count += ofSource.length;
+  }
+};
+
 /**
- * A hash of the reducer's source text. Over a kept history, a state is continued only by the code that has made it.
+ * A hash of the reducer's source text. It does not identify a reducer, and only keeps code that has visibly changed from
+ * being shown a cached state of another shape.
  * @param {Reducer} reducer
  */
 const codeHashOf = ({ reduce }) =>
   [...String(reduce)].reduce((hash, character) => (Math.imul(hash, 31) + character.charCodeAt(0)) | 0, 0);
 
-export { reduceEvents, codeHashOf };
+export { reduceEvents, foldEvents, codeHashOf };

@@ -6,6 +6,7 @@ import { parseEvents } from '../events/numbers.js';
 import { FIRST_DRAFT_ORDER } from '../events/own-event.js';
 import { intentBody } from '../intents/intent-body.js';
 import { LIMITS } from '../limits.js';
+import { uuid } from '../runtime.js';
 /** @import { Entry, NewEntry } from '../events/entries.js' */
 /** @import { Own } from '../events/own-event.js' */
 /** @import { Intents } from '../intents/intents.js' */
@@ -59,6 +60,8 @@ class Appends {
    * @param {{isOffline: boolean}} deps.network
    * @param {typeof LOG_LIMITS} deps.limits
    * @param {string} deps.clientId
+   * @param {boolean} deps.stampEvents
+   * @param {() => Promise<boolean>} deps.deleteUnkept
    * @param {() => void} deps.requireWritable
    * @param {(before: Own | undefined, after: Own | undefined) => void} deps.onReplaced
    * @param {() => void} deps.onShown called inside `append`, once its drafts show
@@ -101,9 +104,11 @@ class Appends {
     return intents.get(seed.id);
   }
 
-  /** @type {(source: any, event: unknown) => Item} */
+  /** @type {(source: any, event: any) => Item} */
   #item(source, event) {
-    const { limits } = this.#deps;
+    const { limits, stampEvents } = this.#deps;
+    if (stampEvents && event?.type)
+      event = { ...event, id: event.id ?? uuid(), occurred: event.occurred ?? new Date().toISOString() };
     return { source, body: eventBody(name(source, 'source', limits), event, limits) };
   }
 
@@ -179,7 +184,7 @@ class Appends {
 
   /** @param {QueuedUnit[]} units */
   async #store(units) {
-    const { store, outbox, reporter, places, users } = this.#deps;
+    const { store, outbox, reporter, places, users, deleteUnkept } = this.#deps;
     const read = await Promise.all(units.map(({ entries }) => entries.catch(() => [])));
     const gateways = places.mark;
     /** @type {Entry[]} */
@@ -187,7 +192,10 @@ class Appends {
     try {
       if (users?.followsToken) await users.confirm();
       const append = () => store.append(read.flat().map((entry) => (gateways ? { ...entry, gateways } : entry)));
-      entries = await append().catch(ifFull(() => this.#makeSpace().then(append)));
+      const evict = () => this.#makeSpace().then(append);
+      entries = await append().catch(
+        ifFull(async () => ((await deleteUnkept().catch(() => false)) ? append().catch(ifFull(evict)) : evict())),
+      );
     } catch (cause) {
       this.#removeDrafts(units);
       const error = (this.error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored'));

@@ -1,7 +1,7 @@
 // @ts-check
 import { asVarveError, invalid, VarveError } from '../errors.js';
 import { copyEvent } from '../events/copies.js';
-import { unitsOf } from '../events/entries.js';
+import { CUT, unitsOf } from '../events/entries.js';
 import { ownEntry } from '../events/own-event.js';
 import { callListener } from '../listeners.js';
 import { onAbort } from '../waiting.js';
@@ -58,19 +58,28 @@ class Rejections {
    * @param {{unit: Entry[], problem: object}[]} refusals
    */
   async reject(refusals) {
-    const { store, tab, outbox, signal } = this.#deps;
     const problems = new Map(refusals.flatMap(({ unit, problem }) => unit.map(({ seq }) => [seq, problem])));
-    await store.reject(refusals[0].unit[0].bufferId, [...problems.keys()], problems);
+    await this.#deps.store.reject(refusals[0].unit[0].bufferId, [...problems.keys()], problems);
+    await this.report(
+      refusals.map(({ unit, problem }) => unit.map((entry) => ({ ...entry, state: 'rejected', problem }))),
+    );
+  }
+
+  /**
+   * Tells the tabs and the application of units that the store has as rejected.
+   * @param {Entry[][]} units
+   */
+  async report(units) {
+    const { tab, outbox, signal } = this.#deps;
     const discarded = [];
-    for (const { unit, problem } of refusals) {
-      if (unit[0].intent) {
+    await outbox.reloading;
+    for (const entries of units) {
+      if (entries[0].intent) {
         tab.publish({ t: 'reload' });
         await outbox.reloading;
         continue;
       }
-      const seqs = unit.map(({ seq }) => seq);
-      /** @type {Entry[]} */
-      const entries = unit.map((entry) => ({ ...entry, state: 'rejected', problem }));
+      const seqs = entries.map(({ seq }) => seq);
       entries.forEach((entry, i) => {
         // A closing tab ignores messages, but may be the only one.
         if (signal.aborted) this.notify(entry);
@@ -85,7 +94,8 @@ class Rejections {
   /** @param {Entry} entry */
   async #decide(entry) {
     const { whenRejected, reporter, signal } = this.#deps;
-    if (typeof whenRejected !== 'function') return whenRejected;
+    // A cut event was valid, and this may be its last copy.
+    if (typeof whenRejected !== 'function') return entry.problem.code === CUT ? 'keep' : whenRejected;
     let unsubscribe = () => {};
     try {
       // An open dialog must not hold up closing.

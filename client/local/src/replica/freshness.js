@@ -55,6 +55,7 @@ class Freshness {
     return {
       position: this.#position,
       synced: this.#syncedTo >= 0,
+      confirmed: this.#syncedTo >= 0 && !this.#open.isStale,
       caughtUp: !isUpdating && isCaughtUp(this.#open),
       loaded: feed?.loaded ?? 0,
       error: error ?? feed?.error,

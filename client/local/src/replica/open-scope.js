@@ -22,7 +22,7 @@ import { Backoff } from '../waiting.js';
  * @property {LogEvent[]} [events] the rows that were added or removed, or the events that a reducer has added
  * @property {Iterable<Own>} [sent] newly read from the store
  * @property {(source: string) => boolean} [isVoid] the positions of these sources no longer hold
- * @property {boolean} [isReplaced] a reducer's state does not follow from the one before
+ * @property {string[]} [replaced] the sources whose reduced states do not follow from those before
  *
  * @typedef {(update: Update) => void} Reader
  *
@@ -33,6 +33,7 @@ import { Backoff } from '../waiting.js';
  * @property {Outbox} outbox
  * @property {Reporter} reporter
  * @property {AbortSignal} signal
+ * @property {(scope: Scope) => Scope[]} partsOf the shares under a list, or the scope itself
  * @property {(open: OpenScope) => void} onRead
  */
 
@@ -56,6 +57,8 @@ class OpenScope {
   /** @type {Promise<void> | undefined} */
   reading;
   hasRead = false;
+  /** Its data shows until it is replaced, but takes no change and is never stored: it is unconfirmed, or has what is gone. */
+  isStale = false;
   /** Whether it started with a state that is worth showing before the log answers. */
   wasStored = false;
   /** @type {Set<Reader>} */
@@ -114,8 +117,9 @@ class OpenScope {
 
   /** Whether the device has events that are not in memory yet. */
   get isBehind() {
-    if (!this.hasRead || this.reading || (this.#retryTimer && this.position < 0)) return true;
-    for (const { events } of this.#deferred.values()) if (events.length > 0) return true;
+    if (!this.hasRead || this.reading || this.isStale || (this.#retryTimer && this.position < 0)) return true;
+    for (const { events, followsEvents } of this.#deferred.values())
+      if (followsEvents || events.length > 0) return true;
     return false;
   }
 
@@ -181,11 +185,11 @@ class OpenScope {
   }
 
   /** @param {Change} change of any scope */
-  apply({ scope, from, to, events }) {
+  apply({ scope, from, to, events, followsEvents }) {
     const part = this.scope.intersect(scope);
     if (part === undefined || to <= this.positionOf(part)) return;
-    const change = { scope: part, from, to, events: events.filter(part.needs) };
-    if (from > this.positionOf(part)) return this.#defer(change);
+    const change = { scope: part, from, to, events: events.filter(part.needs), followsEvents };
+    if (this.isStale || from > this.positionOf(part)) return this.#defer(change);
     this.advance(change);
     this.applyDeferred();
   }
@@ -207,7 +211,7 @@ class OpenScope {
   applyDeferred() {
     for (const [id, change] of this.#deferred) {
       const position = this.positionOf(change.scope);
-      if (change.from > position) continue;
+      if (this.isStale || change.from > position) continue;
       this.#deferred.delete(id);
       if (change.to > position) this.advance(change);
       this.deps.reporter.changed();

@@ -1,70 +1,70 @@
 // @ts-check
-import { plainError } from '../errors.js';
-import { copyState } from '../events/copies.js';
+import { copyState, isSameState } from '../events/copies.js';
 import { ownEntry, ownRow } from '../events/own-event.js';
 import { isOwnType, NOTICE } from '../events/own-types.js';
-import { codeHashOf, reduceEvents } from '../events/reducer.js';
-import { NOT_LOADED } from '../store/coverage.js';
+import { foldEvents } from '../events/reducer.js';
+import { Scope } from '../events/scope.js';
+import { Coverage, NOT_LOADED } from '../store/coverage.js';
 import { UNCACHED } from '../store/stored-reducers.js';
 import { OpenScope } from './open-scope.js';
-/** @import { VarveError } from '../errors.js' */
+/** @import { Own } from '../events/own-event.js' */
 /** @import { Expired, LogEvent } from '../events/own-types.js' */
-/** @import { Reducer } from '../events/reducer.js' */
-/** @import { Scope } from '../events/scope.js' */
-/** @import { Reduced } from '../store/stored-reducers.js' */
+/** @import { Folds, Reducer } from '../events/reducer.js' */
 /** @import { Change } from '../store/stored-replica.js' */
-/** @import { ErrorInfo, SeenEvent } from '../varve-local.js' */
 /** @import { ScopeDeps } from './open-scope.js' */
 
-/** A reducer's state of the log's events in one source. All views with the same reducer and `cacheAs` share it. */
+/** @typedef {{part: Scope, position: number, folds: Folds}} LoadedPart */
+
+/** A reducer's states of the log's events in one source, or in each source of a list. A subscription of its own feeds it. */
 class OpenState extends OpenScope {
-  #position = NOT_LOADED;
-  /** @type {number | null} of the oldest event in the state */
-  firstVersion = null;
-  /** @type {Scope[]} its scope if it shows the log's events, even of a former log */
-  loadedScopes = [];
-  /** The state includes an event that is gone. It shows until it is replaced, but is never stored again. */
-  isStale = false;
-  /** @type {{events: LogEvent[] | undefined} | undefined} all events in the state, while they are few */
+  coverage = new Coverage();
+  /** @type {Folds} only of sources that have events */
+  folds = new Map();
+  /** @type {{events: LogEvent[] | undefined} | undefined} all events in the states, while they are few */
   history;
+  /** Whether it is folded from a kept history instead. */
+  isKept = false;
 
   /**
    * @param {ScopeDeps} deps
    * @param {Scope} scope
    * @param {Reducer} reducer
-   * @param {boolean} isKept whether `keep` has the source's history
    */
-  constructor(deps, scope, reducer, isKept) {
+  constructor(deps, scope, reducer) {
     super(deps, scope);
-    this.isKept = isKept;
     this.reducer = reducer;
-    /** @type {unknown} */
-    this.state = this.initial;
-  }
-
-  /** A copy, in case the reducer changes its argument. */
-  get initial() {
-    return copyState(this.reducer.initial);
-  }
-
-  positionOf() {
-    return this.#position;
-  }
-
-  get isBehind() {
-    return super.isBehind || this.isStale;
   }
 
   /**
-   * @param {unknown} state
-   * @param {SeenEvent[]} events
-   * @param {{error?: ErrorInfo | undefined}} [outcome] gets the first error
+   * The initial state is copied, in case the reducer changes its argument.
+   * @param {string} source
    */
-  reduce(state, events, outcome = {}) {
-    return reduceEvents(this.reducer, state, events, (/** @type {VarveError} */ error) => {
-      outcome.error ??= plainError(error);
-      this.deps.reporter.notify(error);
-    });
+  stateOf(source) {
+    return (this.folds.get(source) ?? { state: copyState(this.reducer.initial) }).state;
+  }
+
+  /** @type {OpenScope['positionOf']} */
+  positionOf({ name, isList }) {
+    const position = this.coverage.of({ name, isList, keyPrefix: this.scope.keyPrefix });
+    return position >= 0 ? position : ((isList ? undefined : this.folds.get(name)?.cachedAt) ?? NOT_LOADED);
+  }
+
+  /** The parts of which it shows the log's events, even of a former log. */
+  get loadedScopes() {
+    const uncovered = [...this.folds.keys()].filter(
+      (source) => this.coverage.at({ source, key: this.scope.keyPrefix }) < 0,
+    );
+    return [...this.coverage.scopes, ...uncovered.map((source) => new Scope(source))];
+  }
+
+  /** @param {Expired[]} expired */
+  hasAnyOf(expired) {
+    return expired.some(({ source, upToVersion }) => (this.folds.get(source)?.firstVersion ?? Infinity) <= upToVersion);
+  }
+
+  /** @type {(folds: Folds, events: LogEvent[]) => void} */
+  fold(folds, events) {
+    foldEvents(this.reducer, folds, events, this.deps.reporter.notify);
   }
 
   /**
@@ -79,97 +79,94 @@ class OpenState extends OpenScope {
     if (other === undefined || events === undefined) return false;
     this.feed = other.feed;
     this.wasStored = true;
-    /** @type {Reduced} */
-    const reduced = { position: other.position, firstVersion: other.firstVersion };
-    reduced.state = this.reduce(this.initial, events, reduced);
-    this.install(reduced);
+    const folds = new Map();
+    this.fold(folds, events);
+    this.install([{ part: this.scope, position: other.position, folds }]);
     this.history = other.history;
     return true;
   }
 
   /** @type {OpenScope['read']} */
-  async read(scope) {
-    const { store, outbox, reporter } = this.deps;
-    const { cacheAs = UNCACHED } = this.reducer;
-    const stored =
-      (this.isKept && (await store.histories.reduce({ scope, reducer: this.reducer, onError: reporter.notify }))) ||
-      (await store.reducers.read(scope, cacheAs));
-    if (this.isKept && stored.codeHash !== undefined && stored.codeHash !== codeHashOf(this.reducer))
-      stored.position = NOT_LOADED;
-    const sent = [
-      ...stored.sent.map((entry) => ownEntry(outbox, entry)),
-      ...(stored.position < 0 ? await this.#ownInRows() : []),
-    ];
-    const install = () => {
-      if (!this.hasRead) this.wasStored = stored.position >= 0;
-      // After an expiry, the store's state may be at any position.
-      const hasLostOldest =
-        this.firstVersion !== null && (!stored.firstVersion || stored.firstVersion > this.firstVersion);
-      const before = this.#position;
-      if (stored.position <= before && !(this.isKept && stored.position >= 0 && hasLostOldest)) return;
-      this.install(stored);
-      this.reread(scope, before);
-    };
-    return { logIdentity: stored.logIdentity, sent, install };
-  }
-
-  /** For a reducer that was first opened after these events were sent. */
-  async #ownInRows() {
+  async read() {
     const { store, outbox } = this.deps;
-    const { rows, sent } = await store.replica.read(this.scope);
-    const own = rows.filter(({ clientId, clientSeq }) => clientId === outbox.clientId && clientSeq);
-    return [...own.map((row) => ownRow(outbox, row)), ...sent.map((entry) => ownEntry(outbox, entry))];
+    const { scope, reducer } = this;
+    const stored = scope.isList ? undefined : await this.readStored(reducer.cacheAs ?? UNCACHED);
+    const position = stored?.position ?? NOT_LOADED;
+    /** @type {Own[]} */
+    const sent = stored?.sent.map((entry) => ownEntry(outbox, entry)) ?? [];
+    // For a reducer that was first opened after these events were sent.
+    const replica = position < 0 && !(scope.isList && this.hasRead) ? await store.replica.read(scope) : undefined;
+    for (const row of replica?.rows ?? [])
+      if (row.clientId === outbox.clientId && row.clientSeq) sent.push(ownRow(outbox, row));
+    for (const entry of replica?.sent ?? []) sent.push(ownEntry(outbox, entry));
+    const install = () => {
+      if (!this.hasRead) this.wasStored = position >= 0;
+      if (stored === undefined || position <= this.position || (this.isKept && this.position >= 0)) return;
+      this.install([{ part: scope, position, folds: new Map([[scope.name, stored]]) }], { isStale: this.isKept });
+    };
+    return { logIdentity: (stored ?? replica)?.logIdentity ?? null, sent, install };
   }
 
-  /** @param {Reduced} reduced */
-  install({ position, state, firstVersion = null, error }) {
-    this.error = error;
-    this.#position = position;
-    this.state = state;
-    this.firstVersion = firstVersion;
-    this.loadedScopes = position >= 0 ? [this.scope] : [];
-    this.isStale = false;
+  /** @param {string} cacheAs */
+  readStored(cacheAs) {
+    return this.deps.store.reducers.read(this.scope, cacheAs);
+  }
+
+  /**
+   * Replaces all states, or only those in these parts. Returns the sources whose states differ.
+   * @type {(loaded: LoadedPart[], options?: {isStale?: boolean, keepsOthers?: boolean}) => string[]}
+   */
+  install(loaded, { isStale = false, keepsOthers = false } = {}) {
+    const [before, coverage] = [this.folds, this.coverage];
+    /** @param {string} name */
+    const stays = (name) => keepsOthers && !loaded.some(({ part }) => part.covers(name));
+    this.folds = new Map([...before].filter(([source]) => stays(source)));
+    this.coverage = new Coverage();
+    for (const part of coverage.scopes) if (stays(part.name)) this.coverage.advance(part, coverage.of(part));
+    for (const { part, position, folds } of loaded) {
+      if (position >= 0) this.coverage.advance(part, position);
+      for (const [source, fold] of folds) this.folds.set(source, fold);
+    }
+    const replaced = [...new Set([...before.keys(), ...this.folds.keys()])].filter((source) => {
+      const [old, fold] = [before.get(source), this.folds.get(source)];
+      if (!old || !fold || !isSameState(old.state, fold.state)) return true;
+      // An equal state keeps its identity, so that its row is not rendered again.
+      fold.state = old.state;
+      return false;
+    });
+    this.error = [...this.folds.values()].find(({ error }) => error)?.error;
+    this.isStale = isStale;
     this.history = undefined;
-    this.notify({ isReplaced: true });
+    this.notify({ replaced });
     this.applyDeferred();
+    return replaced;
   }
 
   /** @param {Change} change */
-  advance({ to, events: all }) {
-    const news = all.filter(({ position }) => position > this.#position);
-    this.isStale ||= news.some(({ type }) => type === NOTICE);
-    if (this.isStale) return void (this.isKept && this.reread(this.scope, to));
+  advance({ scope, to, events: all }) {
+    const news = all.filter((event) => event.position > this.positionAt(event));
+    if (news.some(({ type }) => type === NOTICE)) return this.reload();
     const events = news.filter((event) => !isOwnType(event));
-    this.state = this.reduce(this.state, events, this);
-    this.firstVersion ??= events[0]?.version ?? null;
-    this.#position = to;
+    this.fold(this.folds, events);
+    for (const { source } of events) this.error ??= this.folds.get(source)?.error;
+    this.coverage.advance(scope, to);
     this.notify({ events });
   }
 
-  /** @param {Expired[]} expired which have left the store */
-  dropExpired(expired) {
-    const { scope, firstVersion } = this;
-    if (!firstVersion || !expired.some((gone) => gone.source === scope.name && gone.upToVersion >= firstVersion))
-      return;
+  /** The states may include an event that is gone. Its subscription loads them again. */
+  reload() {
     this.isStale = true;
-    this.reread();
   }
 
-  /** The log has been replaced. */
+  /** The log has been replaced. Its states show until they are loaded again. */
   rebase() {
-    this.#position = NOT_LOADED;
+    this.coverage = new Coverage();
     this.invalidate({ isVoid: () => true });
-    // Own events that are sent again would count twice.
-    if (this.isKept) this.#empty();
   }
 
   withdraw() {
     this.rebase();
-    if (!this.isKept) this.#empty();
-  }
-
-  #empty() {
-    this.install({ position: NOT_LOADED, state: this.initial });
+    this.install([]);
   }
 }
 

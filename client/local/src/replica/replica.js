@@ -1,6 +1,8 @@
 // @ts-check
 import { getOrCreate, groupBy } from '../collections.js';
+import { isSameState } from '../events/copies.js';
 import { isUnder, Scope } from '../events/scope.js';
+import { OpenHistory } from './open-history.js';
 import { OpenRows } from './open-rows.js';
 import { OpenState } from './open-state.js';
 /** @import { Expired } from '../events/own-types.js' */
@@ -28,6 +30,10 @@ class Replica {
     return [...this.rows.values(), ...this.states];
   }
 
+  get size() {
+    return this.rows.size + this.states.size;
+  }
+
   /** @type {(scope: Scope, reader: Reader) => OpenRows} */
   openRows(scope, reader) {
     const rows = getOrCreate(this.rows, scope.id, () => {
@@ -44,12 +50,15 @@ class Replica {
   openState(scope, reducer, reader) {
     const { cacheAs } = reducer;
     const siblings = [...this.states].filter((open) => open.scope.id === scope.id && open.reducer.cacheAs === cacheAs);
-    // By their text, because each render creates an inline reducer again.
-    const shared = siblings.find(
-      (open) => cacheAs !== undefined && String(open.reducer.reduce) === String(reducer.reduce),
+    const isKept = isUnder(this.#deps.keptHistories, scope.name);
+    // Without a history, the name stands for a source's reducer, which each render may create again.
+    const shared = siblings.find(({ reducer: { reduce, initial } }) =>
+      isKept || scope.isList
+        ? reduce === reducer.reduce && isSameState(initial, reducer.initial)
+        : String(reduce) === String(reducer.reduce),
     );
-    if (shared) return this.#addReader(shared, reader);
-    const state = new OpenState(this.#deps, scope, reducer, isUnder(this.#deps.keptHistories, scope.name));
+    if (shared && cacheAs !== undefined) return this.#addReader(shared, reader);
+    const state = new (isKept ? OpenHistory : OpenState)(this.#deps, scope, reducer);
     state.hasRead = state.replay(siblings);
     this.states.add(state);
     this.#changed();
@@ -71,10 +80,10 @@ class Replica {
 
   /** Drops the scopes without readers. Closing does not, because a page often replaces a list by one of its records. */
   sweep() {
-    const count = this.rows.size + this.states.size;
+    const count = this.size;
     for (const [id, rows] of this.rows) if (rows.readers.size === 0) this.rows.delete(id);
     for (const state of this.states) if (state.readers.size === 0) this.states.delete(state);
-    if (this.rows.size + this.states.size < count) this.#overlapping.clear();
+    if (this.size < count) this.#overlapping.clear();
   }
 
   #changed() {
@@ -108,7 +117,11 @@ class Replica {
    */
   #followers(scope) {
     const { rows, states } = this.overlapping(scope);
-    return [...rows, ...states.filter((open) => open.isKept && scope.contains(open.scope))];
+    // A state needs all events of a source in order.
+    const whole = states.filter(
+      (open) => (scope.isList || !open.scope.isList) && open.scope.keyPrefix.startsWith(scope.keyPrefix),
+    );
+    return [...rows, ...whole.filter((open) => open instanceof OpenHistory)];
   }
 
   /** @param {Change} change */
@@ -147,13 +160,18 @@ class Replica {
     }
   }
 
-  /** @param {Scope} scope whose history has become complete in the store */
-  historyStored(scope) {
-    for (const open of this.overlapping(scope).states) if (open.isKept) open.reread();
+  /**
+   * @param {Scope} scope whose history has become complete in the store
+   * @param {number} position
+   */
+  historyStored(scope, position) {
+    for (const open of this.overlapping(scope).states)
+      if (open.isKept) open.reread(open.scope.intersect(scope), position);
   }
 
-  /** This tab may have missed what others have stored. */
+  /** This tab may have missed what others have stored, and that they have removed expired events. */
   reread() {
+    for (const open of this.states) if (open.isKept && open.folds.size > 0) open.reload();
     for (const open of this.all) open.reread();
   }
 

@@ -1,7 +1,7 @@
 // @ts-check
 /** @import { Store } from '../store/store.js' */
 
-/** @typedef {[position: number, time: number]} Sample at that time, the device knew of no event after that position */
+/** @typedef {[position: number, time: number]} Sample at that time, the cluster had no event after that position */
 
 const SAMPLE_INTERVAL_MS = 60_000;
 const MAX_SAMPLES = 512;
@@ -33,11 +33,11 @@ class SyncTimes {
     );
   }
 
-  /** @param {number} position the log's head at that time */
-  reached(position, time = Date.now()) {
+  /** @type {(position: number, time: number) => void} */
+  reached(position, time) {
     const samples = this.#samples;
     const [beforeLast, last] = [samples.at(-2), samples.at(-1)];
-    if (last?.[0] === position && last[1] >= time) return;
+    if (last && last[0] <= position && last[1] >= time) return;
     const isDense = beforeLast && time - beforeLast[1] < SAMPLE_INTERVAL_MS;
     if (last && (last[0] === position || (last[0] < position && isDense))) samples.pop();
     this.#set([...samples, [position, time]]);

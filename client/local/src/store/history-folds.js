@@ -1,52 +1,58 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
-import { plainError } from '../errors.js';
+import { ifFull } from '../errors.js';
 import { copyState } from '../events/copies.js';
-import { codeHashOf, reduceEvents } from '../events/reducer.js';
-import { historyProgress, readHistory } from './stored-history.js';
-import { getReduced, keptKey, keptPositions, putReduced, reducerKey, unstorable } from './stored-reducers.js';
+import { codeHashOf, foldEvents } from '../events/reducer.js';
+import { Scope } from '../events/scope.js';
+import { LIMITS } from '../limits.js';
+import { inOwnTask } from '../waiting.js';
+import { readKeptState } from './kept-states.js';
+import { isApplied } from './stored-expiry.js';
+import { chunksKey, historyProgress, sentKey } from './stored-history.js';
+import { getReduced, putReduced, reducerKey } from './stored-reducers.js';
+import { recordsOf, SCAN_ROWS, seqKey } from './tables.js';
 /** @import { VarveError } from '../errors.js' */
 /** @import { Entry } from '../events/entries.js' */
-/** @import { Reducer } from '../events/reducer.js' */
-/** @import { Scope } from '../events/scope.js' */
+/** @import { LogEvent } from '../events/own-types.js' */
+/** @import { Folds, Reducer } from '../events/reducer.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { Store } from './store.js' */
 /** @import { Reduced } from './stored-reducers.js' */
 
 /**
- * @typedef {Reduced & {logIdentity: string | null, sent: Entry[]}} StoredState
- * @typedef {{scope: Scope, reducer: Reducer, onError: (error: VarveError) => void}} Request
- * @typedef {'ifCached' | 'save' | 'withoutSaving'} Pass `ifCached` gives no states if a cache is missing or behind
+ * @typedef {object} FoldRequest
+ * @property {Scope} part
+ * @property {Reducer} reducer
+ * @property {(error: VarveError) => void} onError
+ * @property {(position: number) => boolean} wants whether to read, or go on reading, a history that ends there
+ *
+ * @typedef {{logIdentity: string | null, part: Scope, position: number, folds: Folds, sent: Entry[]}} FoldResult
  */
+
+/** A shorter source is folded as fast as its cached state is read, and so never shows an unconfirmed one. */
+const HEAD_START_EVENTS = 100;
 
 /**
- * The state that a kept reducer of 0.7 has left, if that is newer than a view's.
- * @type {(tx: StoreTransaction, request: Request) => Promise<(Reduced & {sent: Entry[]}) | undefined>}
+ * Reads about `LIMITS.foldEvents` events. A chunk has up to a page of them, so each scan's limit follows from the one before.
+ * @type {(tx: StoreTransaction, prefix: string, cursor: {after: string | undefined, limit: number}) => Promise<{records: [string, any][], next: typeof cursor | undefined}>}
  */
-const keptState = async (tx, { scope, reducer: { cacheAs, initial } }) => {
-  if (cacheAs === undefined || !scope.isWholeSource) return undefined;
-  const prefixes = (await keptPositions(tx, scope.name)).filter((prefix) => prefix.cacheAs === cacheAs);
-  if (prefixes.length === 0) return undefined;
-  const [kept, viewed] = await Promise.all(
-    [keptKey(scope.name, cacheAs), reducerKey(scope, cacheAs)].map((key) => getReduced(tx, key)),
-  );
-  const position = Math.max(kept.position, ...prefixes.map((prefix) => prefix.position));
-  if ((kept.exists && kept.position < 0) || viewed.position > position) return undefined;
-  return { ...kept, position, state: kept.exists ? kept.state : copyState(initial) };
+const readChunks = async (tx, prefix, { after, limit }) => {
+  const records = [];
+  for (let events = 0; events < LIMITS.foldEvents;) {
+    const page = await tx.scan('reducerData', prefix, after, limit);
+    records.push(...page);
+    if (page.length < limit) return { records, next: undefined };
+    const count = page.reduce((sum, [, record]) => sum + (record.length ?? 1), 0);
+    events += count;
+    [after, limit] = [page[limit - 1][0], Math.min(SCAN_ROWS, Math.ceil((limit * LIMITS.foldEvents) / count))];
+  }
+  return { records, next: { after, limit } };
 };
 
-/** @type {(tx: StoreTransaction, request: Request) => Promise<Reduced>} */
-const cachedState = async (tx, { scope, reducer }) => {
-  const { cacheAs, initial } = reducer;
-  const codeHash = codeHashOf(reducer);
-  const cached = cacheAs !== undefined && (await getReduced(tx, reducerKey(scope, cacheAs)));
-  return cached && cached.codeHash === codeHash ? cached : { position: 0, state: copyState(initial), codeHash };
-};
-
-/** Reduces stored histories, from the cached states where there are any. Reducers of one source that open together share a read. */
-class HistoryStates {
+/** Folds stored histories in short transactions that only read, and keeps the resulting states as head starts. */
+class HistoryFolds {
   #store;
-  /** @type {Map<string, {requests: Request[], states: Promise<(StoredState | undefined)[]>}>} by source, until the store responds */
+  /** @type {Map<string, {requests: FoldRequest[], results: Promise<FoldResult[]>}>} until the store responds */
   #batches = new Map();
 
   /** @param {Store} store */
@@ -55,72 +61,148 @@ class HistoryStates {
   }
 
   /**
-   * Resolves with undefined if the device does not have the whole history.
-   * @param {Request} request
+   * Folds a history from its start. Reducers that open together share the read. Resolves with undefined if the device does not
+   * have the whole history, or no newer one.
+   * @param {FoldRequest} request
+   * @returns {Promise<FoldResult | undefined>}
    */
-  async reduce(request) {
-    const { name } = request.scope;
-    const batch = getOrCreate(this.#batches, name, () => {
-      /** @type {Request[]} */
+  async fold(request) {
+    const { id } = new Scope(request.part.name, request.part.isList);
+    const batch = getOrCreate(this.#batches, id, () => {
+      /** @type {FoldRequest[]} */
       const requests = [];
-      return { requests, states: this.#reduceBatch(name, requests) };
+      const close = () => this.#batches.get(id)?.requests === requests && this.#batches.delete(id);
+      return { requests, results: this.#foldAll(request.part, requests, close).finally(close) };
     });
     const index = batch.requests.push(request) - 1;
-    return (await batch.states)[index];
+    return (await batch.results)[index];
   }
 
-  /** @type {(source: string, requests: Request[]) => Promise<(StoredState | undefined)[]>} */
-  async #reduceBatch(source, requests) {
-    /** @param {Pass} pass */
-    const run = (pass) =>
-      this.#store.transaction(pass === 'save' ? 'cache' : 'read', (tx) => this.#reduceIn(tx, source, requests, pass));
-    // Reads run side by side, so look first whether the caches are current.
-    const states = await run('ifCached').finally(() => this.#close(source, requests));
-    // One transaction reads and writes, so that no erasure comes in between. The cache is not worth a failure.
-    return states.length > 0 ? states : run('save').catch(() => run('withoutSaving'));
+  /**
+   * The states that other code may have cached under the same name. That of a single source is continued to the history's end.
+   * @param {FoldRequest} request
+   * @returns {Promise<FoldResult | undefined>}
+   */
+  async headStart(request) {
+    const { part, reducer } = request;
+    const codeHash = codeHashOf(reducer);
+    const key = reducerKey(part, String(reducer.cacheAs));
+    if (part.isList) return this.#listHeadStart(part, key.slice(part.name.length), codeHash);
+    const cached = await this.#store.transaction('read', (tx) => getReduced(tx, key));
+    if (cached.codeHash !== codeHash || Number(cached.count) < HEAD_START_EVENTS) return undefined;
+    return (await this.#foldAll(part, [request], () => {}, cached))[0];
   }
 
-  /** @type {(source: string, requests: Request[]) => void} */
-  #close(source, requests) {
-    if (this.#batches.get(source)?.requests === requests) this.#batches.delete(source);
+  /** @type {(part: Scope, keyEnd: string, codeHash: number) => Promise<FoldResult | undefined>} */
+  #listHeadStart(part, keyEnd, codeHash) {
+    return this.#store.transaction('read', async (tx) => {
+      const [{ logIdentity }, all] = await Promise.all([
+        tx.get('meta', 'buffer'),
+        recordsOf(tx, 'reducers', part.name),
+      ]);
+      const named = all.filter(({ key, position }) => position >= 0 && key.endsWith(keyEnd));
+      const records = await Promise.all(named.map(({ key }) => tx.get('reducerData', key)));
+      /** @type {Folds} */
+      const folds = new Map();
+      named.forEach(({ key, position: cachedAt }, i) => {
+        if (records[i]?.codeHash === codeHash)
+          folds.set(key.slice(0, -keyEnd.length), { ...records[i], state: copyState(records[i].state), cachedAt });
+      });
+      return folds.size > 0 ? { logIdentity, part, position: -1, folds, sent: [] } : undefined;
+    });
   }
 
-  /** @type {(tx: StoreTransaction, source: string, requests: Request[], pass: Pass) => Promise<(StoredState | undefined)[]>} */
-  async #reduceIn(tx, source, requests, pass) {
-    const [{ logIdentity }, history] = await Promise.all([tx.get('meta', 'buffer'), historyProgress(tx, source)]);
-    this.#close(source, requests);
-    if (!history.isComplete) {
-      const states = await Promise.all(requests.map((request) => keptState(tx, request)));
-      return states.map((kept) => kept && { ...kept, logIdentity });
-    }
-    const starts = await Promise.all(requests.map((request) => cachedState(tx, request)));
-    const oldestCache = Math.min(...starts.flatMap(({ position }, i) => (requests[i].reducer.cacheAs ? position : [])));
-    if (pass === 'ifCached' && oldestCache === 0) return [];
-    const { events, sent } = await readHistory(tx, source, Math.min(...starts.map(({ position }) => position)));
-    if (pass === 'ifCached' && events.some(({ position }) => position > oldestCache)) return [];
-    return Promise.all(
-      requests.map(async ({ scope, reducer, onError }, i) => {
-        const after = starts[i].position;
-        const reduced = { ...starts[i], logIdentity, sent, position: Math.max(after, history.position) };
-        const news = events.filter(
-          (event) => event.position > after && event.position <= history.position && scope.selects(event),
+  /** @type {(scope: Scope, reducer: Reducer) => ReturnType<typeof readKeptState>} */
+  keptState(scope, reducer) {
+    return this.#store.transaction('read', (tx) => readKeptState(tx, scope, reducer));
+  }
+
+  /**
+   * Events that arrive meanwhile are left out. If any are removed meanwhile, the caller learns of that, and folds again.
+   * @type {(part: Scope, requests: FoldRequest[], onStart: () => void, cached?: Reduced) => Promise<FoldResult[]>}
+   */
+  async #foldAll({ name, isList }, requests, onStart, cached) {
+    const from = cached?.position ?? 0;
+    const prefix = isList ? name : chunksKey(name);
+    /** @type {FoldResult[] | undefined} */
+    let results;
+    /** @type {Map<number, LogEvent>} of one source, by position: chunks overlap if their prefixes do */
+    const events = new Map();
+    let [source, unyielded] = [name, 0];
+    const foldSource = async () => {
+      const ordered = [...events.values()].sort((a, b) => a.position - b.position);
+      events.clear();
+      for (let i = 0; i < ordered.length; i += LIMITS.foldEvents) {
+        if (unyielded >= LIMITS.foldEvents) unyielded = await new Promise((resolve) => inOwnTask(() => resolve(0)));
+        const slice = ordered.slice(i, i + LIMITS.foldEvents);
+        unyielded += slice.length;
+        requests.forEach(({ part, reducer, onError }, j) =>
+          foldEvents(reducer, /** @type {FoldResult[]} */ (results)[j].folds, slice.filter(part.selects), onError),
         );
-        /** @param {VarveError} error */
-        const failed = (error) => {
-          reduced.error ??= plainError(error);
-          onError(error);
-        };
-        reduced.state = reduceEvents(reducer, reduced.state, news, failed);
-        reduced.firstVersion ??= news[0]?.version ?? null;
-        if (pass === 'save' && reducer.cacheAs !== undefined && news.length > 0) {
-          const error = unstorable(this.#store, reducer.cacheAs, reduced.state, true);
-          if (error) failed(error);
-          else await putReduced(tx, scope, reducer.cacheAs, { ...reduced, state: copyState(reduced.state) });
-        }
-        return reduced;
-      }),
-    );
+      }
+    };
+
+    /** @type {Parameters<typeof readChunks>[2] | undefined} */
+    let cursor = { after: isList ? undefined : prefix + seqKey(from + 1), limit: 8 };
+    while (cursor) {
+      /** @type {Parameters<typeof readChunks>[2]} */
+      const at = cursor;
+      const page = await this.#store.transaction('read', async (tx) => {
+        const [{ logIdentity }, { position, isComplete }, sent] = await Promise.all([
+          tx.get('meta', 'buffer'),
+          historyProgress(tx, name),
+          isList || results ? [] : recordsOf(tx, 'reducerData', sentKey(name)),
+        ]);
+        onStart();
+        const isSame =
+          !results || (logIdentity === results[0].logIdentity && Math.max(from, position) >= results[0].position);
+        const isReadable = isSame && requests.some(({ wants }) => wants(position));
+        return isComplete && isReadable && { logIdentity, position, sent, ...(await readChunks(tx, prefix, at)) };
+      });
+      if (!page) return [];
+      const { logIdentity, sent } = page;
+      const position = Math.max(from, page.position);
+      results ??= requests.map(({ part }) => ({
+        logIdentity,
+        part,
+        position,
+        sent,
+        folds: new Map(cached && [[name, cached]]),
+      }));
+      for (const [key, record] of page.records) {
+        if (key.includes(sentKey(''))) results[0].sent.push(record);
+        if (!key.includes(chunksKey(''))) continue;
+        if (record[0].source !== source) await foldSource();
+        source = record[0].source;
+        for (const event of record)
+          if (event.position > from && event.position <= results[0].position) events.set(event.position, event);
+      }
+      cursor = page.next;
+    }
+    await foldSource();
+    return results ?? [];
+  }
+
+  /**
+   * Stores states as head starts. It skips one if the history has seen a removal that the state has not: nothing would delete it.
+   * @type {(logIdentity: string | null, scope: Scope, reducer: Reducer, states: [string, Reduced][]) => Promise<unknown>}
+   */
+  save(logIdentity, { keyPrefix }, reducer, states) {
+    const codeHash = codeHashOf(reducer);
+    /** @type {(tx: StoreTransaction, state: [string, Reduced]) => Promise<void>} */
+    const put = async (tx, [source, reduced]) => {
+      const [history, hasExpired] = await Promise.all([
+        historyProgress(tx, source),
+        isApplied(tx, { source, upToVersion: reduced.firstVersion ?? Infinity }),
+      ]);
+      if (history.isComplete && history.position <= reduced.position && !hasExpired)
+        await putReduced(tx, new Scope(source, false, keyPrefix), String(reducer.cacheAs), { ...reduced, codeHash });
+    };
+    // A head start is not worth an error.
+    return this.#store.replica
+      .inLog(logIdentity, (tx) => Promise.all(states.map((state) => put(tx, state))))
+      .catch(ifFull(() => {}));
   }
 }
 
-export { HistoryStates };
+export { HEAD_START_EVENTS, HistoryFolds };

@@ -1,8 +1,9 @@
 // @ts-check
-import { asUnit, pushedBytes } from '../events/entries.js';
+import { asUnit, committedAt, pushedBytes } from '../events/entries.js';
 import { bodyOf } from '../events/event-body.js';
 import { LIMITS } from '../limits.js';
 import { forEachRecord, recordsOf, seqKey } from './tables.js';
+import { cutUnits, noteOverwrite, supersededUnits } from './withheld-units.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { LogEvent } from '../events/own-types.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
@@ -38,14 +39,16 @@ const recordUnits = async (tx, retired) => {
 };
 
 /**
- * The outbox with the whole units after `landedThrough` that only the replica still holds, in order.
+ * The outbox with the whole units that the log lacks and only the replica still holds, in order. Those that must not be
+ * resent are rejected.
  * @param {StoreTransaction} tx
  * @param {Entry[]} outbox
- * @param {{bufferId: string, landedThrough: number, nextSeq: number}} buffer
+ * @param {{bufferId: string, landedThrough: number, cutAfter: number | undefined, nextSeq: number}} buffer
  */
-const withSentUnits = async (tx, outbox, { bufferId, landedThrough, nextSeq }) => {
+const withSentUnits = async (tx, outbox, { bufferId, landedThrough, cutAfter, nextSeq }) => {
+  const kept = cutAfter ?? landedThrough;
   const inOutbox = new Map(outbox.map((entry) => [entry.seq, entry]));
-  const starts = new Set([landedThrough + 1, nextSeq, ...outbox.flatMap(boundsOf)]);
+  const starts = new Set([kept + 1, nextSeq, ...outbox.flatMap(boundsOf)]);
   for (const record of await recordsOf(tx, 'reducerData', UNITS_KEY)) {
     if (record.bufferId !== bufferId) continue;
     for (const seq of record.starts) starts.add(seq);
@@ -54,18 +57,23 @@ const withSentUnits = async (tx, outbox, { bufferId, landedThrough, nextSeq }) =
 
   /** @type {Map<number, Entry>} */
   const held = new Map();
+  const overwrites = new Map();
   /** @param {Entry | LogEvent} copy */
   const add = (copy) => {
-    const seq = Number('body' in copy ? copy.seq : copy.clientSeq);
-    if (copy.bufferId !== bufferId || !(seq > landedThrough) || 'intent' in copy) return;
-    const body = 'body' in copy ? copy.body : bodyOf(copy);
-    if (body !== undefined) held.set(seq, { bufferId, seq, state: 'landed', source: copy.source, body });
+    const isEntry = 'body' in copy;
+    const seq = Number(isEntry ? copy.seq : copy.clientSeq);
+    if (isEntry && copy.overwrittenAt) noteOverwrite(overwrites, copy, copy.overwrittenAt);
+    if (copy.bufferId !== bufferId || !(seq > kept) || 'intent' in copy)
+      return isEntry || noteOverwrite(overwrites, copy, copy.position);
+    const body = isEntry ? copy.body : bodyOf(copy);
+    const position = Math.min(isEntry ? committedAt(copy) : copy.position, held.get(seq)?.position ?? Infinity);
+    return body && held.set(seq, { bufferId, seq, state: 'landed', source: copy.source, body, position });
   };
   for (const table of ['rows', 'reducerData', 'sent'])
     await forEachRecord(tx, table, '', (record) => [record].flat().forEach((copy) => copy.source && add(copy)));
 
   const entries = new Map(inOutbox);
-  const sorted = [...starts].filter((seq) => seq > landedThrough).sort((a, b) => a - b);
+  const sorted = [...starts].filter((seq) => seq > kept).sort((a, b) => a - b);
   sorted.slice(1).forEach((end, i) => {
     const unit = [];
     for (let seq = sorted[i]; seq < end; seq++) {
@@ -78,7 +86,15 @@ const withSentUnits = async (tx, outbox, { bufferId, landedThrough, nextSeq }) =
     const fitsOnePush = unit.length <= LIMITS.batchEvents && bytes <= LIMITS.batchBytes;
     for (const entry of fitsOnePush ? /** @type {Entry[]} */ (asUnit(unit)) : unit) entries.set(entry.seq, entry);
   });
-  return [...entries.values()].sort((a, b) => a.seq - b.seq);
+  for (const entry of held.values())
+    if (!entries.has(entry.seq)) noteOverwrite(overwrites, JSON.parse(entry.body), committedAt(entry));
+
+  const inOrder = () => [...entries.values()].sort((a, b) => a.seq - b.seq);
+  const lacking = inOrder().filter(({ seq }) => seq > kept);
+  const withheld =
+    cutAfter === undefined ? await supersededUnits(tx, lacking, overwrites) : cutUnits(lacking, landedThrough);
+  for (const entry of withheld) entries.set(entry.seq, entry);
+  return { entries: inOrder(), withheld };
 };
 
 export { recordUnits, withSentUnits };

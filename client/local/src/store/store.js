@@ -1,7 +1,7 @@
 // @ts-check
 import { asVarveError, closedError, invalid } from '../errors.js';
 import { KEY_ALGORITHM } from '../runtime.js';
-import { HistoryStates } from './history-states.js';
+import { HistoryFolds } from './history-folds.js';
 import { StoredOutbox } from './stored-outbox.js';
 import { StoredReducers } from './stored-reducers.js';
 import { StoredReplica } from './stored-replica.js';
@@ -40,7 +40,7 @@ class Store extends StoredOutbox {
   onScrubError = () => {};
   replica = new StoredReplica(this);
   reducers = new StoredReducers(this);
-  histories = new HistoryStates(this);
+  histories = new HistoryFolds(this);
 
   /**
    * @param {(name: string) => Backend | Promise<Backend>} connect

@@ -304,26 +304,29 @@ class StoredOutbox {
   }
 
   /**
-   * Moves what the log lacks into a new buffer. `lost` is the first and last number that neither has.
-   * @param {{bufferId: string, landedThrough: number, logIdentity: string, forgetStates: boolean, former?: BufferRecord['former']}} rotation
+   * Moves what the log lacks into a new buffer. `lost` is the first and last number that neither has, and `withheld` has the
+   * events that are rejected instead of resent.
+   * @param {{bufferId: string, landedThrough: number, cutAfter?: number, logIdentity: string, forgetStates: boolean, former?: BufferRecord['former']}} rotation
    */
-  rotate({ bufferId: oldId, landedThrough, logIdentity, forgetStates, former }) {
+  rotate({ bufferId: oldId, landedThrough, cutAfter, logIdentity, forgetStates, former }) {
     return this.#inBuffer(oldId, 'write', async (tx, buffer) => {
       const { nextSeq } = buffer;
+      const kept = cutAfter ?? landedThrough;
       const outbox = await recordsOf(tx, 'entries', '');
-      const entries = forgetStates
-        ? await withSentUnits(tx, outbox, { bufferId: oldId, landedThrough, nextSeq })
-        : outbox;
+      const { entries, withheld } = forgetStates
+        ? await withSentUnits(tx, outbox, { bufferId: oldId, landedThrough, cutAfter, nextSeq })
+        : { entries: outbox, withheld: [] };
       const held = new Set(entries.map(({ seq }) => seq));
-      let [first, last] = [landedThrough + 1, nextSeq - 1];
+      let [first, last] = [kept + 1, nextSeq - 1];
       while (held.has(first)) first++;
       while (held.has(last)) last--;
-      const [bufferId, moved] = [uuid(), movable(entries, landedThrough)];
+      for (const { intent, problem } of withheld)
+        if (intent) await updateIntents(tx, [[intent.id, { state: 'refused', problem }]]);
+      const [bufferId, moved] = [uuid(), movable(entries, kept).filter(({ intent, problem }) => !(intent && problem))];
+      const renumbered = moved.map((entry, i) => ({ ...entry, seq: i + 1, bufferId }));
       for (const table of ['entries', ...(forgetStates ? REPLICA_TABLES : [])]) tx.clear(table);
-      moved.forEach((entry, i) => putEntry(tx, { ...entry, seq: i + 1, bufferId }));
-      const landed = [...(former ?? buffer.former ?? []), [oldId, landedThrough]].filter(
-        ([, through]) => through !== 0,
-      );
+      for (const entry of renumbered) putEntry(tx, entry);
+      const landed = [...(former ?? buffer.former ?? []), [oldId, kept]].filter(([, through]) => through !== 0);
       tx.put('meta', 'buffer', {
         bufferId,
         nextSeq: moved.length + 1,
@@ -331,7 +334,13 @@ class StoredOutbox {
         sent: 0,
         former: landed.slice(-FORMER_BUFFERS),
       });
-      return { bufferId, moved: moved.length, lost: first <= last ? [first, last] : null };
+      const seqs = new Set(withheld.map(({ seq }) => seq));
+      return {
+        bufferId,
+        moved: moved.length,
+        lost: first <= last ? [first, last] : null,
+        withheld: renumbered.filter((_, i) => seqs.has(moved[i].seq)),
+      };
     });
   }
 }

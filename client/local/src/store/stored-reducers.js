@@ -1,6 +1,6 @@
 // @ts-check
 import { invalid } from '../errors.js';
-import { copyState, isFaithful } from '../events/copies.js';
+import { copyState, isSameState } from '../events/copies.js';
 import { committedAt } from '../events/entries.js';
 import { Scope } from '../events/scope.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
@@ -8,18 +8,17 @@ import { deleteRecords, recordsOf, seqKey } from './tables.js';
 /** @import { VarveError } from '../errors.js' */
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
-/** @import { ErrorInfo, StoreTransaction } from '../varve-local.js' */
+/** @import { Folded } from '../events/reducer.js' */
+/** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { SentRecord } from './sent-sizes.js' */
 /** @import { Store } from './store.js' */
 
-/**
- * @typedef {object} Reduced a reducer's state
- * @property {number} position
- * @property {unknown} [state]
- * @property {number | null} [firstVersion] of its oldest event
- * @property {ErrorInfo | undefined} [error] why it lacks an event, or is not stored
- * @property {number | undefined} [codeHash] of its reducer; absent if 0.7 has stored it
- */
+/** @typedef {Folded & {position: number, codeHash?: number | undefined}} Reduced a stored state. Those of 0.7 have no hash */
+
+/** @typedef {Reduced & {logIdentity: string | null, sent: Entry[]}} StoredState */
+
+/** A state that others of its source have outlived by this long has a former name. */
+const FORMER_NAME_MS = 30 * 86_400_000;
 
 /** The name of all reducers without `cacheAs`, for which only own events are stored. */
 const UNCACHED = '_varve/uncached';
@@ -27,17 +26,25 @@ const UNCACHED = '_varve/uncached';
 /** @type {(scope: Scope, cacheAs: string) => string} */
 const reducerKey = (scope, cacheAs) => `${scope.name}\0${scope.keyPrefix}\0${encodeURIComponent(cacheAs)}\0`;
 
+/**
+ * Whether a key is of a state that the application has named, or of an own event that waits for one.
+ * @param {string} key
+ */
+const isNamedState = (key) => /^[^\0]+\0[^\0]*\0(?!_varve)[^\0]+\0/.test(key);
+
 /** @type {(tx: StoreTransaction, scope: Scope, cacheAs: string, reduced: Reduced) => Promise<void>} */
-const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion, error, codeHash }) => {
-  const key = reducerKey(scope, cacheAs);
-  const before = await tx.get('reducers', key);
-  if (before?.position > position) return;
+const putReduced = async (tx, scope, cacheAs, { position, state, firstVersion, count, error, codeHash }) => {
+  const [key, writtenAt] = [reducerKey(scope, cacheAs), Date.now()];
+  const all = await recordsOf(tx, 'reducers', scope.sourcePrefix);
+  if (all.some((one) => one.key === key && one.position > position)) return;
+  for (const other of all.filter((one) => one.key !== key && isNamedState(one.key))) {
+    if (other.writtenAt === undefined) tx.put('reducers', other.key, { ...other, writtenAt });
+    else if (writtenAt - other.writtenAt > FORMER_NAME_MS)
+      for (const table of ['reducers', 'reducerData']) await deleteRecords(tx, table, other.key, () => true);
+  }
   await deleteRecords(tx, 'reducerData', key, (entry, entryKey) => entryKey !== key && committedAt(entry) <= position);
-  tx.put('reducers', key, { key, keyPrefix: scope.keyPrefix, position });
-  tx.put('reducerData', key, { state, firstVersion, error, codeHash });
-  const coverage = await Coverage.read(tx, [scope]);
-  coverage.advance(scope, NOT_LOADED);
-  coverage.save(tx);
+  tx.put('reducers', key, { key, keyPrefix: scope.keyPrefix, position, writtenAt });
+  tx.put('reducerData', key, { state, firstVersion, count, error, codeHash });
 };
 
 /**
@@ -74,7 +81,7 @@ const keptPositionKey = (prefix, cacheAs) => `${prefix}\0\0kept:${encodeURICompo
 
 /**
  * The positions of all histories and kept reducers whose prefixes cover a source.
- * @type {(tx: StoreTransaction, source: string) => Promise<{cacheAs: string, position: number, isComplete?: boolean}[]>}
+ * @type {(tx: StoreTransaction, source: string) => Promise<{cacheAs: string, position: number, isComplete?: boolean, writtenAt: number}[]>}
  */
 const keptPositions = async (tx, source) => {
   /** @type {number[]} */
@@ -129,7 +136,7 @@ const unstorable = ({ holdsOnlyJson }, cacheAs, state, exactly = false) => {
   try {
     if (!holdsOnlyJson) {
       const copy = globalThis.structuredClone?.(state) ?? state;
-      if (!exactly || isFaithful(copy, state)) return undefined;
+      if (!exactly || isSameState(copy, state, true)) return undefined;
       throw new Error('an object in it would lose its class');
     }
     JSON.stringify(state, function (key, json) {
@@ -162,7 +169,7 @@ class StoredReducers {
 
   /**
    * Also registers the reducer, so that own events are kept for it.
-   * @type {(scope: Scope, cacheAs: string) => Promise<Reduced & {logIdentity: string | null, sent: Entry[]}>}
+   * @type {(scope: Scope, cacheAs: string) => Promise<StoredState>}
    */
   read(scope, cacheAs) {
     const key = reducerKey(scope, cacheAs);
@@ -181,7 +188,12 @@ class StoredReducers {
     const error = unstorable(this.#store, cacheAs, reduced.state);
     if (error) throw error;
     const state = copyState(reduced.state);
-    return this.#store.replica.inLog(logIdentity, (tx) => putReduced(tx, scope, cacheAs, { ...reduced, state }));
+    return this.#store.replica.inLog(logIdentity, async (tx) => {
+      await putReduced(tx, scope, cacheAs, { ...reduced, state });
+      const coverage = await Coverage.read(tx, [scope]);
+      coverage.advance(scope, NOT_LOADED);
+      coverage.save(tx);
+    });
   }
 
   /**
@@ -207,6 +219,7 @@ export {
   keptKey,
   keptPositionKey,
   keptPositions,
+  isNamedState,
   unstorable,
   reducerKey,
   getReduced,

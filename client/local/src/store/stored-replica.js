@@ -6,7 +6,8 @@ import { isUnder, rowKey, Scope } from '../events/scope.js';
 import { LIMITS } from '../limits.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
 import { putSent } from './sent-sizes.js';
-import { appendHistory, deleteUnusedHistory, historyProgress, removeFromHistory } from './stored-history.js';
+import { applyExpiry, isApplied } from './stored-expiry.js';
+import { appendHistory, historyProgress, removeFromHistory } from './stored-history.js';
 import { KEPT_LENGTHS_KEY, resetReducers, sentForReducers } from './stored-reducers.js';
 import { recordUnits } from './sent-units.js';
 import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
@@ -18,8 +19,9 @@ import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, 
 /** @import { Store } from './store.js' */
 
 /**
- * @typedef {{scope: Scope, from: number, to: number, events: LogEvent[], historyTarget?: number | undefined}} Change
- *   all events of a scope after `from`, up to `to`. A kept history is complete once it has reached the `historyTarget`
+ * @typedef {{scope: Scope, from: number, to: number, events: LogEvent[], historyTarget?: number | undefined, followsEvents?: boolean | undefined}} Change
+ *   all events of a scope after `from`, up to `to`. A kept history is complete once it has reached the `historyTarget`.
+ *   With `followsEvents`, a gap before it is known to have events
  *
  * @typedef {object} ReleasedCache what a view of a release before 0.6 has stored
  * @property {string} source the id of its scope
@@ -86,24 +88,8 @@ const applyNotice = async (tx, { source, data, position }) => {
   return hadStates || hadEvents || hadRows || hadSent;
 };
 
-/**
- * Resolves with whether it deleted anything.
- * @type {(tx: StoreTransaction, expired: Expired) => Promise<boolean>}
- */
-const applyExpiry = async (tx, expired) => {
-  const { source, upToVersion } = expired;
-  let hadAny = await deleteRecords(tx, 'rows', `${source}\0`, isRemovedBy(expired));
-  hadAny = (await removeFromHistory(tx, source, expired)) || hadAny;
-  for (const reducer of await recordsOf(tx, 'reducers', `${source}\0`)) {
-    const firstVersion = (await tx.get('reducerData', reducer.key))?.firstVersion;
-    // A tab of 0.7 finds the expiry in its kept states itself.
-    if (!firstVersion || firstVersion > upToVersion || reducer.isKept) continue;
-    tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
-    tx.delete('reducerData', reducer.key);
-    hadAny = true;
-  }
-  return hadAny;
-};
+/** Appends wait behind the transaction that removes expired events. */
+const EXPIRIES_AT_ONCE = 50;
 
 /**
  * The replica's transactions: `rows` has the newest event per source and key, and `sent` the newest committed own event
@@ -162,17 +148,6 @@ class StoredReplica {
   /** @type {(scope: Scope) => Promise<HistoryProgress>} */
   historyProgress({ name }) {
     return this.#store.transaction('read', (tx) => historyProgress(tx, name));
-  }
-
-  /**
-   * @param {{scope: Scope}[]} kept under which to delete what no page has kept for long
-   * @param {string[]} histories
-   */
-  deleteUnusedHistories(kept, histories) {
-    return this.#store.transaction('cache', async (tx) => {
-      if (await tx.get('reducerData', KEPT_LENGTHS_KEY))
-        await Promise.all(kept.map(({ scope }) => deleteUnusedHistory(tx, scope.name, histories)));
-    });
   }
 
   /** Deletes all histories, and the states that depend on them. Resolves with whether there were any. */
@@ -301,10 +276,20 @@ class StoredReplica {
     if (deleted?.includes(true)) this.#store.scrubSoon();
   }
 
-  /** @type {(logIdentity: string | null, expired: Expired[]) => Promise<void>} */
-  async dropExpired(logIdentity, expired) {
-    const deleted = await this.inLog(logIdentity, (tx) => Promise.all(expired.map((gone) => applyExpiry(tx, gone))));
-    if (deleted?.includes(true)) this.#store.scrubSoon();
+  /**
+   * Skips the expiries that were applied before `since`.
+   * @type {(logIdentity: string | null, expired: Expired[], since?: number) => Promise<void>}
+   */
+  async dropExpired(logIdentity, expired, since = 0) {
+    const applied = await this.#store.transaction('read', (tx) =>
+      Promise.all(expired.map((gone) => isApplied(tx, gone, since))),
+    );
+    const due = expired.filter((_, i) => !applied[i]);
+    while (due.length > 0) {
+      const batch = due.splice(0, EXPIRIES_AT_ONCE);
+      const deleted = await this.inLog(logIdentity, (tx) => Promise.all(batch.map((gone) => applyExpiry(tx, gone))));
+      if (deleted?.includes(true)) this.#store.scrubSoon();
+    }
   }
 
   /**
@@ -351,6 +336,21 @@ class StoredReplica {
       );
       coverage.save(tx);
       await putSent(tx, records.flat(), maxBytes);
+    });
+  }
+
+  /** @type {(logIdentity: string | null, events: {source: string, key: string, position: number}[]) => Promise<unknown>} */
+  markOverwritten(logIdentity, events) {
+    return this.inLog(logIdentity, async (tx) => {
+      for (const [source, ofSource] of groupBy(events, (event) => event.source)) {
+        if ((await tx.scan('sent', `${source}\0`, undefined, 1)).length === 0) continue;
+        const marks = ofSource.map(async ({ position, key }) => {
+          const entry = await tx.get('sent', rowKey({ source, key }));
+          if (entry && committedAt(entry) < position && !entry.overwrittenAt)
+            tx.put('sent', rowKey(entry), { ...entry, overwrittenAt: position });
+        });
+        await Promise.all(marks);
+      }
     });
   }
 

@@ -62,4 +62,4 @@ const deleteRecords = async (tx, table, prefix, matches) => {
   return any;
 };
 
-export { REPLICA_TABLES, TABLES, seqKey, forEachRecord, recordsOf, deleteRecord, deleteRecords };
+export { SCAN_ROWS, REPLICA_TABLES, TABLES, seqKey, forEachRecord, recordsOf, deleteRecord, deleteRecords };

@@ -12,6 +12,9 @@ import { RowSink } from './row-sink.js';
 /** @import { Subscription } from './subscription.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
 
+/** With more open scopes than this, a kept prefix is the cheaper way to sync them, however far behind it is. */
+const MAX_OVERTAKING = 32;
+
 /** @type {Feed} */
 const NO_FEED_YET = { caughtUp: false, loaded: 0 };
 
@@ -49,8 +52,8 @@ class Feeds {
    * Updates only if the read can change a decision, because thousands of sources may open together.
    * @param {OpenScope} open
    */
-  hasRead({ scope, feed, position }) {
-    const isMissing = feed?.caughtUp && position < 0;
+  hasRead({ scope, feed, position, isStale }) {
+    const isMissing = feed?.caughtUp && (position < 0 || isStale);
     if (scope.isList || isMissing) return this.update();
     this.#historySinks.get(scope.id)?.feed();
     this.#deps.reporter.changed();
@@ -78,6 +81,7 @@ class Feeds {
       this.#progress.set(open, `${open.feed.caughtUp} ${open.feed.error?.code} ${syncedTo(open) >= 0}`);
       if (this.#progress.get(open) !== before.get(open)) open.notify();
     }
+    if (hasOpened && !tab.leads) this.#deps.keep.opened();
     // The announcement also makes the leading tab store what a new view needs.
     if ((hasOpened && !tab.leads) || [...viewed].join() !== [...subscriptions.viewed].join()) subscriptions.announce();
     subscriptions.viewed = viewed;
@@ -118,7 +122,8 @@ class Feeds {
   #feedStates() {
     const { states } = this.#deps.replica;
     const feeds = new Map();
-    for (const open of states) feeds.set(open, open.isKept && this.#kept(open, true));
+    for (const open of states)
+      feeds.set(open, open.isKept && (this.#spanning(open, () => {}) ?? this.#kept(open, true)));
     const byScope = groupBy(
       [...states].filter((open) => !feeds.get(open)),
       ({ scope }) => scope.id,
@@ -137,26 +142,27 @@ class Feeds {
     const { keep, tab, subscriptions, grants } = this.#deps;
     if (!keep.spans(scope)) return undefined;
     if ([...subscriptions.leftOut].some((id) => Scope.of(id).overlaps(scope))) return LEFT_OUT;
-    const shares = grants.readable?.flatMap((prefix) => scope.intersect(new Scope(prefix, true)) ?? []);
     const stalled = keep.stalled.filter((sink) => sink.scope.overlaps(scope));
     for (const sink of stalled) subscribe({ scope: scope.intersect(sink.scope) ?? scope, position });
     return {
       error: stalled[0]?.error,
       caughtUp: tab.leader.idle && !keep.isBehind,
       loaded: 0,
-      parts: shares ?? [scope],
+      parts: grants.partsOf(scope),
     };
   }
 
   /** @type {(open: OpenScope, needsHistory?: boolean) => Feed | undefined} */
-  #kept({ scope, position, reading }, needsHistory) {
-    const { keep, grants } = this.#deps;
+  #kept({ scope, position, reading, isStale }, needsHistory) {
+    const { keep, grants, replica } = this.#deps;
     if (!isUnder(keep.prefixes, scope.name)) return undefined;
     // A gateway that fails to list the grants may still answer reads.
     if (keep.isWaiting) return grants.error?.status ? undefined : NO_FEED_YET;
     const kept = keep.serving(scope.name, needsHistory);
+    // A source does not wait for the rest of its prefix.
+    if (kept && !scope.isList && keep.isFarBehind(kept) && replica.size <= MAX_OVERTAKING) return undefined;
     // The store may have failed, or dropped the replica to make space.
-    return kept?.caughtUp && !reading && position < 0 ? undefined : kept;
+    return kept?.caughtUp && !reading && (position < 0 || isStale) ? undefined : kept;
   }
 
   /** @type {(scopes: Scope[], readable: string[]) => void} */

@@ -1,7 +1,7 @@
 // @ts-check
 import { plainError } from '../errors.js';
 import { verdictSource } from '../events/intent-record.js';
-import { isUnder } from '../events/scope.js';
+import { isUnder, Scope } from '../events/scope.js';
 import { Listeners } from '../listeners.js';
 import { TaskQueue } from '../task-queue.js';
 import { Wakeup } from '../waiting.js';
@@ -94,6 +94,16 @@ class Grants {
         verdictSource(this.#deps.clientId),
       ]
     );
+  }
+
+  /**
+   * The readable parts of a list that no single grant or share covers; otherwise the scope itself.
+   * @param {Scope} scope
+   */
+  partsOf(scope) {
+    const { readable = [''] } = this;
+    if (!scope.isList || isUnder(readable, scope.name)) return [scope];
+    return readable.flatMap((prefix) => scope.intersect(new Scope(prefix, true)) ?? []);
   }
 
   /** @param {string} source */

@@ -4,9 +4,9 @@ import { isOwnType, NOTICE } from '../events/own-types.js';
 import { codeHashOf } from '../events/reducer.js';
 import { NOT_LOADED } from '../store/coverage.js';
 /** @import { Expired, LogEvent } from '../events/own-types.js' */
+/** @import { Folds } from '../events/reducer.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { OpenState } from '../replica/open-state.js' */
-/** @import { Reduced } from '../store/stored-reducers.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { Load, Sink } from './subscription.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
@@ -29,7 +29,7 @@ class ShortHistory {
 }
 
 /**
- * Feeds the open reducers of one scope with all its events, and stores the states that have a name.
+ * Feeds the open reducers of one scope with all its events, and stores the states of a source that have a name.
  * @implements {Sink}
  */
 class HistorySink {
@@ -85,14 +85,14 @@ class HistorySink {
     for (const state of this.#states) state.isStale = true;
     this.#forgetHistory();
     writes.cancel((writer) => 'reducer' in writer && writer.scope.id === this.scope.id);
-    if (position >= 0) writes.run(() => store.reducers.reset(this.scope.name, position + 1));
+    if (position >= 0 && !this.scope.isList) writes.run(() => store.reducers.reset(this.scope.name, position + 1));
   }
 
   /** @returns {Load} */
   beginLoad() {
-    const { writes, store } = this.#deps;
-    /** @type {Map<OpenState, Omit<Reduced, 'position'>>} */
-    const folds = new Map(this.#states.map((open) => [open, { state: open.initial }]));
+    const { writes, store, retirement } = this.#deps;
+    /** @type {Map<OpenState, Folds>} */
+    const loading = new Map(this.#states.map((open) => [open, new Map()]));
     const history = (this.#history = this.#states.some(({ reducer }) => reducer.cacheAs === undefined)
       ? new ShortHistory()
       : undefined);
@@ -102,17 +102,18 @@ class HistorySink {
       add: (all) => {
         this.#erase(all);
         const events = all.filter((event) => !isOwnType(event));
-        for (const [open, fold] of folds) fold.state = open.reduce(fold.state, events, fold);
+        for (const [open, folds] of loading) open.fold(folds, events);
+        retirement.reduced(events);
         history?.add(events);
         first ??= events[0];
       },
       finish: (position) => {
-        for (const [open, fold] of folds) {
-          open.install({ ...fold, position, firstVersion: first?.version ?? null });
+        for (const [open, folds] of loading) {
+          open.install([{ part: this.scope, position, folds }]);
           open.history = history;
           this.#save(open, true);
         }
-        if (first?.version !== 1)
+        if (first?.version !== 1 && !this.scope.isList)
           writes.run(() => store.reducers.dropExpired(this.scope, first?.position ?? position + 1));
       },
     };
@@ -123,6 +124,7 @@ class HistorySink {
     if (this.#erase(change.events)) return this.subscription.reload();
     const added = change.events.filter((event) => !isOwnType(event));
     this.#history?.add(added);
+    this.#deps.retirement.reduced(added);
     for (const open of this.#states) {
       if (open.position < change.from) continue;
       open.apply(change);
@@ -151,14 +153,24 @@ class HistorySink {
     const { cacheAs } = open.reducer;
     // Other intents must still show in default views, whose rows lack their events.
     intents.cached((intent) => intent.forgotten === true && this.scope.selects(intent), open.position);
-    if (cacheAs === undefined) return writes.flushSoon();
+    if (cacheAs === undefined || this.scope.isList) return writes.flushSoon();
     /** @param {string | null} logIdentity */
     const save = async (logIdentity) => {
-      const { position, state, firstVersion, error, isStale } = open;
+      const {
+        position,
+        isStale,
+        scope: { name },
+      } = open;
+      const reduced = {
+        count: 0,
+        ...open.folds.get(name),
+        position,
+        state: open.stateOf(name),
+        codeHash: codeHashOf(open.reducer),
+      };
       await writes.saveOwnMarks();
       if (position < 0 || isStale) return;
       try {
-        const reduced = { position, state, firstVersion, error, codeHash: codeHashOf(open.reducer) };
         await store.reducers.save(logIdentity, this.scope, cacheAs, reduced);
       } catch (/** @type {any} */ failure) {
         if (failure.field === 'cacheAs') open.error ??= plainError(failure);
@@ -169,19 +181,16 @@ class HistorySink {
     writes.replace(open, save, isUrgent);
   }
 
-  /** The version of the oldest event in each state that has any. */
-  get #firstVersions() {
-    return this.#states.flatMap(({ firstVersion, reducer }) => (reducer.holdsEvents !== false && firstVersion) || []);
-  }
-
   get oldestPosition() {
-    return this.#firstVersions.length > 0 ? 1 : undefined;
+    /** @param {OpenState} open */
+    const holdsEvents = ({ reducer, folds }) =>
+      reducer.holdsEvents !== false && [...folds.values()].some(({ firstVersion }) => firstVersion);
+    return this.#states.some(holdsEvents) ? 1 : undefined;
   }
 
   /** @param {Expired[]} expired */
   dropExpired(expired) {
-    const first = Math.min(...this.#firstVersions);
-    if (expired.some(({ upToVersion }) => upToVersion >= first)) this.subscription.reload();
+    if (this.#states.some((open) => open.hasAnyOf(expired))) this.subscription.reload();
   }
 
   changed() {

@@ -52,7 +52,7 @@ class Keep {
     return this.#all.flatMap(({ sink }) => (sink?.error ? sink : []));
   }
 
-  /** @returns {Pick<LeaderState, 'keep' | 'histories' | 'serving' | 'unstored'>} */
+  /** @returns {Pick<LeaderState, 'keep' | 'histories' | 'serving' | 'unstored' | 'farBehind'>} */
   get report() {
     const serving = this.isWaiting ? undefined : this.#all.flatMap((kept) => (kept.isSyncedHere ? kept.id : []));
     return {
@@ -60,6 +60,7 @@ class Keep {
       histories: this.#deps.histories,
       serving,
       unstored: this.#all.flatMap(({ id, sink }) => (sink?.isUnstored ? id : [])),
+      farBehind: this.#all.flatMap(({ id, sink }) => (sink?.subscription.isFarBehind ? id : [])),
     };
   }
 
@@ -74,6 +75,11 @@ class Keep {
       if (kept.sink ? kept.isSyncedHere : (this.#servedByLeader?.has(kept.id) ?? true)) return kept;
     }
     return undefined;
+  }
+
+  /** @param {KeptScope} kept */
+  isFarBehind({ id, sink }) {
+    return sink?.subscription.isFarBehind ?? this.#deps.tab.leader.farBehind?.includes(id);
   }
 
   /**
@@ -91,7 +97,7 @@ class Keep {
 
   /** Call it when the grants or the leading tab's state have changed. */
   update() {
-    const { grants, tab, reporter, subscriptions, signal, histories, store, writes, onChange } = this.#deps;
+    const { grants, tab, reporter, subscriptions, signal, histories, onChange } = this.#deps;
     if (this.prefixes.length === 0 || signal.aborted) return;
     const readable = this.isWaiting ? [] : (grants.readable ?? ['']);
     const isWholeLog = this.prefixes.includes('') && readable.includes('');
@@ -121,8 +127,6 @@ class Keep {
     closeUnwanted(this.#kept, new Set(wanted.map(({ id }) => id)));
     this.#lengths = new Set(wanted.map(({ scope }) => scope.name.length));
     this.#servedByLeader = tab.leader.serving && new Set(tab.leader.serving);
-    const added = wanted.filter(({ id }) => !this.#kept.has(id));
-    if (added.length > 0) writes.run(() => store.replica.deleteUnusedHistories(added, histories));
     for (const candidate of wanted) {
       const kept = getOrCreate(this.#kept, candidate.id, () => candidate);
       const isCurrent = tab.leader.idle && (this.#servedByLeader?.has(kept.id) ?? true);
@@ -157,6 +161,7 @@ class Keep {
     // The views of this tab need not wait until the leading one has stored the events.
     const ofLeader = sources.flatMap((id) => this.#kept.get(id) ?? []).filter(({ sink }) => !sink);
     if (ofLeader.length > 0) subscriptions.observe(events.filter(({ source }) => this.serving(source)));
+    for (const kept of ofLeader) if (events.some(kept.scope.selects)) kept.streamedTo = to;
     for (const { scope } of ofLeader) replica.apply({ scope, from, to, events });
 
     // A long backlog is fetched in pages: the stream has no backpressure, and holds up the open views.
@@ -166,9 +171,15 @@ class Keep {
     subscriptions.catchUp(this.#all.flatMap(({ sink }) => sink?.subscription ?? []));
   }
 
+  /** A view that has just opened starts from the store, and is behind until that has what this tab has seen. */
+  opened() {
+    for (const { scope, streamedTo: to } of this.#kept.values())
+      if (to > 0) this.#deps.replica.apply({ scope, from: to, to, events: [], followsEvents: true });
+  }
+
   /** The log has been replaced. */
   rebase() {
-    for (const kept of this.#kept.values()) kept.hasSynced = false;
+    for (const kept of this.#kept.values()) [kept.hasSynced, kept.streamedTo] = [false, 0];
   }
 
   /** @param {Scope[]} scopes whose data has left the store */

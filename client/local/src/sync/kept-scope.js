@@ -13,6 +13,8 @@ class KeptScope {
   sink;
   /** The leading tab has been idle since it began to sync this. */
   hasSynced = false;
+  /** The position of its last event in the stream, which the leading tab may have yet to store. */
+  streamedTo = 0;
 
   /**
    * @param {Scope} scope

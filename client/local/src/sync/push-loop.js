@@ -78,7 +78,11 @@ class PushLoop {
   async #check() {
     const { store, clientId } = this.#host;
     const { bufferId, logIdentity: known, former = [] } = await store.buffer();
-    const origin = await this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId, clientId } });
+    const ask = (id, optional) => this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId: id, clientId, ...optional } });
+    const askRestored = (id) => this.#host.gateway.preferring({ formerLog: known }, (optional) => ask(id, optional), 'cuts');
+    const askedAt = Date.now();
+    let origin = await ask(bufferId);
+    if (known !== null && known !== origin.logIdentity) origin = await askRestored(bufferId);
     await this.#host.onLog(known, origin.logIdentity).catch((error) => {
       this.#host.tab.publish({ t: 'reload' });
       throw error;
@@ -88,10 +92,10 @@ class PushLoop {
       await store.setLogIdentity(origin.logIdentity);
       this.#host.tab.publish({ t: 'identity', logIdentity: origin.logIdentity });
     } else if (known !== origin.logIdentity) {
-      const ask = (id) => this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId: id, clientId } });
-      const formerNow = await Promise.all(former.map(async ([id, through]) => [id, Math.min(through, (await ask(id)).landedThrough)]));
+      const kept = ({ cutAfter, landedThrough }) => cutAfter ?? landedThrough;
+      const formerNow = await Promise.all(former.map(async ([id, through]) => [id, Math.min(through, kept(await askRestored(id)))]));
       const rotated = await store.rotate({
-        bufferId, landedThrough: origin.landedThrough, logIdentity: origin.logIdentity, forgetStates: true, former: formerNow,
+        bufferId, landedThrough: origin.landedThrough, cutAfter: origin.cutAfter, logIdentity: origin.logIdentity, forgetStates: true, former: formerNow,
       });
       if (rotated !== null) {
         this.#through = 0;
@@ -101,13 +105,14 @@ class PushLoop {
         this.#host.reporter.report(new VarveError('LOG_IDENTITY_CHANGED', what + this.#moved(rotated)));
         this.#reportLost(rotated.lost);
         formerNow.forEach(([id, through], i) => through < former[i][1] && this.#reportLost([through + 1, former[i][1]], ` of the earlier buffer ${id}`));
-        if (origin.lostEvents > 0) {
-          this.#host.reporter.report(new VarveError('EVENTS_LOST', `the restored log lacks ${origin.lostEvents} of the events up to number ${origin.landedThrough}`));
-        }
+        const lost = origin.lostEvents - (origin.landedThrough - kept(origin));
+        if (lost > 0) this.#host.reporter.report(new VarveError('EVENTS_LOST', `the restored log lacks ${lost} of the events up to number ${kept(origin)}`));
+        await this.#host.rejections.report(unitsOf(rotated.withheld));
       }
     } else if (this.#host.connection.logIdentity !== known) {
       this.#host.tab.publish({ t: 'identity', logIdentity: known });
     }
+    this.#host.tab.publish({ t: 'confirmed', logIdentity: origin.logIdentity, position: origin.head, time: askedAt });
     this.#checked = true;
   }
 

@@ -1,7 +1,8 @@
 // @ts-check
 import { ifFull } from '../errors.js';
-import { isUnder } from '../events/scope.js';
+import { isUnder, rowKey } from '../events/scope.js';
 /** @import { OwnEntry } from '../events/own-event.js' */
+/** @import { LogEvent } from '../events/own-types.js' */
 /** @import { Outbox } from '../outbox/outbox.js' */
 /** @import { Replica } from '../replica/replica.js' */
 /** @import { Store } from '../store/store.js' */
@@ -12,6 +13,8 @@ import { isUnder } from '../events/scope.js';
 /** Moves committed own events from the outbox to the replica. */
 class Retirement {
   #deps;
+  /** @type {Map<string, {source: string, key: string, position: number}>} by row key */
+  #overwrites = new Map();
 
   /**
    * @param {object} deps
@@ -20,6 +23,7 @@ class Retirement {
    * @param {Outbox} deps.outbox
    * @param {Replica} deps.replica
    * @param {Grants} deps.grants
+   * @param {{logIdentity: string | null}} deps.log
    * @param {Subscriptions} deps.subscriptions
    * @param {number | undefined} deps.maxSentBytes
    */
@@ -32,12 +36,39 @@ class Retirement {
     return outbox.counts.landed === 0 ? [] : outbox.all.filter(({ entry }) => entry.state === 'landed');
   }
 
+  /**
+   * Takes events that no row will record, so that the own events that they overwrite are not resent after a restore.
+   * @param {LogEvent[]} events
+   */
+  reduced(events) {
+    for (const { source, key, position, bufferId } of events)
+      if (key !== undefined && bufferId !== this.#deps.outbox.bufferId)
+        this.#overwrites.set(rowKey({ source, key }), { source, key, position });
+  }
+
+  /** The log has been replaced. */
+  rebase() {
+    this.#overwrites.clear();
+  }
+
   /** An entry whose copy is about to arrive stays in the outbox, from where it can be resent after a restore. */
   begin() {
-    const { subscriptions, grants } = this.#deps;
+    const { subscriptions, grants, store, log } = this.#deps;
+    const { logIdentity } = log;
     const { readable = [''] } = grants;
-    const due = this.#committed.filter((own) => !(subscriptions.awaits(own) && isUnder(readable, own.entry.source)));
-    return async () => (due.length > 0 ? this.#retire(due) : undefined);
+    /** @param {OwnEntry} own */
+    const isDue = (own) => !(subscriptions.awaits(own) && isUnder(readable, own.entry.source));
+    const due = this.#committed.filter(isDue);
+    const staying = new Set(
+      this.#overwrites.size > 0 ? this.#committed.flatMap((own) => (isDue(own) ? [] : rowKey(own.event))) : [],
+    );
+    const overwrites = [...this.#overwrites].flatMap(([key, event]) =>
+      !staying.has(key) && this.#overwrites.delete(key) ? event : [],
+    );
+    return async () => {
+      if (due.length > 0) await this.#retire(due);
+      if (overwrites.length > 0) await store.replica.markOverwritten(logIdentity, overwrites);
+    };
   }
 
   /** @param {OwnEntry[]} due */

@@ -26,6 +26,8 @@ class RowSink {
   #restartTimer;
   /** @type {Map<string, number>} by source, the version up to which expired events were dropped */
   #expired = new Map();
+  /** The store's record of an expiry is trusted only if it is older than this, and so than the pages since. */
+  #expiredSince = Date.now();
   #scannedAt = 0;
   #oldestStored = 1;
   /** @type {number | undefined} while its history is incomplete, the position that completes it: that of the rows */
@@ -217,7 +219,7 @@ class RowSink {
     this.historyPosition = to;
     if (this.#historyTarget === undefined || to < historyTarget) return;
     this.#historyTarget = undefined;
-    this.#deps.replica.historyStored(this.scope);
+    this.#deps.replica.historyStored(this.scope, to);
   }
 
   /** Kept events must not pile up in memory. A page without events may complete the history. */
@@ -256,14 +258,14 @@ class RowSink {
     if (news.length > 0) {
       await writes.settled(this.scope);
       await store.replica
-        .dropExpired(logIdentity, news)
+        .dropExpired(logIdentity, news, this.#expiredSince)
         .finally(() => logIdentity === this.#deps.connection.logIdentity && replica.dropExpired(this.scope, news));
       this.written(logIdentity, { to: 0, expired: news });
     }
     for (const { source, upToVersion } of news) this.#expired.set(source, upToVersion);
     // Finding the oldest event reads the whole prefix, which pays only if it may shorten a long answer.
     if (expired.length < LIMITS.pageEvents || Date.now() - this.#scannedAt < OLDEST_SCAN_INTERVAL_MS) return;
-    this.#scannedAt = Date.now();
+    this.#scannedAt = this.#expiredSince = Date.now();
     this.#expired.clear();
     this.#oldestStored = Math.min(position + 1, await store.replica.oldestPosition(this.scope));
   }

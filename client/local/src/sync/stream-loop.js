@@ -159,13 +159,14 @@ class StreamLoop {
       this.#recent = [];
       const { gateway, sent } = this.#host;
       const { selection, parts } = streamParameters(outermost(sources));
-      const open = ({ grants }) => {
+      const open = ({ grants, confirm }) => {
         connection.reportsGrants = grants !== undefined;
         return gateway.preferring({ ...parts, ...sent.parameters }, (optional) =>
-          gateway.stream({ ...selection, after: this.#cursor, logIdentity, grants, ...optional }, limit.signal),
+          gateway.stream({ ...selection, after: this.#cursor, logIdentity, grants, confirm, ...optional }, limit.signal),
         );
       };
-      const body = await gateway.preferring({ grants: this.#grantsTag ?? 'unknown' }, open, 'grants');
+      const openedAt = Date.now();
+      const body = await gateway.preferring({ grants: this.#grantsTag ?? 'unknown' }, (some) => gateway.preferring({ confirm: true }, (more) => open({ ...some, ...more }), 'confirm'), 'grants');
       const reader = body.getReader();
       const chunk = new ChunkOfStream();
       const parser = new SseParser({
@@ -193,6 +194,11 @@ class StreamLoop {
         await sent.complete(chunk.events, limit.signal);
         if (limit.signal.aborted) throw new VarveError('ABORTED', 'the stream was ended');
         this.#publish(chunk, logIdentity);
+        if (chunk.confirmed?.position <= this.#cursor) {
+          const time = Math.min(Date.now(), openedAt + chunk.confirmed.sinceOpenedMs);
+          this.#host.tab.publish({ t: 'confirmed', logIdentity, position: chunk.confirmed.position, time });
+          chunk.confirmed = undefined;
+        }
         if (chunk.grantsTag !== undefined && chunk.grantsTag !== this.#grantsTag) {
           this.#grantsTag = chunk.grantsTag;
           this.#host.reporter.changed();
@@ -224,7 +230,7 @@ class StreamLoop {
     if (intents.records.has(chunk.lastDecidedFor) && this.#streaming.includes(verdicts.source)) return;
     const { events, to, caughtUp } = chunk.drain();
     if (caughtUp) this.#caughtUp(this.#connection);
-    if (to === 0) return void (this.#connection.caughtUp && this.#host.tab.publish({ t: 'heartbeat', logIdentity, position: this.#cursor }));
+    if (to === 0) return;
     const from = this.#cursor;
     this.#cursor = Math.max(this.#cursor, to);
     const pulled = { logIdentity, from, to: this.#cursor, events, caughtUp, at: Date.now() };
@@ -276,6 +282,7 @@ class ChunkOfStream {
   #caughtUp = false;
   hello = null;
   grantsTag;
+  confirmed;
   renew = false;
   end = null;
 
@@ -290,6 +297,8 @@ class ChunkOfStream {
         break;
       case 'caught-up':
       case 'checkpoint':
+      case 'confirmed':
+        if (type === 'confirmed') this.confirmed = value;
         this.#to = Math.max(this.#to, value.position);
         this.#caughtUp ||= type === 'caught-up';
         break;

@@ -10,7 +10,6 @@ import { mayBeTooLarge } from './pace.js';
 /** @import { Expired, LogEvent } from '../events/own-types.js' */
 /** @import { Scope } from '../events/scope.js' */
 /** @import { DEFAULT_TIMING } from '../limits.js' */
-/** @import { SyncTimes } from '../replica/sync-times.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 /** @import { Chunk, PlainError } from '../tabs/messages.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
@@ -24,11 +23,10 @@ import { mayBeTooLarge } from './pace.js';
  * @property {Gateway} gateway
  * @property {Reporter} reporter
  * @property {Subscriptions} subscriptions
- * @property {SyncTimes} times
  * @property {typeof DEFAULT_TIMING} timing
  * @property {(events: LogEvent[]) => void} observe gets the log's events before any sink
  * @property {() => void} onDenied
- * @property {(scope: Scope) => void} onProgress a subscription has loaded, failed or recovered
+ * @property {(scope: Scope) => void} onProgress a subscription has loaded, failed, recovered or fallen far behind
  *
  * @typedef {object} Sink where a subscription delivers
  * @property {Scope} scope
@@ -50,6 +48,9 @@ import { mayBeTooLarge } from './pace.js';
  * @typedef {{add: (events: LogEvent[], asOf: number) => unknown, finish: (position: number) => unknown}} Load
  */
 
+/** A subscription that needs more pages than this to catch up is far behind. */
+const FEW_PAGES = 4;
+
 /** Delivers one scope of the log: a first load, then pages up to the head, then its part of the browser's stream. */
 class Subscription {
   #deps;
@@ -61,6 +62,9 @@ class Subscription {
   #head = 0;
   /** @type {{target: Load, count: number, head?: number, last?: any} | undefined} survives a failed page */
   #load;
+  /** The pages that more have followed, and the events after the first load, since it was last current. */
+  #pages = 0;
+  #replayed = 0;
   #pageEvents = Number(LIMITS.pageEvents);
   /** Set only once a gateway has reported missing events, because an older one rejects the parameter. */
   #skipsMissing = false;
@@ -111,7 +115,11 @@ class Subscription {
   }
 
   get loaded() {
-    return this.#load?.count ?? 0;
+    return this.#load?.count ?? (this.isFarBehind && this.#keepsHistory ? this.#replayed : 0);
+  }
+
+  get isFarBehind() {
+    return this.#pages >= FEW_PAGES;
   }
 
   close() {
@@ -190,7 +198,7 @@ class Subscription {
         await this.#wake.wait(signal);
         continue;
       }
-      const [epoch, askedAt] = [this.#epoch, Date.now()];
+      const epoch = this.#epoch;
       const isCurrent = () => epoch === this.#epoch;
       const read = async () =>
         this.#mayRead && (this.position < 0 ? this.#loadAll(isCurrent) : this.#readPages(isCurrent)).then(() => true);
@@ -199,10 +207,7 @@ class Subscription {
         if (!hasRead || !isCurrent()) continue;
         if (this.error && this.isKept) connection.retryReads();
         this.error = undefined;
-        if (this.position >= this.#head) {
-          this.phase = 'current';
-          this.#deps.times.reached(this.position, askedAt);
-        }
+        if (this.position >= this.#head) [this.phase, this.#pages, this.#replayed] = ['current', 0, 0];
         this.#sink.changed();
         this.#deps.onProgress(this.scope);
       } catch (/** @type {any} */ error) {
@@ -286,6 +291,8 @@ class Subscription {
       this.#deliver(page.events, page.next);
       more = page.more;
       replayed += page.events.length;
+      this.#replayed += page.events.length;
+      if (more && this.isFarBehind) this.#sink.changed();
       await this.#sink.backpressure?.();
     }
     this.expiry.checkNow();
@@ -311,6 +318,7 @@ class Subscription {
       this.#closed.signal,
     );
     this.#pageEvents = Math.min(LIMITS.pageEvents, Math.ceil(this.#pageEvents * 1.25));
+    if (page.more && ++this.#pages === FEW_PAGES) this.#deps.onProgress(this.scope);
     return page;
   }
 }

@@ -12,6 +12,7 @@ import { Subscription } from './subscription.js';
 /** @import { Reporter } from '../tabs/reporter.js' */
 /** @import { Tab } from '../tabs/tab.js' */
 /** @import { Connection } from './connection.js' */
+/** @import { Retirement } from './retirement.js' */
 /** @import { Sink, SubscriptionDeps } from './subscription.js' */
 
 /**
@@ -22,6 +23,7 @@ import { Subscription } from './subscription.js';
  * @property {WriteQueue} writes
  * @property {Replica} replica
  * @property {Intents} intents
+ * @property {Retirement} retirement
  * @property {Tab} tab
  * @property {Reporter} reporter
  */

@@ -17,6 +17,7 @@
  * @property {string[]} [histories] the kept prefixes whose events it stores; absent before 0.8
  * @property {string[] | undefined} [serving] the kept scopes that it can sync; absent while unknown, and before 0.7
  * @property {string[]} [unstored] the kept scopes that it cannot store, so that each tab must sync them itself
+ * @property {string[]} [farBehind] the kept scopes that it needs many pages for; absent before 0.9
  * @property {string[]} [leftOut] the scopes that its stream has no capacity for
  *
  * @typedef {{logIdentity: string | null, sources: string[], from: number, to: number, events: LogEvent[], caughtUp: boolean}} Chunk
@@ -54,7 +55,8 @@
  * @property {{changes: IntentChange[]}} intents
  *
  * @property {Chunk} pulled from the stream
- * @property {{logIdentity: string | null, position: number}} heartbeat the stream has had nothing after that position
+ * @property {{logIdentity: string | null, position: number, time: number}} confirmed at that time, the cluster had
+ *   nothing after that position. Tabs before 0.9 send `heartbeat` instead, which proves nothing
  * @property {{sources: string[]}} refused the stream has failed for these scopes
  * @property {{}} reconnected
  * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: LogEvent[] | undefined, expired?: Expired[] | undefined}} stored

@@ -13,6 +13,7 @@ class Reporter {
    * @param {AbortSignal} deps.closing
    * @param {((error: VarveError) => void) | undefined} deps.onError
    * @param {() => void} deps.onChange
+   * @param {() => void} deps.onFull
    */
   constructor(deps) {
     this.#deps = deps;
@@ -32,6 +33,7 @@ class Reporter {
   /** @param {unknown} cause of a failure in the background */
   storeFailed = (cause) => {
     const error = asVarveError(cause, 'STORE_FAILED', 'the store failed');
+    if (error.code === 'QUOTA_EXCEEDED') this.#deps.onFull();
     if (!this.#deps.closing.aborted || !['CLOSED', 'STORE_LOST'].includes(error.code)) this.notify(error);
   };
 

@@ -1,12 +1,10 @@
 // @ts-check
 import { copyEvent } from '../events/copies.js';
-import { UNCOMMITTED } from '../events/entries.js';
+import { CUT, UNCOMMITTED } from '../events/entries.js';
 import { orderOf } from '../events/own-event.js';
 /** @import { Origin, Own } from '../events/own-event.js' */
 /** @import { Intents } from '../intents/intents.js' */
 /** @import { OpenScope } from '../replica/open-scope.js' */
-/** @import { KeyedFold } from './keyed-fold.js' */
-/** @import { ReducerFold } from './reducer-fold.js' */
 
 /** The own events and intents that one view shows on top of the log's, each until the view includes its copy. */
 class Overlay {
@@ -26,7 +24,7 @@ class Overlay {
   /**
    * @param {{outbox: Origin, intents: Intents}} deps
    * @param {OpenScope} open
-   * @param {KeyedFold | ReducerFold | undefined} fold undefined if the events are only counted
+   * @param {{replaceOwn: (before: Own | undefined, after: Own | undefined) => void} | undefined} fold undefined if the events are only counted
    */
   constructor(deps, open, fold) {
     this.#deps = deps;
@@ -66,7 +64,8 @@ class Overlay {
 
   /** @param {Own} own */
   #counts({ entry, event, at }) {
-    return entry?.state !== 'void' && !entry?.superseded && (at === UNCOMMITTED || at > this.#open.positionAt(event));
+    const isHidden = entry?.state === 'void' || entry?.superseded || entry?.problem?.code === CUT;
+    return !isHidden && (at === UNCOMMITTED || at > this.#open.positionAt(event));
   }
 
   /** Removes what the view now includes. */

@@ -8,9 +8,10 @@ import { isPureFor } from './purity.js';
 /** @import { Update } from '../replica/open-scope.js' */
 /** @import { OpenState } from '../replica/open-state.js' */
 
-/** The application's own state: the log's events, then own events, reduced in order. */
+/** The application's own state of one source: the log's events, then own events, reduced in order. */
 class ReducerFold {
   #open;
+  #source;
   /** @type {unknown} the state without own events */
   #base;
   /** The application may change what it gets, so a state that is shared and stored is followed on a copy. */
@@ -23,16 +24,27 @@ class ReducerFold {
   /** Counts the changes of `state`. */
   revision = 0;
 
-  /** @param {OpenState} open */
-  constructor(open) {
+  /**
+   * @param {OpenState} open
+   * @param {string} source
+   */
+  constructor(open, source) {
     this.#open = open;
-    this.update({ isReplaced: true });
+    this.#source = source;
+    this.update({ replaced: [source] });
   }
 
-  /** @param {Update} update */
-  update({ events = [], isReplaced = false }) {
+  /** Whether the source has any event, in the log or here. */
+  get exists() {
+    return this.#own.length > 0 || this.#open.folds.has(this.#source);
+  }
+
+  /** @param {Update} update of this source */
+  update({ events = [], replaced = [] }) {
+    const isReplaced = replaced.length > 0;
     if (events.length === 0 && !isReplaced) return;
-    const { reducer, state } = this.#open;
+    const { reducer } = this.#open;
+    const state = this.#open.stateOf(this.#source);
     // An object may have been changed in place.
     if (Object(state) !== state && Object.is(state, this.#base)) return;
     if (this.#isCopy && !isReplaced) this.#base = reduceEvents(reducer, this.#base, events);
@@ -58,9 +70,9 @@ class ReducerFold {
    */
   #reduceOwn(state, own) {
     const events = own.map(({ event }) => event);
-    const { reducer } = this.#open;
+    const { reducer, deps } = this.#open;
     const isPure = reducer.reduce === eventList.reduce || isPureFor(reducer, state, events);
-    return this.#open.reduce(isPure ? state : copyState(state), events);
+    return reduceEvents(reducer, isPure ? state : copyState(state), events, deps.reporter.notify);
   }
 
   /** @type {(before: Own | undefined, after: Own | undefined) => void} */

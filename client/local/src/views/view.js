@@ -4,6 +4,7 @@ import { coalesced, Listeners } from '../listeners.js';
 import { Freshness } from '../replica/freshness.js';
 import { KeyedFold } from './keyed-fold.js';
 import { Overlay } from './overlay.js';
+import { ReducedListFold } from './reduced-list-fold.js';
 import { ReducerFold } from './reducer-fold.js';
 /** @import { Own } from '../events/own-event.js' */
 /** @import { Reducer } from '../events/reducer.js' */
@@ -63,8 +64,8 @@ class View {
     this.scope = scope;
     if (reducer) {
       const state = (this.#open = deps.replica.openState(scope, reducer, this.#update));
-      /** @type {KeyedFold | ReducerFold} */
-      this.fold = new ReducerFold(state);
+      /** @type {KeyedFold | ReducerFold | ReducedListFold} */
+      this.fold = scope.isList ? new ReducedListFold(state) : new ReducerFold(state, scope.name);
       this.#isKept = state.isKept;
     } else {
       const rows = (this.#open = deps.replica.openRows(scope, this.#update));
@@ -138,7 +139,7 @@ class View {
    * @param {Listeners} listeners
    */
   #hasNewsFor(listeners) {
-    const { caughtUp, loaded, error, synced } = this.freshness.current;
+    const { caughtUp, loaded, error, synced, confirmed } = this.freshness.current;
     const now = JSON.stringify([
       this.fold.revision,
       this.overlay.revision,
@@ -147,6 +148,7 @@ class View {
       loaded,
       error,
       synced,
+      confirmed,
     ]);
     const isNews = now !== this.#told.get(listeners);
     this.#told.set(listeners, now);

@@ -162,7 +162,8 @@ class NpmPackageTest {
 
   @Test
   void hooksAndDocumentedExampleWorkInReact() throws IOException, InterruptedException {
-    Files.writeString(application.resolve("page.jsx"), snippet("local-react"));
+    Files.writeString(
+        application.resolve("page.jsx"), snippet("local-react") + snippet("local-react-month"));
     for (String file : List.of("react.mjs", "fake-gateway.mjs")) {
       Files.copy(LOCAL.resolve("test").resolve(file), application.resolve(file));
     }
@@ -177,7 +178,7 @@ class NpmPackageTest {
 
     ProgramRun run = run(application, "node", "--test", "--test-reporter=tap", "react.mjs");
 
-    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 25\n");
+    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 35\n");
   }
 
   @Test

@@ -1,0 +1,40 @@
+// @ts-check
+import { deleteUnkept, deleteUnused } from '../store/unkept-data.js';
+/** @import { Replica } from '../replica/replica.js' */
+/** @import { WriteQueue } from '../replica/write-queue.js' */
+/** @import { Store } from '../store/store.js' */
+/** @import { Tab } from '../tabs/tab.js' */
+/** @import { Connection } from './connection.js' */
+
+/** Decides when the store loses what this page does not keep. */
+class Cleanup {
+  #deps;
+  #hasMadeSpace = false;
+
+  /** @param {{store: Store, tab: Tab, connection: Connection, writes: WriteQueue, replica: Replica, prefixes: string[], histories: string[]}} deps */
+  constructor(deps) {
+    this.#deps = deps;
+  }
+
+  start() {
+    this.#deps.writes.run(() => deleteUnused(this.#deps.store, this.#deps));
+  }
+
+  /** Resolves with whether it deleted anything. It does so once, or tabs that keep different prefixes would take turns. */
+  async makeSpace() {
+    const { store, tab, connection, replica, prefixes, histories } = this.#deps;
+    if (this.#hasMadeSpace) return false;
+    // Offline, rows cannot be read again. Without `keep`, nothing has left it.
+    const dropsRows = prefixes.length > 0 && !connection.isOffline;
+    this.#hasMadeSpace = !connection.isOffline;
+    const viewed = replica.all.map(({ scope }) => scope.name);
+    return deleteUnkept(store, {
+      histories: [...histories, ...(tab.leader.histories ?? [])],
+      names: [...replica.states].flatMap(({ reducer }) => reducer.cacheAs ?? []),
+      prefixes: dropsRows ? [...prefixes, ...(tab.leader.keep ?? []), ...viewed] : undefined,
+      logIdentity: connection.logIdentity,
+    });
+  }
+}
+
+export { Cleanup };
