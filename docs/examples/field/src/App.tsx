@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { RejectedEvent, Varve } from 'varve-local';
 import { useIntents, useList, usePrefixes, useRejected, useStatus } from 'varve-local/react';
+import { Overview } from './Overview.tsx';
 import { AddForm, Project } from './Project.tsx';
 import type { Names } from './records.ts';
 import { type Session, signIn, signOut } from './session.ts';
@@ -60,6 +61,7 @@ export function App(session: Session) {
           <p className="hint">No projects. Create one, or ask a colleague to share one with you.</p>
         )}
       </main>
+      <Overview varve={varve} />
     </>
   );
 }

@@ -115,8 +115,8 @@ function History({ varve, source }: { varve: Varve; source: string }) {
   const { state: events } = useSource(varve, source, eventList);
   return (
     <ol className="history">
-      {events.map(({ key, data, pending }, index) => (
-        <li key={index}>{`${key}: ${data as string}${pending ? ' (unsent)' : ''}`}</li>
+      {events.map(({ id, position, key, data, pending }) => (
+        <li key={id ?? position}>{`${key}: ${data as string}${pending ? ' (unsent)' : ''}`}</li>
       ))}
     </ol>
   );

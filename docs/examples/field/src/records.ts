@@ -14,6 +14,8 @@ export interface Inspection {
 export interface Names {
   project: string;
   record: string;
+  /** The event only repeats a value of a record that has moved. */
+  isCopy?: boolean;
 }
 
 function event({ project, source, fields }: Inspection, type: string, key: string) {
@@ -39,6 +41,6 @@ export const deleteRecord = (record: Inspection) => [
 
 /** The copy gets a new id. With the old one, the `deleted` key would hide a record that moves back. */
 export const moveRecord = (record: Inspection, to: ProjectInfo) => [
-  ...createRecord(to, record.fields),
+  ...createRecord(to, record.fields).map((copy) => ({ ...copy, metadata: { ...copy.metadata, isCopy: true } })),
   ...deleteRecord(record),
 ];

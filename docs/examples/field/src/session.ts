@@ -44,6 +44,7 @@ export async function openSession(): Promise<Session | undefined> {
   const varve = await openVarve({
     gateway: GATEWAY,
     keep: [{ prefix: 'projects/', history: true }],
+    stampEvents: true,
     user,
     token,
     onError({ code }) {

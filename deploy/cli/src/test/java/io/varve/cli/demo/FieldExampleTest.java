@@ -168,6 +168,7 @@ class FieldExampleTest {
       ada.signIn("ada");
       List<String> names = IntStream.rangeClosed(1, 20).mapToObj(site -> "Site " + site).toList();
       ada.sees("nav", String.join("", names));
+      ada.sees("footer", "all projects: 2000");
       ada.checkRequests("first sync");
 
       for (int site = 1; site <= names.size(); site++) {
@@ -239,6 +240,7 @@ class FieldExampleTest {
     bob.sees("[role=status]", "offline, 2 unsent");
     bob.tap("//summary");
     bob.sees(".history", "title: Pier 3condition: Needs repair (unsent)");
+    bob.sees("footer", "all projects: 1Pier 3 in Harbour bridge: Needs repair");
     bob.screenshot("offline");
     bob.close();
   }
