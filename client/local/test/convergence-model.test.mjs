@@ -323,7 +323,7 @@ describe('each view equals the model', { concurrency: 12 }, () => {
 
   for (const [bug, right, wrong, message, ...steps] of [
     ['a view omits sent events', 'if (sent) this.overlay.addAll(sent);', '', /^(opened|while online|the (source|list|reducer))/, 'append', 'openView', 'reloadTabs', 'toggleNetwork'],
-    ['a head start misses the events since', 'event.position > from && event.position <=', '!from && event.position <=', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
+    ['a head start misses the events since', 'event.position > (cached?.position ?? 0)', '!cached', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
     ['visibly changed reducers share a head start', '[...String(reduce)]', '[]', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
     ['a head start counts as confirmed', 'this.install([headStart], { isStale: true });', 'this.install([headStart]);', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],
     ['reducers with one text share a state', 'isKept || scope.isList', 'false', OF_HISTORY, 'append', 'append', 'openView', 'changeReducers'],

@@ -3,6 +3,7 @@ import { ownEntry } from '../events/own-event.js';
 import { codeHashOf } from '../events/reducer.js';
 import { isUnder } from '../events/scope.js';
 import { NOT_LOADED } from '../store/coverage.js';
+import { inOwnTask } from '../waiting.js';
 import { HeadStarts } from './head-starts.js';
 import { OpenState } from './open-state.js';
 /** @import { Expired } from '../events/own-types.js' */
@@ -27,6 +28,9 @@ class OpenHistory extends OpenState {
     const headStart = !this.hasRead && this.#headStarts && (await store.histories.headStart(request));
     if (headStart) return this.#loaded([headStart], () => this.#showHeadStart(headStart));
 
+    await store.histories.headStartsRead;
+    // The page shows a stale state first.
+    if (this.isStale) await new Promise(inOwnTask);
     const [wasStale, parts] = [this.isStale, partsOf(this.scope)];
     this.#expired = [];
     /** @type {FoldResult[]} */

@@ -27,6 +27,7 @@ import { recordsOf, SCAN_ROWS, seqKey } from './tables.js';
  * @property {(position: number) => boolean} wants whether to read, or go on reading, a history that ends there
  *
  * @typedef {{logIdentity: string | null, part: Scope, position: number, folds: Folds, sent: Entry[]}} FoldResult
+ * @typedef {{after: string | undefined, limit: number}} Cursor
  */
 
 /** A shorter source is folded as fast as its cached state is read, and so never shows an unconfirmed one. */
@@ -34,7 +35,7 @@ const HEAD_START_EVENTS = 100;
 
 /**
  * Reads about `LIMITS.foldEvents` events. A chunk has up to a page of them, so each scan's limit follows from the one before.
- * @type {(tx: StoreTransaction, prefix: string, cursor: {after: string | undefined, limit: number}) => Promise<{records: [string, any][], next: typeof cursor | undefined}>}
+ * @type {(tx: StoreTransaction, prefix: string, cursor: Cursor) => Promise<{records: [string, any][], next: Cursor | undefined}>}
  */
 const readChunks = async (tx, prefix, { after, limit }) => {
   const records = [];
@@ -54,6 +55,8 @@ class HistoryFolds {
   #store;
   /** @type {Map<string, {requests: FoldRequest[], results: Promise<FoldResult[]>}>} until the store responds */
   #batches = new Map();
+  /** Resolves once the views that have opened so far have their head starts, which folds must not delay. */
+  headStartsRead = Promise.resolve();
 
   /** @param {Store} store */
   constructor(store) {
@@ -72,7 +75,9 @@ class HistoryFolds {
       /** @type {FoldRequest[]} */
       const requests = [];
       const close = () => this.#batches.get(id)?.requests === requests && this.#batches.delete(id);
-      return { requests, results: this.#foldAll(request.part, requests, close).finally(close) };
+      /** @type {(tx: StoreTransaction) => Promise<undefined>} */
+      const start = (tx) => tx.get('meta', 'buffer').then(() => void close());
+      return { requests, results: this.#foldAll(request.part, requests, start).finally(close) };
     });
     const index = batch.requests.push(request) - 1;
     return (await batch.results)[index];
@@ -83,14 +88,20 @@ class HistoryFolds {
    * @param {FoldRequest} request
    * @returns {Promise<FoldResult | undefined>}
    */
-  async headStart(request) {
+  headStart(request) {
     const { part, reducer } = request;
     const codeHash = codeHashOf(reducer);
     const key = reducerKey(part, String(reducer.cacheAs));
-    if (part.isList) return this.#listHeadStart(part, key.slice(part.name.length), codeHash);
-    const cached = await this.#store.transaction('read', (tx) => getReduced(tx, key));
-    if (cached.codeHash !== codeHash || Number(cached.count) < HEAD_START_EVENTS) return undefined;
-    return (await this.#foldAll(part, [request], () => {}, cached))[0];
+    /** @param {StoreTransaction} tx */
+    const readCached = async (tx) => {
+      const cached = await getReduced(tx, key);
+      return cached.codeHash === codeHash && !(Number(cached.count) < HEAD_START_EVENTS) && cached;
+    };
+    const result = part.isList
+      ? this.#listHeadStart(part, key.slice(part.name.length), codeHash)
+      : this.#foldAll(part, [request], readCached).then(([only]) => only);
+    this.headStartsRead = Promise.allSettled([this.headStartsRead, result]).then(() => {});
+    return result;
   }
 
   /** @type {(part: Scope, keyEnd: string, codeHash: number) => Promise<FoldResult | undefined>} */
@@ -119,10 +130,10 @@ class HistoryFolds {
 
   /**
    * Events that arrive meanwhile are left out. If any are removed meanwhile, the caller learns of that, and folds again.
-   * @type {(part: Scope, requests: FoldRequest[], onStart: () => void, cached?: Reduced) => Promise<FoldResult[]>}
+   * `start` runs in the first transaction, and resolves with a state to continue, or with false to give up.
+   * @type {(part: Scope, requests: FoldRequest[], start: (tx: StoreTransaction) => Promise<Reduced | false | undefined>) => Promise<FoldResult[]>}
    */
-  async #foldAll({ name, isList }, requests, onStart, cached) {
-    const from = cached?.position ?? 0;
+  async #foldAll({ name, isList }, requests, start) {
     const prefix = isList ? name : chunksKey(name);
     /** @type {FoldResult[] | undefined} */
     let results;
@@ -142,45 +153,43 @@ class HistoryFolds {
       }
     };
 
-    /** @type {Parameters<typeof readChunks>[2] | undefined} */
-    let cursor = { after: isList ? undefined : prefix + seqKey(from + 1), limit: 8 };
-    while (cursor) {
-      /** @type {Parameters<typeof readChunks>[2]} */
-      const at = cursor;
+    /** @type {Cursor | undefined} */
+    let cursor;
+    /** @type {Reduced | undefined} */
+    let cached;
+    do {
       const page = await this.#store.transaction('read', async (tx) => {
-        const [{ logIdentity }, { position, isComplete }, sent] = await Promise.all([
+        const [{ logIdentity }, history, sent, from] = await Promise.all([
           tx.get('meta', 'buffer'),
           historyProgress(tx, name),
           isList || results ? [] : recordsOf(tx, 'reducerData', sentKey(name)),
+          results ? cached : start(tx),
         ]);
-        onStart();
-        const isSame =
-          !results || (logIdentity === results[0].logIdentity && Math.max(from, position) >= results[0].position);
-        const isReadable = isSame && requests.some(({ wants }) => wants(position));
-        return isComplete && isReadable && { logIdentity, position, sent, ...(await readChunks(tx, prefix, at)) };
+        if (from === false || !history.isComplete) return undefined;
+        const position = Math.max(from?.position ?? 0, history.position);
+        const isSame = !results || (logIdentity === results[0].logIdentity && position >= results[0].position);
+        if (!isSame || !requests.some(({ wants }) => wants(position))) return undefined;
+        const first = { after: from && prefix + seqKey(from.position + 1), limit: 8 };
+        return { logIdentity, position, sent, from, ...(await readChunks(tx, prefix, cursor ?? first)) };
       });
       if (!page) return [];
-      const { logIdentity, sent } = page;
-      const position = Math.max(from, page.position);
-      results ??= requests.map(({ part }) => ({
-        logIdentity,
-        part,
-        position,
-        sent,
-        folds: new Map(cached && [[name, cached]]),
-      }));
+      const { logIdentity, position, sent } = page;
+      cached = page.from;
+      const folds = () => new Map(cached && [[name, cached]]);
+      results ??= requests.map(({ part }) => ({ logIdentity, part, position, sent, folds: folds() }));
       for (const [key, record] of page.records) {
         if (key.includes(sentKey(''))) results[0].sent.push(record);
         if (!key.includes(chunksKey(''))) continue;
         if (record[0].source !== source) await foldSource();
         source = record[0].source;
         for (const event of record)
-          if (event.position > from && event.position <= results[0].position) events.set(event.position, event);
+          if (event.position > (cached?.position ?? 0) && event.position <= results[0].position)
+            events.set(event.position, event);
       }
       cursor = page.next;
-    }
+    } while (cursor);
     await foldSource();
-    return results ?? [];
+    return results;
   }
 
   /**

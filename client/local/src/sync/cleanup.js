@@ -6,18 +6,24 @@ import { deleteUnkept, deleteUnused } from '../store/unkept-data.js';
 /** @import { Tab } from '../tabs/tab.js' */
 /** @import { Connection } from './connection.js' */
 
+/** The first views read before it. */
+const START_DELAY_MS = 1000;
+
 /** Decides when the store loses what this page does not keep. */
 class Cleanup {
   #deps;
   #hasMadeSpace = false;
 
-  /** @param {{store: Store, tab: Tab, connection: Connection, writes: WriteQueue, replica: Replica, prefixes: string[], histories: string[]}} deps */
+  /** @param {{store: Store, tab: Tab, connection: Connection, writes: WriteQueue, replica: Replica, signal: AbortSignal, prefixes: string[], histories: string[]}} deps */
   constructor(deps) {
     this.#deps = deps;
   }
 
   start() {
-    this.#deps.writes.run(() => deleteUnused(this.#deps.store, this.#deps));
+    const { store, writes, signal } = this.#deps;
+    /** @type {any} */
+    const timer = setTimeout(() => signal.aborted || writes.run(() => deleteUnused(store, this.#deps)), START_DELAY_MS);
+    timer.unref?.();
   }
 
   /** Resolves with whether it deleted anything. It does so once, or tabs that keep different prefixes would take turns. */

@@ -401,6 +401,9 @@ class FieldLimitsTest {
                 "253402300800")));
     RULES.put("GetOriginRequest.client_id", requiredName());
     RULES.put("GetOriginRequest.buffer_id", requiredName());
+    RULES.put(
+        "GetOriginRequest.former_log_identity",
+        refuses(bad(ByteString.copyFrom(new byte[3]), "16", "3")));
     RULES.put("GetChainHashRequest.position", number());
 
     RULES.put(
