@@ -172,7 +172,8 @@ class Parts {
       writes,
       onProgress: (scope) => this.feeds.progressed(scope),
       onDenied: () => login.denied(),
-      observe: (events) => events.length > 0 && [intents, verdicts, outbox].forEach((part) => part.pulled(events)),
+      observe: (events) =>
+        events.length > 0 && [intents, verdicts, outbox, rejections].forEach((part) => part.pulled(events)),
     }));
     const retirement = (this.retirement = new Retirement({
       ...common,

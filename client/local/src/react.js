@@ -1,7 +1,7 @@
 // @ts-check
 // The entry `varve-local/react`. It is no part of varve-local.js; its types are in react.d.ts.
 // @ts-ignore React is an optional peer, which this repository does not install
-import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import { readablePrefixes, VarveError } from 'varve-local';
 
 const INITIAL_STATUS = Object.freeze({
@@ -145,28 +145,37 @@ function useStore(varve, { subscribe, snapshot, initial }) {
   return useSyncExternalStore(varve ? subscribe : subscribeToNothing, varve ? snapshot : getInitial, getInitial);
 }
 
-/** @type {Set<string>} the text of the inline reducers that have been warned of */
+/** React 18 warns of a layout effect on a server. */
+const useLayoutEffectInBrowser = globalThis.window === undefined ? useEffect : useLayoutEffect;
+
+/** A value that differs in this many renders in a row is not memoized. */
+const MAX_MISSES = 6;
+
+/** @type {Set<string>} the text of the reducers that have been warned of */
 const warned = new Set();
 
 /**
- * The newest reducer that was the same function in two renders in a row, or replaced such a one, as with `useCallback`. An
- * inline reducer is new in each render, and following it would never end.
- * @type {(reduce: Function | undefined) => Function | undefined}
+ * Follows objects and functions that are the same in two renders in a row, as those of `useMemo` do. Others
+ * are new in each render, so following them would never end.
+ * @type {(values: unknown[], reduce: unknown) => unknown[]} the result changes its identity only with its values
  */
-function useStableReducer(reduce) {
-  const last = useRef({ reduce, followed: reduce, isStable: false, misses: 0, hasRendered: false });
+function useFollowed(values, reduce) {
+  const last = useRef({ values, followed: values, misses: 0 });
+  const [, renderAgain] = useState();
   const before = last.current;
-  const isSame = reduce === before.reduce;
-  const followed = isSame || before.isStable ? reduce : before.followed;
-  const misses = followed === reduce ? 0 : before.misses + 1;
-  useEffect(() => {
-    // The first render is compared with itself.
-    last.current = { reduce, followed, misses, isStable: isSame && before.hasRendered, hasRendered: true };
-    if (misses < 2 || warned.has(String(reduce))) return;
+  /** @param {unknown[]} others */
+  const areSame = (others) => values.length === others.length && values.every((value, i) => value === others[i]);
+  const followed = areSame(before.values) && !areSame(before.followed) ? values : before.followed;
+  const misses = areSame(followed) ? 0 : before.misses + 1;
+  useLayoutEffectInBrowser(() => {
+    last.current = { values, followed, misses };
+    // Before the page is painted, another render shows whether the new values stay.
+    if (misses > 0 && misses < MAX_MISSES) renderAgain({});
+    if (misses < MAX_MISSES || warned.has(String(reduce))) return;
     warned.add(String(reduce));
     console.warn(
-      'varve-local: this reducer is a new function in each render, so the hook keeps the first one. ' +
-        'Pass the values that it uses after the options, as for useMemo, or [] if there are none:',
+      'varve-local: this reducer, or an object in its deps, is new in each render, so the hook keeps the first one. ' +
+        'Pass the plain values that it uses after the options, as for useMemo, or [] if there are none:',
       reduce,
     );
   });
@@ -182,18 +191,21 @@ function useStableReducer(reduce) {
  */
 function useView(varve, kind, name, options, deps) {
   const { reduce, initial, keyPrefix, cacheAs } = options;
-  const followed = useStableReducer(deps ? undefined : reduce);
+  const values = deps?.map((value) => (value instanceof Date ? +value : value)) ?? [];
+  const objects = values.filter((value) => Object(value) === value);
+  const plain = values
+    .map((value) => (objects.includes(value) ? '' : ` ${typeof value}:${JSON.stringify(String(value))}`))
+    .join('');
+  const followed = useFollowed(deps ? objects : [reduce], reduce);
   const named = useMemo(() => followed, [varve, name, keyPrefix, cacheAs]);
   const store = () => {
     // The cached state of other values must not be continued, so only those that can be part of its name keep the cache.
-    const isNameable = followed === named && !deps?.some((value) => Object(value) === value);
-    const suffix = deps?.map((value) => ` ${typeof value}:${encodeURIComponent(String(value))}`).join('') ?? '';
-    const open = () =>
-      varve?.[kind](name, { ...options, cacheAs: cacheAs !== undefined && isNameable ? cacheAs + suffix : undefined });
+    const isNameable = cacheAs !== undefined && followed === named && objects.length === 0;
+    const open = () => varve?.[kind](name, { ...options, cacheAs: isNameable ? cacheAs + plain : undefined });
     if (kind === 'list') return storeOf(open, new Map(), reduce ? (now) => new Map(now) : copySources);
     return reduce ? storeOf(open, initial, (now) => now) : storeOf(open, new Map(), (now) => new Map(now));
   };
-  return useStore(varve, useMemo(store, [varve, name, !reduce, keyPrefix, cacheAs, followed, ...(deps ?? [])]))();
+  return useStore(varve, useMemo(store, [varve, name, !reduce, keyPrefix, cacheAs, followed, plain]))();
 }
 
 /** @type {(varve: any, source: string, options?: object, deps?: readonly unknown[]) => unknown} */

@@ -137,7 +137,7 @@ function publicVarve(client) {
     simulateOffline: (/** @type {unknown} */ on) => tab.publish({ t: 'simulate', on: on === true }),
     rejected: () => rejections.list(),
     discard: whenWritable((clientSeq) => rejections.discard(clientSeq)),
-    retry: whenWritable(() => rejections.retry()),
+    retry: whenWritable((clientSeqs) => rejections.retry(clientSeqs)),
     drained: () => status.drained(),
     signOut: client.signOut.bind(client),
     close: () => client.close(),

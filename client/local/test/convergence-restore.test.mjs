@@ -111,7 +111,7 @@ describe('a restore stays restored', { concurrency: 8 }, () => {
   for (const [bug, right, wrong, message] of [
     ['superseded events are resent', 'await supersededUnits(tx, lacking, overwrites)', '[]', /^(an overwritten|users see)/],
     ['what a reducer has seen is forgotten', 'overwrittenAt: position', 'overwrittenAt: 0', /^an overwritten/],
-    ['the cut is ignored', 'cutAfter: origin.cutAfter', 'cutAfter: undefined', /^(a cut event is resent|an event is lost)/],
+    ['the cut is ignored', '{ ...origin, bufferId,', '{ ...origin, cutAfter: undefined, bufferId,', /^(a cut event is resent|an event is lost)/],
     ['cut events are discarded', "entry.problem.code === CUT ? 'keep' : whenRejected", 'whenRejected', /^a cut event is discarded/],
   ]) {
     test(`but not if ${bug}`, async () => {

@@ -31,7 +31,7 @@ export class FakeGateway {
   now = () => Date.now();
   /** (path, response) → whether it was a file, and was answered */
   files = () => false;
-  #cutLogs = new Set(); // the former identities that were restored to a chosen point
+  #cutLogs = new Map(); // a former identity → the chosen point to which it was restored
   #verdicts = new Map(); // an intent's position → its verdict's
   #goneKeys = new Map(); // position → the key of the event that is gone from there
 
@@ -128,7 +128,7 @@ export class FakeGateway {
 
   /** A restore to a chosen position, from a backup that ends at `backedUp`: the numbers that the backup had become voids. */
   cut(position, backedUp = this.head) {
-    this.#cutLogs.add(this.logIdentity);
+    this.#cutLogs.set(this.logIdentity, position);
     for (const [key, numbers] of this.origins) {
       const [kept, end] = [position, backedUp].map((limit) => prefixLength(numbers, (n) => n.position <= limit));
       this.origins.set(key, numbers.slice(0, end).map((n, i) => (i < kept ? n : { digest: '{"void":true}', position: 0, isLost: true })));
@@ -241,7 +241,7 @@ export class FakeGateway {
         const kept = prefixLength(numbers, ({ isLost }) => !isLost);
         const cutAfter = this.#cutLogs.has(seen.parameters.formerLog) ? kept : undefined;
         const lostEvents = this.lostEvents ?? (numbers.length - kept || undefined);
-        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents, cutAfter });
+        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents, cutAfter, cutPosition: this.#cutLogs.get(seen.parameters.formerLog) });
       }
       case 'GET /v1/grants':
         return this.#answer(response, { tag: json(this.shares), read: granted, append: granted, shares: this.shares });

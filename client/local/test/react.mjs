@@ -2,7 +2,7 @@
 import test from 'node:test';
 import assert from 'node:assert/strict';
 import { parseHTML } from 'linkedom';
-import { createElement, Fragment, StrictMode, useCallback, useEffect } from 'react';
+import { createElement, Fragment, StrictMode, useCallback, useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot, hydrateRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
@@ -72,6 +72,7 @@ const hoursIn = (month) => (sum, { data }) => (data.month === month ? sum + data
 for (const [what, Total] of Object.entries({
   "the manual's inline reducer": Hours,
   'a cached inline reducer': ({ varve, month }) => `${month}: ${useSource(varve, 'hours/ada', { reduce: hoursIn(month), initial: 0, cacheAs: 'hours' }, [month]).state}`,
+  'a reducer with a new Date in its deps': ({ varve, month }) => `${month}: ${useSource(varve, 'hours/ada', { reduce: hoursIn(month), initial: 0, cacheAs: 'hours' }, [new Date(`${month} 1, 2027`), '\ud83d']).state}`,
   'a cached, memoized reducer': ({ varve, month }) => `${month}: ${useSource(varve, 'hours/ada', { reduce: useCallback(hoursIn(month), [month]), initial: 0, cacheAs: 'hours' }).state}`,
 })) {
   rendering(`${what} follows its month`, async ({ gateway, render, shows }) => {
@@ -82,6 +83,17 @@ for (const [what, Total] of Object.entries({
     }
   });
 }
+
+rendering('a memoized reducer that changes in the second render is followed', async ({ gateway, varve, render, shows }) => {
+  bookHours(gateway);
+  await varve.source('hours/ada', { reduce: hoursIn('May'), initial: 0 }).ready;
+  render(() => {
+    const [month, setMonth] = useState();
+    useEffect(() => setMonth('June'), []);
+    return `${useSource(varve, 'hours/ada', { reduce: useCallback(hoursIn(month), [month]), initial: 0 }).state}`;
+  });
+  await shows('3');
+});
 
 const warnings = [];
 console.warn = (message) => warnings.push(message);
@@ -95,6 +107,12 @@ rendering('an inline reducer without deps is warned of once', async ({ gateway, 
   }
   await eventually('it warns', () => warnings.length > 0);
   assert.deepEqual(warnings.map((message) => message.includes('as for useMemo')), [true]);
+});
+
+rendering('an object in deps that is new in each render causes no endless renders', async ({ gateway, render, shows }) => {
+  bookHours(gateway);
+  render(({ varve }) => `${useSource(varve, 'hours/ada', { reduce: hoursIn('May'), initial: 0 }, [{}]).state}`);
+  await shows('8');
 });
 
 rendering('a list with a reducer makes a new state only for the source that changed', async ({ gateway, render, shows }) => {

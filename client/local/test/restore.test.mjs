@@ -45,6 +45,42 @@ scenario('an intent that was cut is refused, and retry() sends only the cut even
   assert.deepEqual(gateway.events.map(({ data }) => data), [1, 2]);
 });
 
+/** Commits the events, cuts all but the first, lets `meanwhile` run, and resolves with the device once it offers them. */
+async function afterCut(gateway, open, events, meanwhile = () => {}) {
+  const options = { keep: [{ prefix: 'meter/', history: true }] };
+  const first = await open('a', options);
+  for (const event of events) await first.append([event]);
+  await eventually('online', () => first.status.state === 'online' && gateway.head === events.length).then(first.close);
+  const backup = gateway.dump();
+  gateway.origins = structuredClone(gateway.origins);
+  gateway.cut(1);
+  meanwhile();
+  const varve = await open('a', options);
+  await eventually('they are offered', () => varve.status.rejected === events.length - 1);
+  return { varve, backup, offered: () => varve.rejected().map(({ event }) => event.data).join() };
+}
+
+scenario('retry() sends the chosen cut events, but not over a value from after the restore', async (gateway, open) => {
+  const { varve, offered } = await afterCut(gateway, open, [set('a', 1), set('a', 2), set('b', 3), set('c', 4)], () => gateway.append(set('b', 'newer')));
+  await eventually('it is superseded', () => varve.rejected()[1].superseded);
+  await varve.retry(varve.rejected().slice(0, 2).map(({ clientSeq }) => clientSeq));
+  await assert.rejects(varve.drained(), { code: 'REJECTED' });
+  assert.deepEqual([gateway.events.map(({ data }) => data), offered()], [[1, 'newer', 2], '4']);
+});
+
+scenario('events that a second restore brings back are no longer offered', async (gateway, open) => {
+  const { backup, offered } = await afterCut(gateway, open, [set('a', 1), set('b', 2), set('c', 3)]);
+  gateway.load({ ...backup, logIdentity: gateway.logIdentity });
+  gateway.cut(2);
+  await eventually('only the last is offered', () => offered() === '3');
+});
+
+scenario('the erasure of a source takes its cut events', async (gateway, open) => {
+  const { offered } = await afterCut(gateway, open, [set('a', 1), set('b', 2), { ...set('c', 3), source: 'meter/2' }]);
+  gateway.append({ source: 'meter/1', type: '_varve/ErasureNotice', data: { positions: [1], upToVersion: 1 } });
+  await eventually('only the other source is offered', () => offered() === '3');
+});
+
 scenario('a discarded event is not reported as lost', async (gateway, open) => {
   const options = { keep: [{ prefix: 'meter/', history: true }] };
   gateway.refuse = ({ key }) => key === 'bad' && { status: 400, code: 'INVALID_ARGUMENT' };

@@ -1,7 +1,7 @@
 // Head starts, lists with reducers, and what a start costs.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { memoryStore } from '../target/varve-local.js';
+import { memoryStore, VarveError } from '../target/varve-local.js';
 import { eventually, FAST } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
 import { journalIn, OFFLINE, scenario } from './scenario.mjs';
@@ -158,6 +158,30 @@ scenario('a state under a former name goes a month after the next one came', asy
   await store.transaction('cache', async (tx) => tx.put('reducers', key, { ...(await tx.get('reducers', key)), writtenAt: 0 }));
   await cache('new');
   assert.deepEqual([await names(), await store.transaction('read', (tx) => tx.get('reducerData', key))], [['new', 'recent'], undefined]);
+});
+
+scenario('a full store loses what is neither kept nor open, before the kept history', async (gateway, open) => {
+  for (const source of ['viewed', 'open', 'shop/tea']) gateway.append({ source, type: 'Booked', key: 'k', data: 1 });
+  const store = memoryStore();
+  const first = await open('a', { ...KEEP, store });
+  await Promise.all([first.source('viewed').ready, first.source('open').ready, online(first)]).then(first.close);
+
+  const varve = await open('a', { ...KEEP, ...OFFLINE, store });
+  await varve.source('open').ready;
+  store.append = () => (delete store.append, Promise.reject(new VarveError('QUOTA_EXCEEDED', 'full')));
+  await varve.append([{ source: 'photos/1', type: 'Taken' }]);
+  const rows = await store.transaction('read', (tx) => tx.scan('rows', '', undefined, 9));
+  assert.deepEqual(rows.map(([, { source }]) => source), ['open', 'shop/tea']);
+  await shows(varve.source('shop/tea', SUM), '1');
+});
+
+scenario('an expired event leaves a history that is no longer kept, if its source is open', async (gateway, open, root) => {
+  const expired = book(gateway, 'tea', 7001);
+  book(gateway, 'tea', 1);
+  await open('a', KEEP).then(online).then((first) => first.close());
+  gateway.expire(expired);
+  await shows((await open('a', { timing: { ...FAST, expiryCheckMs: 20 } })).source('shop/tea', SUM), '1');
+  await eventually('no copy is left', () => /^(?!.*:7001\b).+/s.test(journalIn(join(root, 'a'))));
 });
 
 scenario('a stamped event keeps its id and time from its draft to the log', async (gateway, open) => {

@@ -12,7 +12,7 @@ function deepCopy(value, copies) {
   if (value === null || typeof value !== 'object') return value;
   if (copies?.has(value)) return copies.get(value);
   const type = Object.getPrototypeOf(value);
-  if (type === Uint8Array.prototype) return value.slice();
+  if (ArrayBuffer.isView(value) && 'slice' in value) return /** @type {any} */ (value).slice();
   if (type === Date.prototype) return new Date(value);
   if (type === Map.prototype || type === Set.prototype) {
     const copy = new type.constructor();

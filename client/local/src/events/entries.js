@@ -16,7 +16,9 @@ import { uuid } from '../runtime.js';
  * @property {any} [problem] why it was rejected
  * @property {number} [voidedAt] the head when a void took the number of this rejected event
  * @property {boolean} [superseded] it was rejected, and its key has a newer event
- * @property {number} [overwrittenAt] it has committed, and a reducer has seen another writer's event for its key there
+ * @property {{bufferId: string, seq: number, position?: number | undefined}} [withheld] a restore has removed it from there. The
+ *   log's events after the `position` of a cut are newer
+ * @property {number} [overwrittenAt] where a reducer has last seen another writer's event for its key
  * @property {{id: string, index: number, size: number}} [unit]
  * @property {any} [intent]
  * @property {string[]} [gateways] whose log it is for, when the buffer may be another log's
@@ -69,8 +71,8 @@ const committedAt = ({ state, position = UNCOMMITTED, seenAt = UNCOMMITTED }) =>
  * Whether a committed event is newer than a rejected entry of the same source and key.
  * @type {(event: any, entry: Entry) => boolean}
  */
-const supersedes = (event, { voidedAt = UNCOMMITTED, bufferId, seq }) =>
-  event?.position > voidedAt || (event?.bufferId === bufferId && event.clientSeq > seq);
+const supersedes = (event, { voidedAt = UNCOMMITTED, withheld, bufferId, seq }) =>
+  event?.position > (withheld?.position ?? voidedAt) || (event?.bufferId === bufferId && event.clientSeq > seq);
 
 /**
  * Groups entries by unit. One without a unit is a group of its own.

@@ -165,7 +165,7 @@ class Appends {
     }
   }
 
-  /** Own work cannot be downloaded again. Offline, neither can the replica, so only its histories go then. */
+  /** Own work cannot be downloaded again. Offline, neither can what is kept, so only its histories go then. */
   async #makeSpace() {
     const { store, reporter, network, tab } = this.#deps;
     const { isOffline } = network;

@@ -3,6 +3,7 @@ import { asVarveError, invalid, VarveError } from '../errors.js';
 import { copyEvent } from '../events/copies.js';
 import { CUT, unitsOf } from '../events/entries.js';
 import { ownEntry } from '../events/own-event.js';
+import { NOTICE } from '../events/own-types.js';
 import { callListener } from '../listeners.js';
 import { onAbort } from '../waiting.js';
 /** @import { Entry } from '../events/entries.js' */
@@ -146,10 +147,26 @@ class Rejections {
     return found;
   }
 
-  async retry() {
+  /**
+   * Withheld events were in the log, so the erasure of their source covers them.
+   * @param {any[]} events
+   */
+  pulled(events) {
+    const { outbox, store, reporter } = this.#deps;
+    for (const { type, source, data } of events) {
+      if (type !== NOTICE || !data.upToVersion) continue;
+      const erased = outbox.rejected.flatMap(({ entry }) =>
+        entry.withheld && entry.source === source ? entry.seq : [],
+      );
+      if (erased.length > 0) this.discard(erased).then(() => store.scrubSoon(), reporter.storeFailed);
+    }
+  }
+
+  /** @param {unknown} given anything but a list of numbers means all, because `retry` may be an event's listener */
+  async retry(given) {
     const { store, tab, outbox } = this.#deps;
     await outbox.saveMarks();
-    await store.again();
+    await store.again(Array.isArray(given) && given.every(Number.isSafeInteger) ? given : undefined);
     tab.publish({ t: 'reload' });
     tab.publish({ t: 'retry' });
     await outbox.reloading;

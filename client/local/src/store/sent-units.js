@@ -93,8 +93,9 @@ const withSentUnits = async (tx, outbox, { bufferId, landedThrough, cutAfter, ne
   const lacking = inOrder().filter(({ seq }) => seq > kept);
   const withheld =
     cutAfter === undefined ? await supersededUnits(tx, lacking, overwrites) : cutUnits(lacking, landedThrough);
-  for (const entry of withheld) entries.set(entry.seq, entry);
-  return { entries: inOrder(), withheld };
+  for (const entry of withheld)
+    entries.set(entry.seq, { ...entry, state: 'rejected', withheld: { bufferId, seq: entry.seq } });
+  return inOrder();
 };
 
 export { recordUnits, withSentUnits };

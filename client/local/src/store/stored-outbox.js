@@ -262,12 +262,17 @@ class StoredOutbox {
     });
   }
 
-  /** Appends the rejected entries again, and discards those that would overwrite a newer event. A unit with both kinds stays. */
-  again() {
+  /**
+   * Appends the rejected entries again, and discards those that would overwrite a newer event. A unit with both kinds stays.
+   * @param {number[]} [seqs] only the units of these
+   */
+  again(seqs) {
     return this.#transaction('write', async (tx) => {
       /** @type {Entry[]} */
       const entries = await recordsOf(tx, 'entries', '');
-      const units = unitsOf(entries.filter(({ state }) => state === 'rejected')).filter(isWholeUnit);
+      const units = unitsOf(entries.filter(({ state }) => state === 'rejected')).filter(
+        (unit) => isWholeUnit(unit) && unit.some(({ seq }) => seqs?.includes(seq) ?? true),
+      );
       if (units.length === 0) return;
       const newest = new Map(
         entries
@@ -305,28 +310,50 @@ class StoredOutbox {
 
   /**
    * Moves what the log lacks into a new buffer. `lost` is the first and last number that neither has, and `withheld` has the
-   * events that are rejected instead of resent.
-   * @param {{bufferId: string, landedThrough: number, cutAfter?: number, logIdentity: string, forgetStates: boolean, former?: BufferRecord['former']}} rotation
+   * events that are now rejected instead of resent.
+   * @param {object} rotation
+   * @param {string} rotation.bufferId
+   * @param {number} rotation.landedThrough
+   * @param {number} [rotation.cutAfter]
+   * @param {number} [rotation.cutPosition]
+   * @param {string} rotation.logIdentity
+   * @param {boolean} rotation.forgetStates
+   * @param {BufferRecord['former']} [rotation.former] how much the log has of each former buffer
    */
-  rotate({ bufferId: oldId, landedThrough, cutAfter, logIdentity, forgetStates, former }) {
+  rotate({ bufferId: oldId, landedThrough, cutAfter, cutPosition, logIdentity, forgetStates, former }) {
     return this.#inBuffer(oldId, 'write', async (tx, buffer) => {
       const { nextSeq } = buffer;
       const kept = cutAfter ?? landedThrough;
+      const inLog = new Map(former ?? buffer.former);
       const outbox = await recordsOf(tx, 'entries', '');
-      const { entries, withheld } = forgetStates
+      const entries = forgetStates
         ? await withSentUnits(tx, outbox, { bufferId: oldId, landedThrough, cutAfter, nextSeq })
-        : { entries: outbox, withheld: [] };
+        : outbox;
       const held = new Set(entries.map(({ seq }) => seq));
       let [first, last] = [kept + 1, nextSeq - 1];
       while (held.has(first)) first++;
       while (held.has(last)) last--;
-      for (const { intent, problem } of withheld)
-        if (intent) await updateIntents(tx, [[intent.id, { state: 'refused', problem }]]);
-      const [bufferId, moved] = [uuid(), movable(entries, kept).filter(({ intent, problem }) => !(intent && problem))];
-      const renumbered = moved.map((entry, i) => ({ ...entry, seq: i + 1, bufferId }));
+      const bufferId = uuid();
+      /** @type {Entry[]} */
+      const moved = [];
+      for (const entry of movable(entries, kept)) {
+        const { intent, problem, withheld } = entry;
+        // A second restore may bring back what the first has removed.
+        if (withheld && Number(inLog.get(withheld.bufferId)) >= withheld.seq) continue;
+        if (withheld && intent) await updateIntents(tx, [[intent.id, { state: 'refused', problem }]]);
+        else
+          moved.push({
+            ...entry,
+            seq: moved.length + 1,
+            bufferId,
+            ...(withheld && forgetStates && { withheld: { ...withheld, position: cutPosition } }),
+          });
+      }
       for (const table of ['entries', ...(forgetStates ? REPLICA_TABLES : [])]) tx.clear(table);
-      for (const entry of renumbered) putEntry(tx, entry);
-      const landed = [...(former ?? buffer.former ?? []), [oldId, kept]].filter(([, through]) => through !== 0);
+      for (const entry of moved) putEntry(tx, entry);
+      /** @param {string} id */
+      const withheldFrom = (id) => moved.filter(({ withheld }) => withheld?.bufferId === id);
+      const landed = [...inLog.set(oldId, kept)].filter(([id, through]) => through > 0 || withheldFrom(id).length > 0);
       tx.put('meta', 'buffer', {
         bufferId,
         nextSeq: moved.length + 1,
@@ -334,12 +361,11 @@ class StoredOutbox {
         sent: 0,
         former: landed.slice(-FORMER_BUFFERS),
       });
-      const seqs = new Set(withheld.map(({ seq }) => seq));
       return {
         bufferId,
         moved: moved.length,
         lost: first <= last ? [first, last] : null,
-        withheld: renumbered.filter((_, i) => seqs.has(moved[i].seq)),
+        withheld: withheldFrom(oldId),
       };
     });
   }

@@ -328,7 +328,11 @@ class StoredReplica {
           for (const [key, { entry, event }] of ahead) {
             const kept = await tx.get('sent', key);
             if (kept?.bufferId !== entry.bufferId || kept.seq < entry.seq)
-              ofSource.push({ table: 'sent', key, entry: { ...entry, key: event.key } });
+              ofSource.push({
+                table: 'sent',
+                key,
+                entry: { ...entry, key: event.key, overwrittenAt: kept?.overwrittenAt },
+              });
           }
           if (ofSource.length > 0) coverage.advance(new Scope(source), NOT_LOADED);
           return ofSource;
@@ -346,7 +350,7 @@ class StoredReplica {
         if ((await tx.scan('sent', `${source}\0`, undefined, 1)).length === 0) continue;
         const marks = ofSource.map(async ({ position, key }) => {
           const entry = await tx.get('sent', rowKey({ source, key }));
-          if (entry && committedAt(entry) < position && !entry.overwrittenAt)
+          if (entry && !(entry.overwrittenAt >= position))
             tx.put('sent', rowKey(entry), { ...entry, overwrittenAt: position });
         });
         await Promise.all(marks);

@@ -1,6 +1,6 @@
 // @ts-check
 import { ifFull } from '../errors.js';
-import { isUnder } from '../events/scope.js';
+import { isUnder, Scope } from '../events/scope.js';
 import { replacedStates } from './kept-states.js';
 import { historyProgress, putHistoryProgress } from './stored-history.js';
 import { HISTORY, isNamedState, KEPT_LENGTHS_KEY, keptKey, keptPositionKey } from './stored-reducers.js';
@@ -76,7 +76,7 @@ const deleteUnused = async (store, { prefixes, histories }) => {
  * @param {object} used
  * @param {string[]} used.histories
  * @param {string[]} used.names of the states that open views have
- * @param {string[] | undefined} used.prefixes outside of which the rows of lists go too
+ * @param {string[] | undefined} used.prefixes outside of which the rows go too
  * @param {string | null} used.logIdentity
  */
 const deleteUnkept = async (store, { histories, names, prefixes, logIdentity }) => {
@@ -88,9 +88,11 @@ const deleteUnkept = async (store, { histories, names, prefixes, logIdentity }) 
     'cache',
     async (tx) => (await deleteRecords(tx, 'reducers', '', isFormer)) && deleteRecords(tx, 'reducerData', '', isFormer),
   );
-  const lists = (await store.replica.listCoverage()).scopes.filter(({ name }) => prefixes && !isUnder(prefixes, name));
-  if (prefixes && lists.length > 0) await store.replica.withdraw(logIdentity, lists, prefixes);
-  return hadHistories || hadStates || lists.length > 0;
+  const scopes = (await store.replica.coverage([new Scope('', true)])).scopes.filter(
+    ({ name }) => prefixes && !isUnder(prefixes, name),
+  );
+  if (prefixes && scopes.length > 0) await store.replica.withdraw(logIdentity, scopes, prefixes);
+  return hadHistories || hadStates || scopes.length > 0;
 };
 
 export { deleteUnused, deleteUnkept };

@@ -23,16 +23,16 @@ const noteOverwrite = (overwrites, event, position) =>
 const liveUnits = (entries) => unitsOf(entries.filter(({ state }) => state === 'pending' || state === 'landed'));
 
 /**
- * The units that had committed, rejected.
+ * The units that had committed, with their problem.
  * @type {(entries: Entry[], landedThrough: number) => Entry[]}
  */
 const cutUnits = (entries, landedThrough) =>
   liveUnits(entries)
     .filter((unit) => unit.some((entry) => entry.seq <= landedThrough || committedAt(entry) < UNCOMMITTED))
-    .flatMap((unit) => unit.map((entry) => ({ ...entry, state: 'rejected', problem: CUT_PROBLEM })));
+    .flatMap((unit) => unit.map((entry) => ({ ...entry, problem: CUT_PROBLEM })));
 
 /**
- * The units that would overwrite a newer event, rejected. An event that only resent ones have followed is not among them.
+ * The units that would overwrite a newer event, with their problem. An event that only resent ones have followed is not among them.
  * @type {(tx: StoreTransaction, entries: Entry[], overwrites: Overwrites) => Promise<Entry[]>}
  */
 const supersededUnits = async (tx, entries, overwrites) => {
@@ -56,7 +56,7 @@ const supersededUnits = async (tx, entries, overwrites) => {
     if (!members.some(({ superseded }) => superseded)) continue;
     for (const { entry, event, at, superseded } of members) {
       noteOverwrite(overwrites, event, at);
-      rejected.push({ ...entry, state: 'rejected', problem: SUPERSEDED_PROBLEM, superseded });
+      rejected.push({ ...entry, problem: SUPERSEDED_PROBLEM, superseded });
     }
   }
   return rejected;

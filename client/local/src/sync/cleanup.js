@@ -30,14 +30,13 @@ class Cleanup {
   async makeSpace() {
     const { store, tab, connection, replica, prefixes, histories } = this.#deps;
     if (this.#hasMadeSpace) return false;
-    // Offline, rows cannot be read again. Without `keep`, nothing has left it.
-    const dropsRows = prefixes.length > 0 && !connection.isOffline;
-    this.#hasMadeSpace = !connection.isOffline;
+    this.#hasMadeSpace = true;
     const viewed = replica.all.map(({ scope }) => scope.name);
     return deleteUnkept(store, {
       histories: [...histories, ...(tab.leader.histories ?? [])],
       names: [...replica.states].flatMap(({ reducer }) => reducer.cacheAs ?? []),
-      prefixes: dropsRows ? [...prefixes, ...(tab.leader.keep ?? []), ...viewed] : undefined,
+      // Without `keep`, no rows have left it.
+      prefixes: prefixes.length > 0 ? [...prefixes, ...(tab.leader.keep ?? []), ...viewed] : undefined,
       logIdentity: connection.logIdentity,
     });
   }

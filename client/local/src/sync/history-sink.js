@@ -190,6 +190,13 @@ class HistorySink {
 
   /** @param {Expired[]} expired */
   dropExpired(expired) {
+    const {
+      writes,
+      store,
+      connection: { logIdentity },
+    } = this.#deps;
+    // The store may have rows of these sources, or a history that has left `keep`.
+    writes.run(() => store.replica.dropExpired(logIdentity, expired, Date.now()));
     if (this.#states.some((open) => open.hasAnyOf(expired))) this.subscription.reload();
   }
 

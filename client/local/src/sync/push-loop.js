@@ -93,10 +93,8 @@ class PushLoop {
       this.#host.tab.publish({ t: 'identity', logIdentity: origin.logIdentity });
     } else if (known !== origin.logIdentity) {
       const kept = ({ cutAfter, landedThrough }) => cutAfter ?? landedThrough;
-      const formerNow = await Promise.all(former.map(async ([id, through]) => [id, Math.min(through, kept(await askRestored(id)))]));
-      const rotated = await store.rotate({
-        bufferId, landedThrough: origin.landedThrough, cutAfter: origin.cutAfter, logIdentity: origin.logIdentity, forgetStates: true, former: formerNow,
-      });
+      const formerNow = await Promise.all(former.map(async ([id]) => [id, kept(await askRestored(id))]));
+      const rotated = await store.rotate({ ...origin, bufferId, forgetStates: true, former: formerNow });
       if (rotated !== null) {
         this.#through = 0;
         this.#refusal = null;

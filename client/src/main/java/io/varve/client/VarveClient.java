@@ -379,11 +379,10 @@ public interface VarveClient extends AutoCloseable {
    * Finds out, with a linearizable read, whether a buffer may resend its events after a restore.
    *
    * @param formerLog the log's identity when the buffer sent them
-   * @return if the operator chose the restore point, the sequence number after which the buffer's
-   *     committed events were cut, and must not be resent; otherwise empty
+   * @return empty unless the operator chose the restore point
    * @throws UnsupportedOperationException in the default implementation
    */
-  default CompletableFuture<OptionalLong> originCutAsync(
+  default CompletableFuture<Optional<OriginCut>> originCutAsync(
       String clientId, String bufferId, UUID formerLog) {
     throw new UnsupportedOperationException("originCutAsync");
   }

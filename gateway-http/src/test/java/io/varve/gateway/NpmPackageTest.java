@@ -178,7 +178,7 @@ class NpmPackageTest {
 
     ProgramRun run = run(application, "node", "--test", "--test-reporter=tap", "react.mjs");
 
-    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 35\n");
+    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 41\n");
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.varve.client.ListSourcesOptions;
 import io.varve.client.ListTimersOptions;
 import io.varve.client.Logs;
 import io.varve.client.NodeReport;
+import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
 import io.varve.client.Paged;
 import io.varve.client.PendingTimer;
@@ -482,7 +483,7 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   }
 
   @Override
-  public CompletableFuture<OptionalLong> originCutAsync(
+  public CompletableFuture<Optional<OriginCut>> originCutAsync(
       String clientId, String bufferId, UUID formerLog) {
     return calls.originCut(clientId, bufferId, formerLog);
   }

@@ -32,6 +32,9 @@ final class BufferMover {
   Set<String> heldBuffers() {
     Set<String> ids = new LinkedHashSet<>();
     store.committed().values().forEach(committed -> ids.add(committed.bufferId()));
+    store
+        .invalid()
+        .forEach(invalid -> invalid.sentAs().ifPresent(sent -> ids.add(sent.bufferId())));
     ids.add(identity.bufferId());
     return ids;
   }
@@ -46,7 +49,9 @@ final class BufferMover {
     Resending resending = new Resending(store, identity, buffers);
     store.committed().keySet().forEach(store::clearCommitted);
     store.logIdentity(log);
-    store.wasCut(buffers.values().stream().anyMatch(RestoredBuffer::isCut));
+    store.cutPosition(
+        buffers.values().stream().flatMap(one -> one.cutPosition().stream()).findAny());
+    resending.backInLog.forEach(store::removeInvalid);
     sources.rereadFromStart();
     return move("LOG_IDENTITY_MISMATCH", resending.withheld, resending.queued, resending.lost);
   }
@@ -91,10 +96,10 @@ final class BufferMover {
   }
 
   private BufferMove move(
-      String reason, List<Resending.Withheld> withheld, List<String> held, long lost) {
+      String reason, List<BufferStore.Invalid> withheld, List<String> held, long lost) {
     String before = identity.bufferId();
     outbox.restart(withheld, held);
-    sources.rebuildOverlays();
+    sources.renumbered();
     return new BufferMove(reason, before, identity.bufferId(), held.size(), lost);
   }
 }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <table>
  *   <caption>Maps</caption>
- *   <tr><td>{@code meta}<td>buffer id, log identity, whether that log was cut, last assigned and last sent sequence number,
+ *   <tr><td>{@code meta}<td>buffer id, log identity, where that log was cut, last assigned and last sent sequence number,
  *       client id
  *   <tr><td>{@code queue}<td>sequence number → event JSON, or empty for a void (a number without an
  *       event); contiguous
@@ -290,13 +290,13 @@ final class BufferStore implements AutoCloseable {
     meta.put("log", identity.toString());
   }
 
-  /** Whether the last change of the log's identity was a restore to a chosen point. */
-  boolean wasCut() {
-    return Boolean.parseBoolean(meta.get("cut"));
+  /** Where the last change of the log's identity has cut it, if that was a chosen point. */
+  Optional<Long> cutPosition() {
+    return Optional.ofNullable(meta.get("cut")).filter(text -> !text.isEmpty()).map(Long::valueOf);
   }
 
-  void wasCut(boolean wasCut) {
-    meta.put("cut", Boolean.toString(wasCut));
+  void cutPosition(Optional<Long> position) {
+    meta.put("cut", position.map(String::valueOf).orElse(""));
   }
 
   /** The last assigned sequence number, or 0. */
@@ -394,11 +394,19 @@ final class BufferStore implements AutoCloseable {
 
   // --- schema violations ---
 
-  /** An invalid event, and whether a later local event has its source and key. */
-  record Invalid(RejectedEvent rejected, boolean superseded) {}
+  /**
+   * A rejected event that blocks nothing.
+   *
+   * @param superseded a later event has its source and key
+   * @param sentAs how it had committed, if a restore has removed it
+   */
+  record Invalid(RejectedEvent rejected, boolean superseded, Optional<SentAs> sentAs) {}
+
+  record SentAs(String bufferId, long number) {}
 
   /** Stores an invalid event outside the queue. */
-  void putInvalid(RejectedEvent event, boolean superseded) {
+  void putInvalid(Invalid one) {
+    RejectedEvent event = one.rejected();
     LocalProblem problem = event.problem();
     invalid.put(
         event.clientSequence(),
@@ -409,14 +417,22 @@ final class BufferStore implements AutoCloseable {
               out.writeStringField("detail", problem.detail());
               out.writeStringField("pointer", problem.pointer().orElse(""));
               out.writeStringField("rule", problem.rule().orElse(""));
-              if (superseded) {
+              if (one.sentAs().isPresent()) {
+                out.writeStringField("buffer", one.sentAs().get().bufferId());
+                out.writeNumberField("number", one.sentAs().get().number());
+              }
+              if (one.superseded()) {
                 out.writeBooleanField("superseded", true);
               }
             }));
   }
 
   void supersedeInvalid(long number) {
-    putInvalid(readInvalid(number, invalid.get(number)).rejected(), true);
+    String json = invalid.get(number);
+    if (json != null) {
+      Invalid one = readInvalid(number, json);
+      putInvalid(new Invalid(one.rejected(), true, one.sentAs()));
+    }
   }
 
   /** Returns whether an event was removed. */
@@ -448,7 +464,12 @@ final class BufferStore implements AutoCloseable {
                   fields.text("detail"),
                   rule.isPresent() ? Optional.of(fields.text("pointer")) : Optional.empty(),
                   rule));
-      return new Invalid(rejected, fields.byName().containsKey("superseded"));
+      return new Invalid(
+          rejected,
+          fields.byName().containsKey("superseded"),
+          fields.byName().containsKey("buffer")
+              ? Optional.of(new SentAs(fields.text("buffer"), fields.number("number")))
+              : Optional.empty());
     } catch (GatewayException e) {
       throw new LocalBufferException(file + " is damaged at the rejected event " + number, e);
     }

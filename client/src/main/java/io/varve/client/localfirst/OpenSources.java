@@ -29,10 +29,12 @@ final class OpenSources {
   private final BufferStore store;
   private final BufferIdentity identity;
   private final IntentTracker intents;
+  private final WithheldEvents withheld;
   private final Map<String, LocalSourceState<?>> open = new TreeMap<>();
 
   OpenSources(BufferStore store, BufferIdentity identity, IntentTracker intents) {
     this.intents = intents;
+    this.withheld = new WithheldEvents(store);
     this.store = store;
     this.identity = identity;
   }
@@ -141,7 +143,8 @@ final class OpenSources {
   }
 
   /** Rebuilds the overlays after the local events were renumbered. */
-  void rebuildOverlays() {
+  void renumbered() {
+    withheld.reload();
     together(() -> open.values().forEach(this::overlay));
   }
 
@@ -228,6 +231,7 @@ final class OpenSources {
 
   private void erased(LocalSourceState<?> source, ErasureNotice notice) {
     intents.erased(notice);
+    withheld.erased(notice);
     forget(source, event -> notice.covers(event.source(), event.version()));
   }
 
@@ -292,6 +296,7 @@ final class OpenSources {
   }
 
   private void keep(LocalSourceState<?> source, Pulled.Recorded recorded) {
+    withheld.pulled(recorded.event());
     String key = source.fold().keptAs(recorded.event());
     if (key.isEmpty()) {
       return;

@@ -44,7 +44,7 @@ final class Outbox {
     this.sources = sources;
     this.maxPending = maxPending;
     this.rejected = new TreeMap<>(store.problems());
-    store.invalid().forEach(invalid -> index(invalid.rejected(), invalid.superseded()));
+    store.invalid().forEach(this::index);
   }
 
   /** The number of queue entries, plus the invalid events stored outside the queue. */
@@ -84,7 +84,7 @@ final class Outbox {
    * does not apply.
    */
   void requeue(NewEvent intent) {
-    if (store.wasCut()) {
+    if (store.cutPosition().isPresent()) {
       refuse(intent, Resending.CUT);
     } else {
       long unused = enqueue(intent, EventJson.writeExactly(intent));
@@ -191,21 +191,26 @@ final class Outbox {
     } else if (problem.rule().isPresent()) {
       // Schema violation: push a void instead, so that later events are not blocked.
       makeVoid(number)
-          .ifPresent(event -> putInvalid(new RejectedEvent(number, event, problem), false));
+          .ifPresent(
+              event ->
+                  putInvalid(
+                      new Invalid(
+                          new RejectedEvent(number, event, problem), false, Optional.empty())));
     } else {
       rejected.put(number, problem);
       store.problem(number, problem);
     }
   }
 
-  private void putInvalid(RejectedEvent invalid, boolean superseded) {
-    store.putInvalid(invalid, superseded);
-    index(invalid, superseded);
+  private void putInvalid(Invalid invalid) {
+    store.putInvalid(invalid);
+    index(invalid);
   }
 
-  private void index(RejectedEvent invalid, boolean superseded) {
-    if (!superseded && !invalid.event().key().isEmpty()) {
-      supersedable.put(invalid.clientSequence(), new SourceKey(invalid.event()));
+  private void index(Invalid invalid) {
+    RejectedEvent event = invalid.rejected();
+    if (!invalid.superseded() && !event.event().key().isEmpty()) {
+      supersedable.put(event.clientSequence(), new SourceKey(event.event()));
     }
   }
 
@@ -300,31 +305,34 @@ final class Outbox {
   // --- buffer moves ---
 
   /** Switches to a new buffer id and replaces the queue with the given events. */
-  void restart(List<Resending.Withheld> withheld, List<String> events) {
+  void restart(List<Invalid> withheld, List<String> events) {
     List<Invalid> invalidEvents = takeInvalid();
     store.clearQueue();
     rejected.clear();
     identity.renew();
     // These come first, so that the unsent events supersede them.
-    for (Resending.Withheld one : withheld) {
-      if (Intents.areIn(one.event().source())) {
-        refuse(one.event(), one.problem());
+    for (Invalid one : withheld) {
+      if (Intents.areIn(one.rejected().event().source())) {
+        refuse(one.rejected().event(), one.rejected().problem());
       } else {
-        renumber(one.event(), one.problem(), one.problem().equals(Resending.SUPERSEDED));
+        renumber(one);
       }
     }
     for (String json : events) {
       store.enqueue(identity.nextNumber(), json);
     }
-    // Renumber the invalid events, because their old numbers will be reused.
-    for (Invalid invalid : invalidEvents) {
-      renumber(invalid.rejected().event(), invalid.rejected().problem(), invalid.superseded());
-    }
+    // Their old numbers will be reused.
+    invalidEvents.forEach(this::renumber);
   }
 
-  private void renumber(NewEvent rejected, LocalProblem problem, boolean superseded) {
+  private void renumber(Invalid invalid) {
     long number = identity.nextNumber();
     store.enqueue(number, "");
-    putInvalid(new RejectedEvent(number, rejected, problem), superseded);
+    RejectedEvent old = invalid.rejected();
+    putInvalid(
+        new Invalid(
+            new RejectedEvent(number, old.event(), old.problem()),
+            invalid.superseded(),
+            invalid.sentAs()));
   }
 }

@@ -4,12 +4,16 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Committed;
+import io.varve.client.localfirst.BufferStore.Invalid;
+import io.varve.client.localfirst.BufferStore.SentAs;
 import io.varve.shaded.h2.mvstore.Cursor;
 import io.varve.sources.SystemSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -19,20 +23,26 @@ import java.util.TreeMap;
 final class Resending {
   static final LocalProblem CUT =
       new LocalProblem("CUT_BY_RESTORE", "the log was restored to a point before this event");
-  static final LocalProblem SUPERSEDED =
+  private static final LocalProblem SUPERSEDED =
       new LocalProblem(
           "SUPERSEDED", "a restore has lost this event, and its key had a newer event before that");
-
-  /** An event that is not resent, but offered to the application. */
-  record Withheld(NewEvent event, LocalProblem problem) {}
 
   /** The events to queue, in order. */
   final List<String> queued = new ArrayList<>();
 
-  final List<Withheld> withheld = new ArrayList<>();
+  /** The events that are not resent, but offered to the application. */
+  final List<Invalid> withheld = new ArrayList<>();
+
+  /**
+   * The sequence numbers of those that an earlier restore has removed, and this one brought back.
+   */
+  final List<Long> backInLog = new ArrayList<>();
 
   /** How many events had committed, and are neither in the log nor here. */
   final long lost;
+
+  /** By source and key, the position of another writer's newest pulled event. */
+  private final Map<List<String>, Long> overwrittenAt = new HashMap<>();
 
   private final BufferStore store;
   private final BufferIdentity identity;
@@ -45,15 +55,22 @@ final class Resending {
     this.identity = identity;
     RestoredBuffer current = Objects.requireNonNull(buffers.get(identity.bufferId()));
     TreeMap<Long, Committed> committed = new TreeMap<>(store.committed());
-    if (current.isCut()) {
-      store.sources().values().forEach(source -> addPulled(source.number(), committed));
+    store.sources().values().forEach(source -> addPulled(source.number(), committed));
+    for (Invalid invalid : store.invalid()) {
+      invalid
+          .sentAs()
+          .filter(
+              sent ->
+                  sent.number()
+                      <= Objects.requireNonNull(buffers.get(sent.bufferId())).keptThrough())
+          .ifPresent(sent -> backInLog.add(invalid.rejected().clientSequence()));
     }
     long lacking = identity.lastNumber() - current.keptThrough();
     for (Map.Entry<Long, Committed> entry : committed.entrySet()) {
       Committed event = entry.getValue();
       RestoredBuffer buffer = buffers.get(event.bufferId());
       if (buffer != null && event.number() > buffer.keptThrough()) {
-        add(event.json(), entry.getKey(), buffer.isCut());
+        add(event, entry.getKey(), buffer.isCut());
         lacking -= event.bufferId().equals(identity.bufferId()) ? 1 : 0;
       }
     }
@@ -64,7 +81,7 @@ final class Resending {
       lacking--;
       if (!queue.getValue().isEmpty()) {
         add(
-            queue.getValue(),
+            new Committed(identity.bufferId(), number, queue.getValue()),
             seenAt,
             current.isCut() && (seenAt > 0 || number <= current.through()));
       }
@@ -78,7 +95,9 @@ final class Resending {
         source,
         (key, json) -> {
           Event event = EventJson.readRecorded(json);
-          if (isOwn(event) && store.queued(event.clientSequence()).isEmpty()) {
+          if (!isOwn(event)) {
+            overwrittenAt.merge(List.of(event.source(), event.key()), event.position(), Math::max);
+          } else if (store.queued(event.clientSequence()).isEmpty()) {
             // The gateway adds the system tags.
             NewEvent appended =
                 event.toNewEvent().toBuilder()
@@ -98,34 +117,34 @@ final class Resending {
   /**
    * @param position at or before which it had committed; 0 if that is not known
    */
-  private void add(String json, long position, boolean isCut) {
-    NewEvent event = EventJson.read(json);
-    if (isCut) {
-      withheld.add(new Withheld(event, CUT));
-    } else if (position > 0 && isSuperseded(event, position)) {
-      withheld.add(new Withheld(event, SUPERSEDED));
+  private void add(Committed own, long position, boolean isCut) {
+    NewEvent event = EventJson.read(own.json());
+    if (isCut || (position > 0 && isSuperseded(event, position))) {
+      withheld.add(
+          new Invalid(
+              new RejectedEvent(own.number(), event, isCut ? CUT : SUPERSEDED),
+              !isCut,
+              Optional.of(new SentAs(own.bufferId(), own.number()))));
     } else {
-      queued.add(json);
+      queued.add(own.json());
     }
   }
 
   /** Whether the pulled state shows that another writer has overwritten or deleted the key. */
   private boolean isSuperseded(NewEvent own, long position) {
-    BufferStore.Kept source = store.source(own.source()).orElse(null);
-    if (own.key().isEmpty() || source == null) {
-      return false;
-    }
-    List<Event> ofKey = new ArrayList<>();
-    if (source.kind().equals(LatestFold.KIND)) {
-      store.state(source.number(), own.key()).map(EventJson::readRecorded).ifPresent(ofKey::add);
-      if (ofKey.isEmpty()) {
-        return source.position() >= position && !own.tombstone();
-      }
-    } else {
-      store.states(source.number(), (key, json) -> ofKey.add(EventJson.readRecorded(json)));
-      ofKey.removeIf(event -> !event.key().equals(own.key()));
-    }
-    return ofKey.stream().anyMatch(event -> event.position() >= position && !isOwn(event));
+    // The default state keeps no tombstones, so a deletion shows only in that the key is missing.
+    boolean isDeleted =
+        !own.tombstone()
+            && store
+                .source(own.source())
+                .filter(
+                    source ->
+                        source.kind().equals(LatestFold.KIND) && source.position() >= position)
+                .filter(source -> store.state(source.number(), own.key()).isEmpty())
+                .isPresent();
+    return !own.key().isEmpty()
+        && (isDeleted
+            || overwrittenAt.getOrDefault(List.of(own.source(), own.key()), 0L) >= position);
   }
 
   private boolean isOwn(Event event) {

@@ -1,20 +1,31 @@
 package io.varve.client.localfirst;
 
+import java.util.Optional;
+
 /**
  * What a log with a new identity has of one buffer.
  *
  * @param through the last sequence number that has committed, as an event or a void
  * @param keptThrough the last sequence number before those that were cut
  * @param lost how many of the numbers up to {@code keptThrough} the restore has lost
- * @param isCut the operator chose the restore point, so no committed event may be resent
+ * @param cutPosition the restore point if the operator chose it, so that no committed event may be
+ *     resent
  */
-record RestoredBuffer(long through, long keptThrough, long lost, boolean isCut) {
+record RestoredBuffer(long through, long keptThrough, long lost, Optional<Long> cutPosition) {
+
+  boolean isCut() {
+    return cutPosition.isPresent();
+  }
 
   static RestoredBuffer of(ResponseParser.Fields origin) throws GatewayException {
     long through = origin.number("landedThrough");
     boolean isCut = origin.byName().containsKey("cutAfter");
     long keptThrough = isCut ? origin.number("cutAfter") : through;
     long lost = origin.byName().containsKey("lostEvents") ? origin.number("lostEvents") : 0;
-    return new RestoredBuffer(through, keptThrough, lost - (through - keptThrough), isCut);
+    return new RestoredBuffer(
+        through,
+        keptThrough,
+        lost - (through - keptThrough),
+        isCut ? Optional.of(origin.number("cutPosition")) : Optional.empty());
   }
 }

@@ -460,7 +460,12 @@ final class FakeGateway implements AutoCloseable {
             .put("head", log.head());
     log.cutAfter(clientId, bufferId)
         .filter(any -> query.containsKey("formerLog"))
-        .ifPresent(kept -> origin.put("cutAfter", kept).put("lostEvents", through - kept));
+        .ifPresent(
+            kept ->
+                origin
+                    .put("cutAfter", kept)
+                    .put("cutPosition", log.cutPosition())
+                    .put("lostEvents", through - kept));
     answer(exchange, origin);
   }
 

@@ -27,6 +27,7 @@ final class FakeLog {
   private record Taken(@Nullable NewEvent event, long position) {}
 
   private long changes;
+  private long cutPosition;
   private UUID identity = UUID.randomUUID();
   private final List<Event> events = new ArrayList<>();
   private final Map<String, List<Taken>> origins = new HashMap<>();
@@ -65,6 +66,7 @@ final class FakeLog {
         (origin, taken) ->
             numbers.put(origin, taken.stream().filter(one -> one.position() <= backedUp).count()));
     restore(toPosition);
+    cutPosition = toPosition;
     origins.forEach(
         (origin, taken) -> {
           cutAfter.put(origin, (long) taken.size());
@@ -72,6 +74,10 @@ final class FakeLog {
             taken.add(new Taken(null, 0));
           }
         });
+  }
+
+  synchronized long cutPosition() {
+    return cutPosition;
   }
 
   synchronized Optional<Long> cutAfter(String clientId, String bufferId) {

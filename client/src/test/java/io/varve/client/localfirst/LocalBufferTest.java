@@ -592,13 +592,14 @@ class LocalBufferTest {
     get(buffer.landed());
 
     assertThat(moves)
-        .containsExactly(new BufferMove("LOG_IDENTITY_MISMATCH", before, buffer.bufferId(), 2, 2));
+        .containsExactly(new BufferMove("LOG_IDENTITY_MISMATCH", before, buffer.bufferId(), 4, 0));
     assertThat(buffer.bufferId()).isNotEqualTo(before);
     assertThat(numbers(buffer.clientId(), before)).containsExactly(1L, 2L);
-    assertThat(numbers(buffer.clientId(), buffer.bufferId())).containsExactly(1L, 2L);
-    Eventually.holds("pulled anew", () -> canvas.view().position() == 5);
+    assertThat(numbers(buffer.clientId(), buffer.bufferId())).containsExactly(1L, 2L, 3L, 4L);
+    Eventually.holds("pulled anew", () -> canvas.view().position() == 7);
     assertThat(colours(canvas))
-        .isEqualTo(Map.of("1", "\"restored\"", "2", "\"red\"", "5", "\"red\"", "6", "\"red\""));
+        .containsOnlyKeys("1", "2", "3", "4", "5", "6")
+        .containsEntry("1", "\"restored\"");
     assertThat(buffer.logIdentity()).contains(log.identity());
   }
 
@@ -632,6 +633,28 @@ class LocalBufferTest {
     buffer.retry();
     get(buffer.landed());
     assertThat(log.events()).extracting(Event::key).containsExactly("1", "2", "3", "4");
+  }
+
+  @Test
+  void cutEventIsNotRetriedOverAValueFromAfterTheRestore() {
+    LocalBuffer buffer = buffer("a");
+    LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
+    log.append(paint("1", "kept"));
+    canvas.append(paint("1", "cut"));
+    canvas.append(paint("2", "cut"));
+    Eventually.holds("pulled", () -> canvas.view().position() == 3);
+    get(buffer.landed());
+    buffer.simulateOffline(true);
+
+    log.cut(1, 3);
+    log.append(paint("2", "newer"));
+    buffer.simulateOffline(false);
+    Eventually.holds(
+        "pulled again", () -> buffer.rejected().size() == 2 && canvas.view().position() == 2);
+    buffer.retry();
+    get(buffer.landed());
+
+    assertThat(log.events()).extracting(Event::key).containsExactly("1", "2", "1");
   }
 
   @Test

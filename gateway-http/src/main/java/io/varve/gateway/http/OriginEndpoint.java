@@ -1,13 +1,13 @@
 package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.HttpResponses;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,14 +29,14 @@ final class OriginEndpoint implements Endpoint {
                     .thenCombine(
                         formerLog
                             .map(former -> client.originCutAsync(clientId, bufferId, former))
-                            .orElse(CompletableFuture.completedFuture(OptionalLong.empty())),
-                        (progress, cutAfter) ->
+                            .orElse(CompletableFuture.completedFuture(Optional.empty())),
+                        (progress, cut) ->
                             response(
                                 client.logIdentity().orElseThrow(),
                                 clientId,
                                 bufferId,
                                 progress,
-                                cutAfter)));
+                                cut)));
   }
 
   private static HttpResponse response(
@@ -44,7 +44,7 @@ final class OriginEndpoint implements Endpoint {
       String clientId,
       String bufferId,
       OriginProgress progress,
-      OptionalLong cutAfter) {
+      Optional<OriginCut> cut) {
     return HttpResponses.json(
         identity,
         HttpResponses.object(
@@ -57,8 +57,9 @@ final class OriginEndpoint implements Endpoint {
               if (progress.lostEvents() > 0) {
                 out.writeNumberField("lostEvents", progress.lostEvents());
               }
-              if (cutAfter.isPresent()) {
-                out.writeNumberField("cutAfter", cutAfter.getAsLong());
+              if (cut.isPresent()) {
+                out.writeNumberField("cutAfter", cut.get().lastSequence());
+                out.writeNumberField("cutPosition", cut.get().position());
               }
             }));
   }

@@ -129,10 +129,13 @@ final class PointReads {
     long head = reader.head();
     GetOriginResponse.Builder response = GetOriginResponse.newBuilder();
     ByteString former = request.getFormerLogIdentity();
-    if (!former.isEmpty()
-        && !former.equals(logIdentity.get())
-        && RestoreRecords.wasCut(reader, uuid(former))) {
-      response.setCutAfter(reader.lastUncutSequence(request.getClientId(), request.getBufferId()));
+    if (!former.isEmpty() && !former.equals(logIdentity.get())) {
+      long uncut = reader.lastUncutSequence(request.getClientId(), request.getBufferId());
+      boolean hasCutNumbers =
+          uncut < reader.lastSequence(request.getClientId(), request.getBufferId());
+      RestoreRecords.of(reader, uuid(former))
+          .filter(restore -> restore.isCut() || hasCutNumbers)
+          .ifPresent(restore -> response.setCutAfter(uncut).setCutPosition(restore.lastPosition()));
     }
     return response
         .setLogIdentity(logIdentity.get())

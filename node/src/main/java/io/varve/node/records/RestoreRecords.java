@@ -44,16 +44,15 @@ public final class RestoreRecords {
   public record Restored(UUID logIdentity, long lastPosition, long appendIdsAfter, boolean isCut) {}
 
   /**
-   * Whether the events that a former identity had, and the log lacks, were cut. The record of an
-   * identity may itself be cut, or be newer than the backup, so any cut applies to an unknown one.
+   * The restore that ended a former identity. Its record may have been cut, or be newer than a
+   * later restore's backup. The newest restore then stands for it.
    */
-  public static boolean wasCut(LogReader reader, UUID formerIdentity) {
+  public static Optional<Restored> of(LogReader reader, UUID formerIdentity) {
     List<Restored> restores = read(reader);
     return restores.stream()
         .filter(restore -> restore.logIdentity().equals(formerIdentity))
         .findFirst()
-        .map(Restored::isCut)
-        .orElseGet(() -> restores.stream().anyMatch(Restored::isCut));
+        .or(() -> restores.stream().reduce((older, newer) -> newer));
   }
 
   /** Returns all restores in order, skipping other events in the source. */

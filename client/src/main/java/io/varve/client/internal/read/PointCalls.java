@@ -14,6 +14,7 @@ import io.varve.client.ListSharesOptions;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.ListTimersOptions;
 import io.varve.client.NodeReport;
+import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
 import io.varve.client.PendingTimer;
 import io.varve.client.ReadConsistency;
@@ -60,7 +61,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -415,7 +415,7 @@ public final class PointCalls {
   }
 
   /** Reads the sequence number after which a restore has cut a buffer's events. */
-  public CompletableFuture<OptionalLong> originCut(
+  public CompletableFuture<Optional<OriginCut>> originCut(
       String clientId, String bufferId, UUID formerLog) {
     return origin(
         clientId,
@@ -424,8 +424,8 @@ public final class PointCalls {
         Uuids.toBytes(Objects.requireNonNull(formerLog, "formerLog")),
         response ->
             response.hasCutAfter()
-                ? OptionalLong.of(response.getCutAfter())
-                : OptionalLong.empty());
+                ? Optional.of(new OriginCut(response.getCutAfter(), response.getCutPosition()))
+                : Optional.empty());
   }
 
   private <T> CompletableFuture<T> origin(

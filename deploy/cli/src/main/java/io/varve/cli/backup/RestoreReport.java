@@ -41,12 +41,14 @@ final class RestoreReport {
 
   private RestoreReport() {}
 
-  private static String devicesText(RestorePoint until) {
+  private static String devicesText(Backup backup, RestorePoint until) {
     return until.isChosen()
         ? "\nDevices do not resend the events that were cut, and offer them as rejected. Devices"
             + " before 0.9 report them as lost, but resend those that are newer than the backup."
         : "\nDevices resend their own events that are newer than the backup. To prevent that,"
-            + " restore with --until-time.";
+            + " restore with --until-time "
+            + Json.time(backup.takenAtTheEarliest())
+            + " or earlier.";
   }
 
   static void print(
@@ -106,7 +108,7 @@ final class RestoreReport {
             seconds,
             logLines(backup, result),
             result.logIdentity(),
-            repeated(result) + devicesText(until) + gaps.text(),
+            repeated(result) + devicesText(backup, until) + gaps.text(),
             config.nodeId(),
             others.isEmpty()
                 ? ""
@@ -152,7 +154,8 @@ final class RestoreReport {
             + identity
             + "."
             + (log.cut() > 0 ? CUT_REACTIONS : "")
-            + devicesText(until)
+            + devicesText(backup, until)
+            + " This applies where a gateway serves the copy as its own log: a device that opens it by name starts a new buffer."
             + names(
                 "Prefix groups of the original that do not consume the copy (to keep one's progress, restore under a name that it matches in this cluster)",
                 groupsLeftOut)

@@ -7,6 +7,7 @@ import io.varve.cli.CliNodes;
 import io.varve.client.AppendRequest;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
+import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
 import java.io.IOException;
@@ -55,11 +56,13 @@ class DevicesAfterRestoreTest {
         second = client.logIdentity().orElseThrow();
         assertThat(booking.lastSequence()).as("what older devices take as sent").isEqualTo(3);
         assertThat(booking.lostEvents()).isEqualTo(2);
-        assertThat(client.originCutAsync("device", "booking", first).get()).hasValue(1);
+        assertThat(client.originCutAsync("device", "booking", first).get())
+            .hasValue(new OriginCut(1, 1));
         assertThat(client.originCutAsync("device", "person", first).get())
             .as("an erased event is not offered")
-            .hasValue(2);
-        assertThat(client.originCutAsync("device", "after the backup", first).get()).hasValue(0);
+            .hasValue(new OriginCut(2, 1));
+        assertThat(client.originCutAsync("device", "after the backup", first).get())
+            .hasValue(new OriginCut(0, 1));
         assertThat(client.originCutAsync("device", "booking", second).get()).isEmpty();
 
         nodes.cli().run("import", "--json", export).done();
@@ -72,8 +75,12 @@ class DevicesAfterRestoreTest {
     try (CliNodes nodes = nodes("third")) {
       assertThat(restore("second", nodes)).contains("Devices resend their own events");
       try (VarveClient client = started(nodes)) {
-        assertThat(client.originCutAsync("device", "booking", first).get()).hasValue(1);
-        assertThat(client.originCutAsync("device", "booking", second).get()).isEmpty();
+        assertThat(client.originCutAsync("device", "booking", first).get())
+            .hasValue(new OriginCut(1, 1));
+        assertThat(client.originCutAsync("device", "new", second).get()).isEmpty();
+        assertThat(client.originCutAsync("device", "new", UUID.randomUUID()).get())
+            .as("another restore of the same backup")
+            .isEmpty();
       }
     }
   }

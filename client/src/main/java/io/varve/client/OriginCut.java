@@ -1,0 +1,11 @@
+package io.varve.client;
+
+/**
+ * Where a restore to a point that the operator chose has cut a local-first client's buffer.
+ *
+ * @param lastSequence the buffer's committed events after this sequence number were cut, and must
+ *     not be resent; 0 = all
+ * @param position the last position that the restore kept. Later events are newer than those that
+ *     were cut
+ */
+public record OriginCut(long lastSequence, long position) {}
