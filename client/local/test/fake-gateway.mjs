@@ -241,7 +241,7 @@ export class FakeGateway {
         const kept = prefixLength(numbers, ({ isLost }) => !isLost);
         const cutAfter = this.#cutLogs.has(seen.parameters.formerLog) ? kept : undefined;
         const lostEvents = this.lostEvents ?? (numbers.length - kept || undefined);
-        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents, cutAfter, cutPosition: this.#cutLogs.get(seen.parameters.formerLog) });
+        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents, cutAfter, cutVoids: this.cutVoids, cutPosition: this.#cutLogs.get(seen.parameters.formerLog) });
       }
       case 'GET /v1/grants':
         return this.#answer(response, { tag: json(this.shares), read: granted, append: granted, shares: this.shares });

@@ -46,7 +46,7 @@ scenario('an intent that was cut is refused, and retry() sends only the cut even
 });
 
 /** Commits the events, cuts all but the first, lets `meanwhile` run, and resolves with the device once it offers them. */
-async function afterCut(gateway, open, events, meanwhile = () => {}) {
+async function afterCut(gateway, open, events, meanwhile = () => {}, count = events.length - 1) {
   const options = { keep: [{ prefix: 'meter/', history: true }] };
   const first = await open('a', options);
   for (const event of events) await first.append([event]);
@@ -56,7 +56,7 @@ async function afterCut(gateway, open, events, meanwhile = () => {}) {
   gateway.cut(1);
   meanwhile();
   const varve = await open('a', options);
-  await eventually('they are offered', () => varve.status.rejected === events.length - 1);
+  await eventually('they are offered', () => varve.status.rejected === count);
   return { varve, backup, offered: () => varve.rejected().map(({ event }) => event.data).join() };
 }
 
@@ -75,9 +75,14 @@ scenario('events that a second restore brings back are no longer offered', async
   await eventually('only the last is offered', () => offered() === '3');
 });
 
+scenario('a cut event that was erased is not offered, but those around it are', async (gateway, open) => {
+  const { offered } = await afterCut(gateway, open, [set('a', 1), set('b', 2), set('c', 3), set('d', 4)], () => (gateway.cutVoids = [3]), 2);
+  assert.equal(offered(), '2,4');
+});
+
 scenario('the erasure of a source takes its cut events', async (gateway, open) => {
   const { offered } = await afterCut(gateway, open, [set('a', 1), set('b', 2), { ...set('c', 3), source: 'meter/2' }]);
-  gateway.append({ source: 'meter/1', type: '_varve/ErasureNotice', data: { positions: [1], upToVersion: 1 } });
+  gateway.append({ source: 'meter/1', type: '_varve/ErasureNotice', data: { positions: [1] } });
   await eventually('only the other source is offered', () => offered() === '3');
 });
 

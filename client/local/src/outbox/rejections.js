@@ -1,7 +1,7 @@
 // @ts-check
 import { asVarveError, invalid, VarveError } from '../errors.js';
 import { copyEvent } from '../events/copies.js';
-import { CUT, unitsOf } from '../events/entries.js';
+import { CUT, supersedes, unitsOf } from '../events/entries.js';
 import { ownEntry } from '../events/own-event.js';
 import { NOTICE } from '../events/own-types.js';
 import { callListener } from '../listeners.js';
@@ -148,15 +148,14 @@ class Rejections {
   }
 
   /**
-   * Withheld events were in the log, so the erasure of their source covers them.
+   * Withheld events were in the log, and a notice cannot name them. So any later one covers those of its source.
    * @param {any[]} events
    */
   pulled(events) {
     const { outbox, store, reporter } = this.#deps;
-    for (const { type, source, data } of events) {
-      if (type !== NOTICE || !data.upToVersion) continue;
+    for (const notice of events.filter(({ type }) => type === NOTICE)) {
       const erased = outbox.rejected.flatMap(({ entry }) =>
-        entry.withheld && entry.source === source ? entry.seq : [],
+        entry.withheld && entry.source === notice.source && supersedes(notice, entry) ? entry.seq : [],
       );
       if (erased.length > 0) this.discard(erased).then(() => store.scrubSoon(), reporter.storeFailed);
     }

@@ -316,11 +316,12 @@ class StoredOutbox {
    * @param {number} rotation.landedThrough
    * @param {number} [rotation.cutAfter]
    * @param {number} [rotation.cutPosition]
+   * @param {number[]} [rotation.cutVoids] the cut numbers whose events may have been erased
    * @param {string} rotation.logIdentity
    * @param {boolean} rotation.forgetStates
    * @param {BufferRecord['former']} [rotation.former] how much the log has of each former buffer
    */
-  rotate({ bufferId: oldId, landedThrough, cutAfter, cutPosition, logIdentity, forgetStates, former }) {
+  rotate({ bufferId: oldId, landedThrough, cutAfter, cutPosition, cutVoids, logIdentity, forgetStates, former }) {
     return this.#inBuffer(oldId, 'write', async (tx, buffer) => {
       const { nextSeq } = buffer;
       const kept = cutAfter ?? landedThrough;
@@ -333,13 +334,14 @@ class StoredOutbox {
       let [first, last] = [kept + 1, nextSeq - 1];
       while (held.has(first)) first++;
       while (held.has(last)) last--;
-      const bufferId = uuid();
+      const [bufferId, erased] = [uuid(), new Set(cutVoids)];
       /** @type {Entry[]} */
       const moved = [];
       for (const entry of movable(entries, kept)) {
         const { intent, problem, withheld } = entry;
         // A second restore may bring back what the first has removed.
         if (withheld && Number(inLog.get(withheld.bufferId)) >= withheld.seq) continue;
+        if (withheld?.bufferId === oldId && erased.has(withheld.seq) && !intent) continue;
         if (withheld && intent) await updateIntents(tx, [[intent.id, { state: 'refused', problem }]]);
         else
           moved.push({

@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import java.util.List;
+
 /**
  * Where a restore to a point that the operator chose has cut a local-first client's buffer.
  *
@@ -7,5 +9,11 @@ package io.varve.client;
  *     not be resent; 0 = all
  * @param position the last position that the restore kept. Later events are newer than those that
  *     were cut
+ * @param voids the later sequence numbers whose events were erased or discarded. Do not offer those
+ *     to the user either
  */
-public record OriginCut(long lastSequence, long position) {}
+public record OriginCut(long lastSequence, long position, List<Long> voids) {
+  public OriginCut {
+    voids = List.copyOf(voids);
+  }
+}

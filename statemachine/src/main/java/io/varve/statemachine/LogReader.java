@@ -109,11 +109,8 @@ public interface LogReader {
    */
   long lastSequence(String clientId, String bufferId);
 
-  /** How many numbers after a buffer's newest event are voids for events that a restore lost. */
-  long lostEvents(String clientId, String bufferId);
-
-  /** A buffer's last sequence number before the voids for events that a restore has cut. */
-  long lastUncutSequence(String clientId, String bufferId);
+  /** The voids after a buffer's newest event, which show what a restore has lost. */
+  TrailingVoids trailingVoids(String clientId, String bufferId);
 
   /** Whether a buffer's sequence number has committed as an event that is now erased or expired. */
   boolean isGone(String clientId, String bufferId, long sequence);

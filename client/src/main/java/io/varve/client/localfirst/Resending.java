@@ -69,7 +69,9 @@ final class Resending {
     for (Map.Entry<Long, Committed> entry : committed.entrySet()) {
       Committed event = entry.getValue();
       RestoredBuffer buffer = buffers.get(event.bufferId());
-      if (buffer != null && event.number() > buffer.keptThrough()) {
+      if (buffer != null
+          && event.number() > buffer.keptThrough()
+          && !buffer.voids().contains(event.number())) {
         add(event, entry.getKey(), buffer.isCut());
         lacking -= event.bufferId().equals(identity.bufferId()) ? 1 : 0;
       }
@@ -79,7 +81,7 @@ final class Resending {
       long number = queue.next();
       long seenAt = store.seenAt(number);
       lacking--;
-      if (!queue.getValue().isEmpty()) {
+      if (!queue.getValue().isEmpty() && !current.voids().contains(number)) {
         add(
             new Committed(identity.bufferId(), number, queue.getValue()),
             seenAt,

@@ -40,20 +40,24 @@ final class WithheldEvents {
 
   void pulled(Event event) {
     Map<String, List<Long>> byKey = numbers.get(event.source());
-    if (byKey != null
-        && !event.key().isEmpty()
-        && event.position() > store.cutPosition().orElse(Long.MAX_VALUE)) {
+    if (byKey != null && !event.key().isEmpty() && isAfterCut(event)) {
       byKey.getOrDefault(event.key(), List.of()).forEach(store::supersedeInvalid);
     }
   }
 
-  /** Only the erasure of a whole source can be known to cover events that the log lacks. */
+  /**
+   * A notice cannot name events that the log lacks, so any later one covers those of its source.
+   */
   void erased(ErasureNotice notice) {
-    if (notice.upToVersion() > 0) {
+    if (isAfterCut(notice.event())) {
       numbers
           .getOrDefault(notice.source(), Map.of())
           .values()
           .forEach(all -> all.forEach(store::removeInvalid));
     }
+  }
+
+  private boolean isAfterCut(Event event) {
+    return event.position() > store.cutPosition().orElse(Long.MAX_VALUE);
   }
 }

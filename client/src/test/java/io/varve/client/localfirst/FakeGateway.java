@@ -466,6 +466,9 @@ final class FakeGateway implements AutoCloseable {
                     .put("cutAfter", kept)
                     .put("cutPosition", log.cutPosition())
                     .put("lostEvents", through - kept));
+    if (origin.has("cutAfter")) {
+      origin.putArray("cutVoids");
+    }
     answer(exchange, origin);
   }
 

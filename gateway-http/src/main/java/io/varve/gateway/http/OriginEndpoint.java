@@ -60,6 +60,11 @@ final class OriginEndpoint implements Endpoint {
               if (cut.isPresent()) {
                 out.writeNumberField("cutAfter", cut.get().lastSequence());
                 out.writeNumberField("cutPosition", cut.get().position());
+                out.writeArrayFieldStart("cutVoids");
+                for (long number : cut.get().voids()) {
+                  out.writeNumber(number);
+                }
+                out.writeEndArray();
               }
             }));
   }

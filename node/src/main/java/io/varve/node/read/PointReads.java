@@ -21,6 +21,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TrailingVoids;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
@@ -129,18 +130,21 @@ final class PointReads {
     long head = reader.head();
     GetOriginResponse.Builder response = GetOriginResponse.newBuilder();
     ByteString former = request.getFormerLogIdentity();
+    TrailingVoids voids = reader.trailingVoids(request.getClientId(), request.getBufferId());
     if (!former.isEmpty() && !former.equals(logIdentity.get())) {
-      long uncut = reader.lastUncutSequence(request.getClientId(), request.getBufferId());
-      boolean hasCutNumbers =
-          uncut < reader.lastSequence(request.getClientId(), request.getBufferId());
       RestoreRecords.of(reader, uuid(former))
-          .filter(restore -> restore.isCut() || hasCutNumbers)
-          .ifPresent(restore -> response.setCutAfter(uncut).setCutPosition(restore.lastPosition()));
+          .filter(restore -> restore.isCut() || voids.endInCut())
+          .ifPresent(
+              restore ->
+                  response
+                      .setCutAfter(voids.after())
+                      .setCutPosition(restore.lastPosition())
+                      .addAllCutVoids(voids.others()));
     }
     return response
         .setLogIdentity(logIdentity.get())
         .setLastSequence(reader.lastSequence(request.getClientId(), request.getBufferId()))
-        .setLostEvents(reader.lostEvents(request.getClientId(), request.getBufferId()))
+        .setLostEvents(voids.lost())
         // Reread the head, to cover a sequence number that committed meanwhile.
         .setHead(Math.max(head, reader.head()))
         .build();

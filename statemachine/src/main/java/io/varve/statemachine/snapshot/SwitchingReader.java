@@ -18,6 +18,7 @@ import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
+import io.varve.statemachine.TrailingVoids;
 import io.varve.statemachine.core.StoreCore;
 import java.util.List;
 import java.util.Optional;
@@ -115,13 +116,8 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public long lostEvents(String clientId, String bufferId) {
-    return read(reader -> reader.lostEvents(clientId, bufferId));
-  }
-
-  @Override
-  public long lastUncutSequence(String clientId, String bufferId) {
-    return read(reader -> reader.lastUncutSequence(clientId, bufferId));
+  public TrailingVoids trailingVoids(String clientId, String bufferId) {
+    return read(reader -> reader.trailingVoids(clientId, bufferId));
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
+import io.varve.statemachine.TrailingVoids;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -207,13 +208,8 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public long lostEvents(String clientId, String bufferId) {
-    return 0;
-  }
-
-  @Override
-  public long lastUncutSequence(String clientId, String bufferId) {
-    return lastSequence(clientId, bufferId);
+  public TrailingVoids trailingVoids(String clientId, String bufferId) {
+    return new TrailingVoids(lastSequence(clientId, bufferId), 0, List.of());
   }
 
   @Override

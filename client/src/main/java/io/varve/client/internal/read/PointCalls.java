@@ -424,7 +424,11 @@ public final class PointCalls {
         Uuids.toBytes(Objects.requireNonNull(formerLog, "formerLog")),
         response ->
             response.hasCutAfter()
-                ? Optional.of(new OriginCut(response.getCutAfter(), response.getCutPosition()))
+                ? Optional.of(
+                    new OriginCut(
+                        response.getCutAfter(),
+                        response.getCutPosition(),
+                        response.getCutVoidsList()))
                 : Optional.empty());
   }
 

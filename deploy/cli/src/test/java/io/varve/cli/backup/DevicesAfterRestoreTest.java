@@ -57,12 +57,12 @@ class DevicesAfterRestoreTest {
         assertThat(booking.lastSequence()).as("what older devices take as sent").isEqualTo(3);
         assertThat(booking.lostEvents()).isEqualTo(2);
         assertThat(client.originCutAsync("device", "booking", first).get())
-            .hasValue(new OriginCut(1, 1));
+            .hasValue(new OriginCut(1, 1, List.of()));
         assertThat(client.originCutAsync("device", "person", first).get())
             .as("an erased event is not offered")
-            .hasValue(new OriginCut(2, 1));
+            .hasValue(new OriginCut(0, 1, List.of(2L)));
         assertThat(client.originCutAsync("device", "after the backup", first).get())
-            .hasValue(new OriginCut(0, 1));
+            .hasValue(new OriginCut(0, 1, List.of()));
         assertThat(client.originCutAsync("device", "booking", second).get()).isEmpty();
 
         nodes.cli().run("import", "--json", export).done();
@@ -76,7 +76,7 @@ class DevicesAfterRestoreTest {
       assertThat(restore("second", nodes)).contains("Devices resend their own events");
       try (VarveClient client = started(nodes)) {
         assertThat(client.originCutAsync("device", "booking", first).get())
-            .hasValue(new OriginCut(1, 1));
+            .hasValue(new OriginCut(1, 1, List.of()));
         assertThat(client.originCutAsync("device", "new", second).get()).isEmpty();
         assertThat(client.originCutAsync("device", "new", UUID.randomUUID()).get())
             .as("another restore of the same backup")

@@ -2,12 +2,15 @@ package io.varve.statemachine.store.column;
 
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
+import io.varve.statemachine.TrailingVoids;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,29 +64,19 @@ public final class ByOriginColumn extends Column {
     return Arrays.equals(value, LOST);
   }
 
-  /** Counts the lost events among an origin's trailing voids. */
-  public long countLost(OriginsColumn.Value origin) {
-    long lost = 0;
-    for (long number = origin.last(); number > origin.last() - MAX_SCANNED_VOIDS; number--) {
+  public TrailingVoids trailingVoids(OriginsColumn.Value origin) {
+    List<Long> others = new ArrayList<>();
+    long number = origin.last();
+    for (; number > origin.last() - MAX_SCANNED_VOIDS; number--) {
       byte[] value = get(key(origin.number(), number));
       if (value == null || Keys.first(value) != 0) {
         break;
       }
-      lost += isLost(value) ? 1 : 0;
+      if (!isLost(value)) {
+        others.add(number);
+      }
     }
-    return lost;
-  }
-
-  /**
-   * An origin's last number that a restore has not cut. An erased number counts as one, so that
-   * devices offer neither it nor its predecessors for resending.
-   */
-  public long lastUncut(OriginsColumn.Value origin) {
-    long number = origin.last();
-    while (number > origin.last() - MAX_SCANNED_VOIDS && isLost(origin.number(), number)) {
-      number--;
-    }
-    return number;
+    return new TrailingVoids(number, origin.last() - number - others.size(), others);
   }
 
   /** Whether a sequence number has a row. */

@@ -20,6 +20,7 @@ import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TimerSlot;
 import io.varve.statemachine.TimerState;
+import io.varve.statemachine.TrailingVoids;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.StoredIds;
@@ -246,15 +247,9 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public long lostEvents(String clientId, String bufferId) {
+  public TrailingVoids trailingVoids(String clientId, String bufferId) {
     return reading(
-        () -> log.byOrigin().countLost(log.origins().find(new OriginName(clientId, bufferId))));
-  }
-
-  @Override
-  public long lastUncutSequence(String clientId, String bufferId) {
-    return reading(
-        () -> log.byOrigin().lastUncut(log.origins().find(new OriginName(clientId, bufferId))));
+        () -> log.byOrigin().trailingVoids(log.origins().find(new OriginName(clientId, bufferId))));
   }
 
   @Override
