@@ -308,6 +308,9 @@ final class ErasureReplay {
         Long upTo = digests.get(ErasureRecord.digest(scope.recordedAs(), after));
         if (upTo != null) {
           eraseSource(scope.log(), log, after, upTo);
+          if (scope.log().equals(scope.recordedAs())) {
+            announceExpired(scope.log(), log, after, upTo);
+          }
         }
       }
     } while (page.more());
@@ -327,6 +330,18 @@ final class ErasureReplay {
     }
   }
 
+  /** Replaces the lost notice for events that had expired, and are not in the backup either. */
+  private void announceExpired(String name, LogReader log, String source, long upToPosition) {
+    long version = ErasurePlanner.uncoveredExpiredVersion(log, source);
+    if (version > 0
+        && log.position(source, version).orElseThrow() <= upToPosition
+        && Capability.ERASURE_OF_EXPIRED.isIn(log.formatLevel())) {
+      Erase.Builder erase = Erase.newBuilder();
+      erase.addWholeSourcesBuilder().setSource(source).setUpToVersion(version);
+      commands.apply(command(name, erase), Capability.ERASURE_OF_EXPIRED);
+    }
+  }
+
   private void erase(String name, LogReader log, List<Long> positions) {
     for (List<Long> step : RelatedRecords.of(log, positions).steps(log)) {
       Erase.Builder erase = ErasurePlanner.plan(log, step).command();
@@ -343,9 +358,11 @@ final class ErasureReplay {
   }
 
   private void apply(String log, Erase.Builder erase) {
-    commands.apply(
-        Command.newBuilder()
-            .setErase(
-                erase.setLog(log).setReason(REASON).setStamped(CommandFactory.at(Instant.now()))));
+    commands.apply(command(log, erase));
+  }
+
+  private static Command.Builder command(String log, Erase.Builder erase) {
+    return Command.newBuilder()
+        .setErase(erase.setLog(log).setReason(REASON).setStamped(CommandFactory.at(Instant.now())));
   }
 }
