@@ -59,6 +59,11 @@ record LogOffset(String log, long position, Optional<UUID> identity) {
     return identity.map(logIdentity::equals).orElse(true);
   }
 
+  /** Identifies the event at this offset. Positions alone are reused after a restore. */
+  String eventId() {
+    return identity.orElseThrow() + ":" + position;
+  }
+
   Map<String, String> partition() {
     return partitionOf(log);
   }

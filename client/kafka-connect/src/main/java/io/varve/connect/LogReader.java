@@ -41,6 +41,7 @@ final class LogReader {
   private final VarveClient client;
   private final SourceConfig config;
   private final ReadAhead readAhead;
+  private final ExactCopies copies;
   private final String name;
 
   // Only the current turn writes these.
@@ -53,7 +54,13 @@ final class LogReader {
   private boolean changed;
   private boolean scheduled;
 
-  LogReader(VarveClient client, SourceConfig config, LogOffset offset, ReadAhead readAhead) {
+  LogReader(
+      VarveClient client,
+      SourceConfig config,
+      LogOffset offset,
+      ReadAhead readAhead,
+      ExactCopies copies) {
+    this.copies = copies;
     this.client = client;
     this.config = config;
     this.offset = offset;
@@ -132,6 +139,9 @@ final class LogReader {
       UUID identity = client.log(name).head().logIdentity();
       if (!offset.belongsTo(identity)) {
         throw restored();
+      }
+      if (offset.identity().isEmpty()) {
+        copies.requireNewHistory(name, identity);
       }
       offset = new LogOffset(name, offset.position(), Optional.of(identity));
       identityChecked = true;

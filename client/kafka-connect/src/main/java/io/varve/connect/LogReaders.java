@@ -31,6 +31,7 @@ final class LogReaders implements AutoCloseable {
   private final Map<String, LogOffset> polled;
   private final ReadAhead readAhead;
   private final VarveClient client;
+  private final ExactCopies copies;
   private final List<ExecutorService> pools = new ArrayList<>();
 
   /** Keeps the logs that have left too: if one returns, its stored offset may be outdated. */
@@ -55,6 +56,7 @@ final class LogReaders implements AutoCloseable {
     this.offsets = offsets;
     this.readAhead = readAhead;
     client = config.newClient();
+    copies = new ExactCopies(client, config, offsets);
   }
 
   /** Starts to read, in the background. With a prefix, reads only the assigned logs. */
@@ -116,7 +118,7 @@ final class LogReaders implements AutoCloseable {
     for (Map<String, String> partition : unknown) {
       LogOffset offset = LogOffset.parse(partition, stored.get(partition));
       offset = polled.getOrDefault(offset.log(), offset);
-      readers.putIfAbsent(offset.log(), new LogReader(client, config, offset, readAhead));
+      readers.putIfAbsent(offset.log(), new LogReader(client, config, offset, readAhead, copies));
     }
   }
 

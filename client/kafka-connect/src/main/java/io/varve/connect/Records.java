@@ -2,12 +2,10 @@ package io.varve.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.varve.client.Event;
 import io.varve.client.projections.Projection;
-import java.util.Base64;
-import java.util.Optional;
+import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -23,10 +21,8 @@ final class Records {
 
   private static final int HEADER_OVERHEAD = 4;
 
-  /** Marks the records that are not the application's, so that transforms can skip them. */
-  private static final String CONTROL = "varve_control";
-
   private final PayloadFormat format;
+  private final RecordHeaders recordHeaders;
   private final String topic;
   private final String heartbeatTopic;
   private final boolean keyed;
@@ -36,6 +32,7 @@ final class Records {
 
   Records(SourceConfig config) {
     format = PayloadFormat.forConverter(config.connectSetting(Settings.VALUE_CONVERTER));
+    recordHeaders = new RecordHeaders(config.getList(Settings.HEADERS));
     topic = config.getString(Settings.TOPIC);
     heartbeatTopic = config.getString(Settings.HEARTBEAT_TOPIC);
     keyed = config.getString(Settings.MODE).equals("keyed");
@@ -67,9 +64,9 @@ final class Records {
           "events have expired before they were copied: " + event.data().toUtf8(),
           "To send a gap marker in their place, set " + Settings.ON_GAP + "=forward.");
     }
-    boolean isNotice = event.isErasureNotice() || event.isMissing();
+    boolean isNotice = RecordHeaders.isControl(event);
     String key = keyOf(event, isNotice, offset);
-    Headers headers = headersOf(event, offset);
+    Headers headers = recordHeaders.of(event, offset);
     SchemaAndValue value = SchemaAndValue.NULL;
     if (!(keyed && event.tombstone())) {
       checkSize(event, offset, key, headers);
@@ -99,19 +96,22 @@ final class Records {
         headers);
   }
 
-  /** Returns a record that only carries an offset. Most transforms let a null value pass. */
+  /**
+   * Returns a record that only carries an offset. Some transforms fail without a timestamp, or
+   * without an object as the value.
+   */
   SourceRecord heartbeat(LogOffset offset) {
-    SourceRecord record =
-        new SourceRecord(
-            offset.partition(),
-            offset.offset(),
-            heartbeatTopic,
-            Schema.STRING_SCHEMA,
-            offset.log(),
-            null,
-            null);
-    add(record.headers(), CONTROL, "true");
-    return record;
+    return new SourceRecord(
+        offset.partition(),
+        offset.offset(),
+        heartbeatTopic,
+        null,
+        Schema.STRING_SCHEMA,
+        offset.log(),
+        null,
+        format == PayloadFormat.JSON ? Map.of() : null,
+        System.currentTimeMillis(),
+        new ConnectHeaders().addString(RecordHeaders.CONTROL, "true"));
   }
 
   private String keyOf(Event event, boolean isNotice, LogOffset offset) {
@@ -123,64 +123,8 @@ final class Records {
         .objectNode()
         .put("log", offset.log())
         .put("source", event.source())
-        .put("key", isNotice ? idOf(offset) : event.key())
+        .put("key", isNotice ? offset.eventId() : event.key())
         .toString();
-  }
-
-  /** Positions alone are reused after a restore. */
-  private static String idOf(LogOffset offset) {
-    return offset.identity().orElseThrow() + ":" + offset.position();
-  }
-
-  private static Headers headersOf(Event event, LogOffset offset) {
-    Headers headers = new ConnectHeaders();
-    add(headers, "ce_specversion", "1.0");
-    add(headers, "ce_id", idOf(offset));
-    add(headers, "ce_source", "/varve/logs/" + offset.log());
-    add(headers, "ce_type", event.type());
-    add(headers, "ce_subject", event.source());
-    add(
-        headers,
-        "ce_time",
-        event.isMissing() ? "" : event.occurred().orElse(event.recorded()).toString());
-    add(headers, "content-type", event.contentType());
-    add(headers, CONTROL, event.isErasureNotice() || event.isMissing() ? "true" : "");
-    add(headers, "varve_log", offset.log());
-    add(headers, "varve_identity", offset.identity().orElseThrow().toString());
-    add(headers, "varve_position", Long.toString(event.position()));
-    add(headers, "varve_version", Long.toString(event.version()));
-    add(headers, "varve_recorded", event.occurred().isPresent() ? event.recorded().toString() : "");
-    add(headers, "varve_id", event.id());
-    add(headers, "varve_source_type", event.sourceType());
-    add(headers, "varve_stream_type", event.streamType());
-    add(headers, "varve_stream_id", event.streamId());
-    add(headers, "varve_key", event.key());
-    add(headers, "varve_tombstone", event.tombstone() ? "true" : "");
-    add(headers, "varve_client_id", event.clientId());
-    add(headers, "varve_buffer_id", event.bufferId());
-    add(
-        headers,
-        "varve_client_sequence",
-        event.clientSequence() == 0 ? "" : Long.toString(event.clientSequence()));
-    if (!event.tags().isEmpty()) {
-      ArrayNode tags = JsonNodeFactory.instance.arrayNode();
-      event.tags().forEach(tags::add);
-      add(headers, "varve_tags", tags.toString());
-    }
-    if (!event.metadata().isEmpty()) {
-      Optional<String> text = PayloadFormat.textOf(event.metadata());
-      add(
-          headers,
-          text.isPresent() ? "varve_metadata" : "varve_metadata_base64",
-          text.orElseGet(() -> Base64.getEncoder().encodeToString(event.metadata().toByteArray())));
-    }
-    return headers;
-  }
-
-  private static void add(Headers headers, String name, String value) {
-    if (!value.isEmpty()) {
-      headers.addString(name, value);
-    }
   }
 
   /** The producer's own error would name neither the log nor the position. */

@@ -45,6 +45,7 @@ final class Settings {
   static final String SYSTEM_EVENTS = "varve.include.system.events";
   static final String MODE = "varve.mode";
   static final String TOPIC = "varve.topic";
+  static final String HEADERS = "varve.headers";
   static final String ON_GAP = "varve.on.gap";
   static final String HEARTBEAT_TOPIC = "varve.heartbeat.topic";
   static final String HEARTBEAT_INTERVAL = "varve.heartbeat.interval.ms";
@@ -56,6 +57,7 @@ final class Settings {
   static final String KEY_CONVERTER = "key.converter";
   static final String VALUE_CONVERTER = "value.converter";
   static final String ERRORS_TOLERANCE = "errors.tolerance";
+  static final String TOPIC_CREATION = "topic.creation.default.partitions";
 
   static final String LOG_PLACEHOLDER = "{log}";
 
@@ -203,12 +205,20 @@ final class Settings {
             HIGH,
             "The topic. `{log}` stands for the log's name.")
         .define(
+            HEADERS,
+            LIST,
+            "*",
+            ConfigDef.ValidList.in(
+                Stream.concat(Stream.of("*"), RecordHeaders.NAMES.stream()).toArray(String[]::new)),
+            MEDIUM,
+            "The headers that events get; `*` selects all. Erasure notices and gap markers always get all.")
+        .define(
             HEARTBEAT_TOPIC,
             STRING,
             "varve-heartbeats",
             matching("(?!\\.\\.?$)[\\w.-]{1,249}", "must be a topic's name"),
             LOW,
-            "The topic for records that only advance an offset.")
+            "The topic for records that only advance an offset. They are sent if you set this, or let Connect create topics.")
         .define(
             HEARTBEAT_INTERVAL,
             INT,

@@ -26,6 +26,12 @@ final class SourceConfig extends AbstractConfig {
     return Optional.ofNullable(originals().get(name)).map(Object::toString).orElse("").strip();
   }
 
+  /** Whether the heartbeat topic is known to exist. A worker waits forever for a missing topic. */
+  boolean sendsHeartbeats() {
+    return originals().get(Settings.HEARTBEAT_TOPIC) != null
+        || !connectSetting(Settings.TOPIC_CREATION).isEmpty();
+  }
+
   Optional<String> log() {
     return text(Settings.LOG);
   }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
@@ -29,6 +30,7 @@ final class Validation {
   private static final Logger LOG = LoggerFactory.getLogger(Validation.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String DEFAULT_LOG = "default";
+  private static final Pattern HIDES_FIELDS = Pattern.compile("(ReplaceField|MaskField)\\$Value");
 
   /** The settings of a filter, by the names of their fields in a node's errors. */
   private static final List<Map.Entry<String, String>> FILTER_FIELDS =
@@ -52,7 +54,9 @@ final class Validation {
     Validation validation = new Validation(properties);
     validation.checkSettings();
     if (validation.isValid()) {
-      validation.checkClusters(new SourceConfig(properties));
+      SourceConfig config = new SourceConfig(properties);
+      validation.checkClusters(config);
+      validation.warnOfRisks(config);
     }
     return new Config(List.copyOf(validation.values.values()));
   }
@@ -78,10 +82,11 @@ final class Validation {
         reject(list, "must not have an empty item");
       }
     }
-    if (!isSet(Settings.KEY_CONVERTER)) {
+    if (!isSet(Settings.KEY_CONVERTER)
+        || properties.get(Settings.KEY_CONVERTER).matches("(?i).*\\bByteArray(Converter)?\\s*")) {
       reject(
           Settings.KEY_CONVERTER,
-          "set it on this connector. To write keys unchanged, use org.apache.kafka.connect.storage.StringConverter");
+          "set it on this connector, to a converter of strings. To write keys unchanged, use org.apache.kafka.connect.storage.StringConverter");
     }
     if (values.get(Settings.TOPIC).value() instanceof String topic
         && topic.equals(values.get(Settings.HEARTBEAT_TOPIC).value())) {
@@ -112,6 +117,21 @@ final class Validation {
         reject(
             prefix + Settings.TLS_KEY, "set it together with " + prefix + Settings.TLS_CERTIFICATE);
       }
+    }
+  }
+
+  private void warnOfRisks(SourceConfig config) {
+    if (!isSet(Settings.HEADERS)
+        && properties.values().stream()
+            .anyMatch(value -> value != null && HIDES_FIELDS.matcher(value).find())) {
+      LOG.warn(
+          "A transform hides fields of the value, but headers such as varve_tags and varve_metadata may have the same data. Select the headers with {}",
+          Settings.HEADERS);
+    }
+    if (!config.sendsHeartbeats()) {
+      LOG.warn(
+          "Offsets do not advance past omitted events, so their expiry can stop a restarted task. Create a topic for heartbeats, and set {}",
+          Settings.HEARTBEAT_TOPIC);
     }
   }
 

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** Copies a share of a connector's logs. The worker calls it on one thread. */
+/** Copies a share of a connector's logs. The worker polls it on one thread. */
 public final class VarveSourceTask extends SourceTask {
   static final String NUMBER = "task.number";
   static final String COUNT = "task.count";
@@ -41,6 +42,7 @@ public final class VarveSourceTask extends SourceTask {
   private ReadAhead readAhead;
   private Records records;
   private LogReaders readers;
+  private SendWatchdog watchdog;
   private long heartbeatIntervalNanos;
   private long lastHeartbeatNanos;
   private long lastPollNanos;
@@ -66,6 +68,7 @@ public final class VarveSourceTask extends SourceTask {
         Duration.ofMillis(config.getInt(Settings.HEARTBEAT_INTERVAL)).toNanos();
     lastHeartbeatNanos = nanoTime.getAsLong();
     records = new Records(config);
+    watchdog = new SendWatchdog(config.connectSetting(Settings.NAME), nanoTime);
     startReading();
   }
 
@@ -103,13 +106,20 @@ public final class VarveSourceTask extends SourceTask {
         break;
       }
     }
-    if (nanoTime.getAsLong() - lastHeartbeatNanos >= heartbeatIntervalNanos) {
+    if (nanoTime.getAsLong() - lastHeartbeatNanos >= heartbeatIntervalNanos
+        && config.sendsHeartbeats()) {
       lastHeartbeatNanos = nanoTime.getAsLong();
       unsent.values().forEach(offset -> batch.add(records.heartbeat(offset)));
       unsent.clear();
     }
     lastPollNanos = nanoTime.getAsLong();
+    watchdog.polled(batch);
     return batch.isEmpty() ? null : batch;
+  }
+
+  @Override
+  public void commitRecord(SourceRecord record, RecordMetadata metadata) {
+    watchdog.acknowledged(record);
   }
 
   private void add(LogOffset offset, Event event, List<SourceRecord> batch) {
@@ -125,6 +135,9 @@ public final class VarveSourceTask extends SourceTask {
 
   @Override
   public void stop() {
+    if (watchdog != null) {
+      watchdog.close();
+    }
     if (readers != null) {
       readers.close();
     }

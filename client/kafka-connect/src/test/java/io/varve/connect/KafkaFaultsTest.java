@@ -5,7 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
 import io.varve.client.AppendRequest;
+import io.varve.client.ClusterOptions;
+import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
@@ -15,16 +19,20 @@ import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.NodeProcess;
 import io.varve.testing.processes.ProcessCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -38,7 +46,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares a topic with the logs, after kills of Connect's workers, Varve and the broker. */
+/**
+ * Compares a topic with the logs, after kills of Connect's workers, Varve and the broker, and after
+ * one tenant has moved and another was restored.
+ */
 @Tag("faults")
 class KafkaFaultsTest {
   private static final String TOPIC = "events";
@@ -49,7 +60,12 @@ class KafkaFaultsTest {
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
+  /** By log, the position after which its events belong in the topic. */
+  private final Map<String, Long> starts = new ConcurrentSkipListMap<>();
+
+  private Path directory;
   private ProcessCluster varve;
+  private CliNodes otherCluster;
   private VarveClient client;
   private KafkaServers kafka;
   private TopicCopy committed;
@@ -114,8 +130,19 @@ class KafkaFaultsTest {
   void start(@TempDir Path directory) throws Exception {
     kafka = new KafkaServers(directory);
     varve = clusters.create(ProcessCluster.Options.plain()).start();
-    client = VarveClient.builder().target(varve.target()).deadline(TIMEOUT).build();
+    this.directory = directory;
+    otherCluster = new CliNodes(Files.createDirectory(directory.resolve("other")), List.of("b1"));
+    otherCluster.startAll();
+    client =
+        VarveClient.builder()
+            .target(varve.target())
+            .otherCluster(
+                new ClusterOptions(
+                    List.of(otherCluster.addresses()), Optional.empty(), Optional.empty()))
+            .deadline(TIMEOUT)
+            .build();
     client.logs().create(LOGS);
+    LOGS.forEach(log -> starts.put(log, 0L));
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address))) {
       admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS.size(), (short) 1))).all().get();
     }
@@ -130,6 +157,7 @@ class KafkaFaultsTest {
       committed.close();
       uncommitted.close();
       client.close();
+      otherCluster.close();
     } finally {
       kafka.close();
     }
@@ -145,6 +173,8 @@ class KafkaFaultsTest {
             "name=events",
             "connector.class=" + VarveSourceConnector.class.getName(),
             "tasks.max=2",
+            "varve.other.clusters=b",
+            "varve.cluster.b.targets=" + otherCluster.addresses(),
             "varve.log.prefix=tenant-",
             "varve.topic=" + TOPIC,
             "topic.creation.default.replication.factor=1",
@@ -163,7 +193,8 @@ class KafkaFaultsTest {
                 .data("{\"n\":" + random.nextLong() + "}")
                 .build());
       }
-      client.log(LOGS.get(random.nextInt(LOGS.size()))).append(request.build()).orThrow();
+      List<String> logs = List.copyOf(starts.keySet());
+      client.log(logs.get(random.nextInt(logs.size()))).append(request.build()).orThrow();
       // Leaves processor time for the servers that restart.
       LockSupport.parkNanos(5_000_000);
     }
@@ -171,7 +202,10 @@ class KafkaFaultsTest {
 
   /** Waits until Kafka has committed more events than Varve has now. */
   private void awaitProgress() {
-    long appended = client.logs().list("tenant-").stream().mapToLong(log -> log.head()).sum();
+    long appended =
+        starts.entrySet().stream()
+            .mapToLong(log -> client.log(log.getKey()).head().position() - log.getValue())
+            .sum();
     Eventually.holds(
         "over " + appended + " records",
         TIMEOUT,
@@ -212,12 +246,17 @@ class KafkaFaultsTest {
     writing = false;
     writer.join();
     Map<String, List<String>> expected = new TreeMap<>();
-    for (String log : LOGS) {
-      try (EventStream events = client.log(log).read(ReadOptions.wholeLog())) {
-        events.forEach(
-            event -> add(expected, log, event.source(), event.position(), event.data().toUtf8()));
-      }
-    }
+    starts.forEach(
+        (log, start) -> {
+          try (EventStream events =
+              client.log(log).read(ReadOptions.builder().fromPosition(start + 1).build())) {
+            for (Event event : events) {
+              if (!event.source().startsWith("_varve/")) {
+                add(expected, log, event.source(), event.position(), event.data().toUtf8());
+              }
+            }
+          }
+        });
     Eventually.holds(
         "every source's last event",
         TIMEOUT,
@@ -265,6 +304,11 @@ class KafkaFaultsTest {
     kafka.broker.start();
     awaitProgress();
 
+    run("log move tenant-1 --yes --to " + otherCluster.addresses());
+    awaitProgress();
+    restoreTenant(worker);
+    awaitProgress();
+
     NodeProcess second = kafka.startWorker(true);
     Eventually.holds("a task on each worker", TIMEOUT, () -> workersWithTasks(second) == 2);
     awaitProgress();
@@ -277,6 +321,43 @@ class KafkaFaultsTest {
         .isGreaterThan(committed.count);
     System.out.printf(
         "%d records committed, %d aborted%n", committed.count, uncommitted.count - committed.count);
+  }
+
+  private void run(String command) {
+    Cli.Result result =
+        otherCluster.cli().with("VARVE_TARGET", varve.target()).run(command.split(" "));
+    assertThat(result.exit()).as(result.toString()).isZero();
+  }
+
+  /** Makes an exact copy, and follows the remedy of the task that stops at it. */
+  private void restoreTenant(NodeProcess worker) throws IOException {
+    String copy = "tenant-0-2";
+    Path backups = directory.resolve("backups");
+    run("backup " + backups);
+    run("log restore " + backups + " --from tenant-0 --exact --as " + copy);
+    Pattern remedy = Pattern.compile("exact copy of tenant-0 .*?(\\{.*?})");
+    Eventually.holds(
+        "a task to ask for the offset", TIMEOUT, () -> remedy.matcher(traces(worker)).find());
+    JsonNode offset =
+        Cli.json(remedy.matcher(traces(worker)).results().findFirst().orElseThrow().group(1));
+
+    kafka.call(worker, "PUT", "/connectors/events/stop", null);
+    Map<String, Object> change =
+        Map.of("offsets", List.of(Map.of("partition", Map.of("log", copy), "offset", offset)));
+    Eventually.holds(
+        "the offset to be accepted",
+        TIMEOUT,
+        () ->
+            kafka.send(worker, "PATCH", "/connectors/events/offsets", change).statusCode() == 200);
+    kafka.call(worker, "PUT", "/connectors/events/resume", null);
+    starts.put(copy, offset.get("position").asLong());
+  }
+
+  private String traces(NodeProcess worker) throws IOException {
+    return kafka
+        .call(worker, "GET", "/connectors/events/status", null)
+        .findValuesAsText("trace")
+        .toString();
   }
 
   private long workersWithTasks(NodeProcess worker) throws IOException {

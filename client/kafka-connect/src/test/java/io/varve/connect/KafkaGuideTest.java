@@ -207,13 +207,38 @@ class KafkaGuideTest {
     kafka.call(worker, "PUT", "/connectors/people/config", config);
     run(
         """
-        ./varve append --source person-1 --type Named --data '{"name":"Ada \\"A\\"","email":"a@b.example","n":[0.1,null]}'
+        ./varve append --source person-1 --type Named --data '{"name":"Ada \\"A\\"","email":"a@b.example","n":[0.1,null]}' \\
+          --tag email:a@b.example --key a@b.example
         ./varve append --source person-1 --type Left
         """);
 
     assertThat(consume("people", 2))
         .contains("\"name\":\"Ada \\\"A\\\"\"", "\"n\":[0.1,null]", "\t{}\n")
-        .doesNotContain("email");
+        .doesNotContain("email", "a@b.example");
+    awaitHeartbeat("people");
+  }
+
+  @Test
+  @Order(6)
+  void heartbeatsPassTransformsWithoutAPredicate() throws Exception {
+    String transforms = "org.apache.kafka.connect.transforms.";
+    ObjectNode config =
+        config()
+            .put("name", "masked")
+            .put("varve.filter.source.prefixes", "person-")
+            .put("varve.topic", "masked")
+            .put("varve.heartbeat.interval.ms", "100")
+            .put("value.converter", "org.apache.kafka.connect.json.JsonConverter")
+            .put("transforms", "mask,route")
+            .put("transforms.mask.type", transforms + "MaskField$Value")
+            .put("transforms.mask.fields", "email")
+            .put("transforms.route.type", transforms + "TimestampRouter");
+    kafka.call(worker, "PUT", "/connectors/masked/config", config);
+
+    awaitHeartbeat("masked");
+  }
+
+  private void awaitHeartbeat(String connector) throws IOException, InterruptedException {
     run("./varve append --source other --type Omitted");
     String head = JSON.readTree(run("./varve head --json")).get("head").asText();
     Eventually.holds(
@@ -221,7 +246,7 @@ class KafkaGuideTest {
         TIMEOUT,
         () ->
             kafka
-                .call(worker, "GET", "/connectors/people/offsets", null)
+                .call(worker, "GET", "/connectors/" + connector + "/offsets", null)
                 .at("/offsets/0/offset/position")
                 .asText()
                 .equals(head));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks while their logs are restored, move between clusters, or are unavailable. */
@@ -116,6 +117,54 @@ class RestoresAndMovesTest {
 
     assertThat(connector.headers("ce_type"))
         .containsExactly("Before", "During", "After", "Restarted");
+  }
+
+  /** Copies the log's first event exactly, and appends another one to the copy. */
+  private void restoreExactCopy() {
+    run(first, "backup " + directory.resolve("backups"));
+    run(
+        first,
+        "log restore " + directory.resolve("backups") + " --from tenant-a --as tenant-a-2 --exact");
+    append(first, "tenant-a-2", "New");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1, Shared New", "true, 1, Shared New", "false, 0, Shared Shared New"})
+  void exactCopyWaitsForTheOperatorsOffset(boolean dropsOriginal, long position, String types) {
+    append(first, LOG, "Shared");
+    start("varve.log.prefix=tenant-");
+    connector.await(1);
+    restoreExactCopy();
+    if (dropsOriginal) {
+      run(first, "log drop " + LOG + " --yes");
+    }
+    String identity =
+        run(first, "head --json --log tenant-a-2").onlyJson().get("logIdentity").asText();
+
+    assertThat(connector.awaitFailure())
+        .contains(
+            "tenant-a-2 is an exact copy of tenant-a",
+            "{\"position\": 1, \"identity\": \"" + identity);
+    assertThat(connector.start(1).awaitFailure()).contains("exact copy");
+
+    connector.alterOffset("tenant-a-2", Map.of("position", position, "identity", identity));
+    connector.start(1).await(types.split(" ", -1).length);
+    assertThat(String.join(" ", connector.headers("ce_type"))).isEqualTo(types);
+  }
+
+  @Test
+  void newConnectorCopiesAnExactCopyUnlessItAlsoSelectsTheOriginal() {
+    append(first, LOG, "Shared");
+    restoreExactCopy();
+    start("varve.log.prefix=tenant-");
+    assertThat(connector.awaitFailure()).contains("exact copy");
+    connector.close();
+
+    run(first, "log drop " + LOG + " --yes");
+    start("varve.log.prefix=tenant-");
+
+    connector.await(2);
+    assertThat(connector.headers("ce_type")).containsExactly("Shared", "New");
   }
 
   @Test

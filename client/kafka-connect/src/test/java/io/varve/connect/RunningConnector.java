@@ -27,7 +27,7 @@ final class RunningConnector implements AutoCloseable {
   final List<SourceRecord> heartbeats = new ArrayList<>();
   final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
   private final List<VarveSourceTask> tasks = new ArrayList<>();
-  private long pausedNanos;
+  private volatile long pausedNanos;
 
   /** Takes settings as {@code NAME=VALUE}. */
   RunningConnector(String targets, String... settings) {
@@ -62,7 +62,8 @@ final class RunningConnector implements AutoCloseable {
 
   /** Lets time pass without a poll. */
   void pause(Duration duration) {
-    pausedNanos += duration.toNanos();
+    long before = pausedNanos;
+    pausedNanos = before + duration.toNanos();
   }
 
   void pollUntil(String what, BooleanSupplier condition) {
@@ -71,8 +72,12 @@ final class RunningConnector implements AutoCloseable {
       assertThat(deadline - System.nanoTime())
           .as("waiting for %s, with %d records", what, records.size())
           .isPositive();
-      tasks.forEach(this::poll);
+      pollOnce();
     }
+  }
+
+  void pollOnce() {
+    tasks.forEach(this::poll);
   }
 
   List<SourceRecord> await(int count) {

@@ -16,6 +16,8 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.testing.Eventually;
+import io.varve.testing.logging.LogCapture;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -145,7 +148,11 @@ class SourceTaskTest {
   @Test
   void quietFilterAdvancesItsOffsetPastExpiry() {
     append("a", "Wanted");
-    start("varve.filter.types=Wanted", "varve.heartbeat.interval.ms=1").await(1);
+    start(
+            "varve.filter.types=Wanted",
+            "varve.heartbeat.interval.ms=1",
+            "varve.heartbeat.topic=varve-heartbeats")
+        .await(1);
     append("a", "Other");
     long last = append("a", "Other");
     connector.pollUntil("a heartbeat", () -> connector.position(name) == last);
@@ -157,6 +164,55 @@ class SourceTaskTest {
     assertThat(connector.headers("varve_version")).containsExactly("1", "4");
     assertThat(connector.heartbeats)
         .allMatch(beat -> beat.key().equals(name) && beat.value() == null);
+  }
+
+  @Test
+  void heartbeatsNeedATopicThatIsNamedOrCreated() {
+    append("a", "Other");
+    start("varve.filter.types=Wanted", "varve.heartbeat.interval.ms=1");
+    for (int count = 1; count <= 3; count++) {
+      append("a", "Wanted");
+      append("a", "Other");
+      connector.await(count);
+      connector.pollOnce();
+    }
+    assertThat(connector.heartbeats).isEmpty();
+
+    start("topic.creation.default.partitions=1");
+
+    connector.pollUntil("a heartbeat", () -> connector.position(name) == 7);
+  }
+
+  @Test
+  void stalledWorkerIsReportedWithTheTopic() {
+    append("a", "Wanted");
+    try (LogCapture logged = LogCapture.containing(name)) {
+      start("varve.topic=" + name).await(1);
+
+      connector.pause(Duration.ofSeconds(30));
+
+      Eventually.holds(
+          () ->
+              logged
+                  .lines(SendWatchdog.class)
+                  .toString()
+                  .contains("for the topics [" + name + "]"));
+    }
+  }
+
+  @Test
+  void selectedHeadersApplyToEventsButNotToNotices() {
+    append(NewEvent.builder("a", "Claimed").tag("email:ada").metadata("{\"by\":\"ada\"}"));
+    start("varve.headers=ce_type,varve_position").await(1);
+    log.erasures().erase(new Erasures.Selection.Source("a"), "test");
+    connector.await(2);
+
+    assertThat(connector.records.get(0).headers())
+        .extracting(Header::key)
+        .containsExactly("ce_type", "varve_position");
+    assertThat(connector.records.get(1).headers())
+        .extracting(Header::key)
+        .contains("ce_subject", "varve_control", "varve_log");
   }
 
   @Test

@@ -57,6 +57,8 @@ class ValidationTest {
     "varve.topic=., varve.topic",
     "varve.topic=varve-heartbeats, varve.heartbeat.topic",
     "key.converter, key.converter",
+    "key.converter=org.apache.kafka.connect.converters.ByteArrayConverter, key.converter",
+    "varve.headers=ce_typ, varve.headers",
     "varve.mode=compacted, varve.mode",
     "varve.token=two words, varve.token",
     "varve.tls.ca.file=/no/such/file, varve.tls.ca.file",

@@ -1,6 +1,7 @@
 package io.varve.node.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.records.SystemRecords.OnMalformed;
@@ -116,14 +117,21 @@ public final class RestoreRecords {
    * @param lineage the log's {@link #lineage}, since the restore may cut the records that show it
    */
   public static NewEvent event(Restored restored, UUID lineage) {
-    return event(
-        RESTORED,
-        RecordJson.object()
-            .put("logIdentity", restored.logIdentity().toString())
-            .put("lastPosition", restored.lastPosition())
-            .put("appendIdsAfter", restored.appendIdsAfter())
-            .put("cut", restored.isCut())
-            .put("lineage", lineage.toString()));
+    return event(RESTORED, dataOf(restored, lineage));
+  }
+
+  /** The event that records an exact copy of the log with the name {@code original}. */
+  public static NewEvent eventOfCopy(Restored restored, UUID lineage, String original) {
+    return event(RESTORED, dataOf(restored, lineage).put("copyOf", original));
+  }
+
+  private static ObjectNode dataOf(Restored restored, UUID lineage) {
+    return RecordJson.object()
+        .put("logIdentity", restored.logIdentity().toString())
+        .put("lastPosition", restored.lastPosition())
+        .put("appendIdsAfter", restored.appendIdsAfter())
+        .put("cut", restored.isCut())
+        .put("lineage", lineage.toString());
   }
 
   /** The command that records that a majority has the log. */

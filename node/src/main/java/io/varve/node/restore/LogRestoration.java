@@ -93,7 +93,9 @@ public final class LogRestoration implements AutoCloseable {
     OfflineCommands commands = new OfflineCommands(store);
     commands.apply(
         CommandFactory.append(
-            name, Append.newBuilder().addEvents(uncut.restoreRecord(cut, until)), Instant.now()));
+            name,
+            Append.newBuilder().addEvents(uncut.copyRecord(cut, until, name)),
+            Instant.now()));
     if (pauseTimers) {
       commands.pauseTimers(name);
     }

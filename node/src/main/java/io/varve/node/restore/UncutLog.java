@@ -30,12 +30,18 @@ record UncutLog(UUID lineage, List<RawRecord> indexDrops) {
   }
 
   NewEvent restoreRecord(RestoreResult cut, RestorePoint until) {
-    return RestoreRecords.event(
-        new Restored(
-            NodeIdentity.uuid(cut.logIdentity()),
-            cut.position(),
-            Math.min(cut.position(), cut.idsForgottenUpTo()),
-            until.isChosen()),
-        lineage);
+    return RestoreRecords.event(restored(cut, until), lineage);
+  }
+
+  NewEvent copyRecord(RestoreResult cut, RestorePoint until, String original) {
+    return RestoreRecords.eventOfCopy(restored(cut, until), lineage, original);
+  }
+
+  private static Restored restored(RestoreResult cut, RestorePoint until) {
+    return new Restored(
+        NodeIdentity.uuid(cut.logIdentity()),
+        cut.position(),
+        Math.min(cut.position(), cut.idsForgottenUpTo()),
+        until.isChosen());
   }
 }

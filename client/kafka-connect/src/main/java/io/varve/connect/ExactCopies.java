@@ -1,0 +1,82 @@
+package io.varve.connect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.LogMovedException;
+import io.varve.client.LogNotFoundException;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.util.UUID;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
+
+/** Keeps the history that an exact copy shares with its original from reaching Kafka twice. */
+final class ExactCopies {
+  private static final String RESTORES = "_varve/restores";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final VarveClient client;
+  private final SourceConfig config;
+  private final OffsetStorageReader offsets;
+
+  ExactCopies(VarveClient client, SourceConfig config, OffsetStorageReader offsets) {
+    this.client = client;
+    this.config = config;
+    this.offsets = offsets;
+  }
+
+  /**
+   * Checks a log that has no offset.
+   *
+   * @throws ConnectException if this connector also copies, or has copied, the log's original
+   */
+  void requireNewHistory(String log, UUID identity) {
+    try (EventStream newestFirst =
+        client.log(log).read(ReadOptions.builder().source(RESTORES).backward().build())) {
+      for (Event record : newestFirst) {
+        JsonNode restore = parse(record);
+        if (restore.has("copyOf") && isCopied(restore.get("copyOf").asText())) {
+          throw choiceNeeded(log, identity, restore);
+        }
+      }
+    } catch (PermissionDeniedException limitedToSourcePrefixes) {
+      // Such a token cannot tell a copy from a new log, and new logs must not stop the task.
+    }
+  }
+
+  private boolean isCopied(String log) {
+    return offsets.offset(LogOffset.partitionOf(log)) != null
+        || (config.logPrefix().filter(log::startsWith).isPresent() && exists(log));
+  }
+
+  private boolean exists(String log) {
+    try {
+      client.log(log).head();
+      return true;
+    } catch (LogNotFoundException | LogMovedException gone) {
+      return false;
+    }
+  }
+
+  private static JsonNode parse(Event record) {
+    try {
+      return JSON.readTree(record.data().toByteArray());
+    } catch (IOException notJson) {
+      return JSON.missingNode();
+    }
+  }
+
+  private static ConnectException choiceNeeded(String log, UUID identity, JsonNode restore) {
+    long shared = restore.path("lastPosition").asLong();
+    return new ConnectException(
+        ("The log %s is an exact copy of %s up to position %d, so Kafka would get those events twice."
+                + " Stop the connector, set this log's offset to {\"position\": %d, \"identity\": \"%s\"},"
+                + " and resume. To copy those events too, use the position 0. If the original was"
+                + " dropped with a lower offset, use that position.")
+            .formatted(log, restore.get("copyOf").asText(), shared, shared, identity));
+  }
+}
