@@ -87,6 +87,7 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <pekko.version>1.7.0</pekko.version>
+    <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>

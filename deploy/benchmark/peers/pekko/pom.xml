@@ -35,7 +35,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_2.13</artifactId>
-      <version>1.1.1</version>
+      <version>${pekko-jdbc.version}</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

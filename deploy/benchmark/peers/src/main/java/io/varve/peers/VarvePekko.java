@@ -33,7 +33,7 @@ import scala.Option;
 
 /**
  * Runs persistent actors on the plugins of a configuration file. Answers each line of standard
- * input, {@code persist ENTITIES SECONDS}, {@code recover ENTITIES} or {@code delay SECONDS}, with
+ * input, {@code persist ENTITIES SECONDS}, {@code recover ENTITIES SECONDS} or {@code delay SECONDS}, with
  * one figure.
  */
 public final class VarvePekko {
@@ -63,7 +63,7 @@ public final class VarvePekko {
             case "persist" ->
                 benchmark.persistsPerSecond(
                     Integer.parseInt(words[1]), Double.parseDouble(words[2]));
-            case "recover" -> benchmark.recoveriesPerSecond(Integer.parseInt(words[1]));
+            case "recover" -> benchmark.recoveriesPerSecond(Integer.parseInt(words[1]), Double.parseDouble(words[2]));
             case "delay" -> benchmark.medianDelayMillis(Double.parseDouble(words[1]));
             default -> throw new IllegalArgumentException(line);
           };
@@ -81,7 +81,7 @@ public final class VarvePekko {
     return rate;
   }
 
-  private double recoveriesPerSecond(int count) {
+  private double recoveriesPerSecond(int count, double seconds) {
     List<String> ids = newIds(count);
     List<ActorRef> writers = start(ids);
     persist(
@@ -91,10 +91,12 @@ public final class VarvePekko {
     writers.forEach(system::stop);
     recovered.reset();
     long began = System.nanoTime();
-    List<ActorRef> entities = start(ids);
-    double rate = count * 1e9 / (System.nanoTime() - began);
-    entities.forEach(system::stop);
-    if (recovered.sum() != (long) count * EVENTS_PER_RECOVERY) {
+    long recoveries = 0;
+    for (long until = after(seconds); recoveries == 0 || System.nanoTime() - until < 0; recoveries += count) {
+      start(ids).forEach(system::stop);
+    }
+    double rate = recoveries * 1e9 / (System.nanoTime() - began);
+    if (recovered.sum() != recoveries * EVENTS_PER_RECOVERY) {
       throw new IllegalStateException("recovered " + recovered + " events");
     }
     return rate;
