@@ -74,6 +74,11 @@
         <artifactId>scala-library</artifactId>
         <version>2.13.18</version>
       </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>2.13.18</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -176,6 +181,17 @@
         <dependency>
           <groupId>com.h2database</groupId>
           <artifactId>h2</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-persistence-jdbc_2.13</artifactId>
+          <version>${pekko-jdbc.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

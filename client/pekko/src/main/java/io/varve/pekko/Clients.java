@@ -11,7 +11,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.persistence.Persistence;
 
-/** An actor system's clients: one for the three plugins of each configuration block. */
+/** An actor system's connections, for each configuration block. They close when it terminates. */
 final class Clients implements Extension {
   private static final AbstractExtensionId<Clients> ID =
       new AbstractExtensionId<>() {
@@ -21,23 +21,24 @@ final class Clients implements Extension {
         }
       };
 
-  private final Map<String, VarveClient> byJournal = new ConcurrentHashMap<>();
+  private final Map<String, Store> byJournal = new ConcurrentHashMap<>();
 
-  /** Returns the client of a plugin's event log. It closes when the system terminates. */
-  static VarveClient of(ActorSystem system, String pluginId) {
-    String journalId = Settings.journalOf(pluginId);
+  /** Returns the store that a block's journal and snapshot store share. */
+  static Store store(ActorSystem system, String pluginId) {
+    return ID.get(system)
+        .byJournal
+        .computeIfAbsent(Settings.journalOf(pluginId), path -> newStore(system, path));
+  }
+
+  /** Creates a store with a client of its own, whose limit of open reads nothing else uses up. */
+  static Store newStore(ActorSystem system, String journalId) {
     // Pekko has kept any settings that an entity gave at run time, but requires the path here too.
     Config journal =
         Persistence.get(system)
             .journalConfigFor(journalId, ConfigFactory.empty().atPath(journalId));
-    return ID.get(system)
-        .byJournal
-        .computeIfAbsent(
-            journalId,
-            path -> {
-              VarveClient client = Settings.newClient(system.settings().config(), path, journal);
-              system.registerOnTermination(client::close);
-              return client;
-            });
+    String snapshotLog = Settings.snapshotLog(journalId, journal);
+    VarveClient client = Settings.newClient(system.settings().config(), journalId, journal);
+    system.registerOnTermination(client::close);
+    return new Store(system, client, snapshotLog);
   }
 }

@@ -70,7 +70,7 @@ final class Envelopes {
               event.source(),
               event.version(),
               values.get(count - 1),
-              event.recorded().toEpochMilli(),
+              JournalEvents.timestamp(event),
               metadata));
     }
     return envelopes;

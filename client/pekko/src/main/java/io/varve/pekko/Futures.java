@@ -1,6 +1,7 @@
 package io.varve.pekko;
 
 import io.varve.client.LogIdentityMismatchException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import scala.concurrent.Future;
@@ -8,6 +9,8 @@ import scala.concurrent.Promise;
 
 /** Passes the client's results and failures to Pekko. */
 final class Futures {
+  static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
   private Futures() {}
 
   static <T> Future<T> toScala(CompletionStage<T> stage) {

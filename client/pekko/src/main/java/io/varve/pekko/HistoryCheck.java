@@ -16,30 +16,28 @@ final class HistoryCheck {
   private final String persistenceId;
   private boolean hasState;
 
-  /** The newest version that was skipped or has expired, until a notice covers it. */
-  private long unread;
+  /** The newest version that has expired, until a notice covers it. */
+  private long expired;
 
   /** Why the replay fails, unless a notice follows that covers all earlier events. */
   private @Nullable String problem;
 
   /**
    * @param afterSnapshot whether the entity already has a state
-   * @param skippedUpTo the replay skips the versions up to this
    */
-  HistoryCheck(String persistenceId, boolean afterSnapshot, long skippedUpTo) {
+  HistoryCheck(String persistenceId, boolean afterSnapshot) {
     this.persistenceId = persistenceId;
     this.hasState = afterSnapshot;
-    this.unread = skippedUpTo;
   }
 
   /** Returns whether the entity gets the source's next event. */
   boolean accept(Event event) {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
     if (event.isMissing()) {
-      unread = event.version();
+      expired = event.version();
       problem = "events that it needs have expired, " + event.data().toUtf8();
-    } else if (notice.isPresent() && !hasState && coversUnread(notice.get())) {
-      unread = 0;
+    } else if (notice.isPresent() && !hasState && coversExpired(notice.get())) {
+      expired = 0;
       problem = null;
     } else if (notice.isPresent() || event.isErased()) {
       problem = hasState ? "its state would contain erased events, or lack them" : ERASED;
@@ -54,8 +52,8 @@ final class HistoryCheck {
     return false;
   }
 
-  private boolean coversUnread(ErasureNotice notice) {
-    return unread == 0 || notice.covers(persistenceId, unread);
+  private boolean coversExpired(ErasureNotice notice) {
+    return expired == 0 || notice.covers(persistenceId, expired);
   }
 
   /** Throws if the events so far are not a whole history. */

@@ -12,7 +12,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Turns the client's paged reads into streams, which fetch a page when they need it. */
+/** Sizes the pages of reads, and turns them into streams, which fetch a page when they need it. */
 final class Pages {
   /** Reads up to this size share a call, and do not count towards the client's open reads. */
   private static final int MAX_EVENTS = 256;
@@ -21,7 +21,7 @@ final class Pages {
   private static final int TARGET_BYTES = 8 << 20;
 
   /** Nothing is known yet of the events' sizes. */
-  private static final int FIRST_EVENTS = 32;
+  private static final int FIRST_EVENTS = 64;
 
   private Pages() {}
 
@@ -44,11 +44,16 @@ final class Pages {
 
   /** Reads events, with gap markers. */
   static Source<Event, NotUsed> events(VarveClient log, ReadOptions.Builder read) {
-    return of(
-        read.tellMissing().limit(FIRST_EVENTS).build(),
-        log::readPageAsync,
-        EventsPage::events,
-        page -> page.next().map(next -> withLimit(next, limitAfter(page))));
+    return of(first(read), log::readPageAsync, EventsPage::events, Pages::next);
+  }
+
+  /** The first page of a read, with gap markers. */
+  static ReadOptions first(ReadOptions.Builder read) {
+    return read.tellMissing().limit(FIRST_EVENTS).build();
+  }
+
+  static Optional<ReadOptions> next(EventsPage page) {
+    return page.next().map(next -> withLimit(next, limitAfter(page)));
   }
 
   private static int limitAfter(EventsPage page) {
@@ -71,15 +76,8 @@ final class Pages {
         read.tellErasures());
   }
 
-  /** Reads a source's events after a version, with gap markers. */
-  static Source<Event, NotUsed> after(VarveClient log, String source, long version) {
-    return events(log, ReadOptions.builder().source(source).fromVersion(version + 1));
-  }
-
-  /** Reads a source's newest event, or the gap marker in its place. */
-  static CompletableFuture<Optional<Event>> newest(VarveClient log, String source) {
-    return log.readAsync(
-            ReadOptions.builder().source(source).backward().limit(1).tellMissing().build())
-        .thenApply(events -> events.stream().findFirst());
+  /** Selects a source's events after a version. */
+  static ReadOptions.Builder after(String source, long version) {
+    return ReadOptions.builder().source(source).fromVersion(version + 1);
   }
 }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * Orders each entity's calls after its unfinished writes, which may be those of its previous
- * incarnation. Only the plugin's actor calls it.
+ * incarnation. Thread-safe.
  */
 final class PendingWrites {
   private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(null);
@@ -22,7 +22,8 @@ final class PendingWrites {
         .thenCompose(Supplier::get);
   }
 
-  <T> CompletableFuture<T> write(String persistenceId, Supplier<CompletionStage<T>> call) {
+  synchronized <T> CompletableFuture<T> write(
+      String persistenceId, Supplier<CompletionStage<T>> call) {
     CompletableFuture<T> write = read(persistenceId, call);
     byEntity.put(persistenceId, write);
     return write.whenComplete((result, failure) -> byEntity.remove(persistenceId, write));

@@ -35,6 +35,7 @@ final class Queries {
 
   private final ActorSystem system;
   private final String pluginId;
+  private final Store store;
   private final VarveClient log;
   private final JournalEvents mapping;
   private final Envelopes envelopes;
@@ -48,7 +49,8 @@ final class Queries {
     mapping = new JournalEvents(system);
     // First, because it fails unless the actor system's configuration has the journal.
     envelopes = new Envelopes(system, config, pluginId, mapping);
-    log = Clients.of(system, pluginId);
+    store = Clients.newStore(system, Settings.journalOf(pluginId));
+    log = store.log;
     skipsGaps = config.getBoolean("skip-gaps");
   }
 
@@ -57,7 +59,7 @@ final class Queries {
         () ->
             head()
                 .thenCombine(
-                    Deletions.limits(log, id).thenApply(Deletions.Limits::deleted),
+                    store.deletedEvents(id).thenApply(DeletedEvents::deleted),
                     (head, deleted) ->
                         ofEntity(mode, id, Math.max(Math.max(from, 1) - 1, deleted), to, head)));
   }
@@ -68,7 +70,9 @@ final class Queries {
       return Source.empty();
     }
     VarveOffset start = new VarveOffset(head.logIdentity(), 0);
-    return (mode == Mode.LIVE ? follow(id, after) : upTo(head, Pages.after(log, id, after)))
+    return (mode == Mode.LIVE
+            ? follow(id, after)
+            : upTo(head, Pages.events(log, Pages.after(id, after))))
         .takeWhile(event -> event.version() < to, true)
         .mapConcat(
             event -> {
@@ -93,7 +97,23 @@ final class Queries {
   }
 
   Source<EventEnvelope, NotUsed> byTag(Mode mode, String tag, Offset offset) {
-    return matching(mode, Filter.tags(tag), Queries::isEntity, offset);
+    if (!CopyRecord.isForeign(offset)) {
+      return matching(mode, Filter.tags(tag), ofEntities(event -> true), offset);
+    }
+    return deferred(
+        () ->
+            CopyRecord.read(store)
+                .thenApply(
+                    copy -> {
+                      CopyRecord finished =
+                          copy.filter(found -> found.tags().contains(tag))
+                              .orElseThrow(() -> notFromVarve(offset));
+                      return matching(
+                          mode,
+                          Filter.tags(tag),
+                          ofEntities(event -> finished.follows(event, offset)),
+                          Offset.noOffset());
+                    }));
   }
 
   <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> bySlices(
@@ -115,7 +135,11 @@ final class Queries {
             JournalEvents.entityType(id).equals(entityType)
                 && mapping.slice(id) >= minSlice
                 && mapping.slice(id) <= maxSlice;
-    return matching(mode, JournalEvents.filter(entityType, minSlice, maxSlice), inRange, offset)
+    return matching(
+            mode,
+            JournalEvents.filter(entityType, minSlice, maxSlice),
+            event -> inRange.test(event.source()),
+            offset)
         .map(envelopes::typed);
   }
 
@@ -132,15 +156,15 @@ final class Queries {
             SourcesPage::sources,
             SourcesPage::next)
         .map(SourceState::source)
-        .filter(Queries::isEntity);
+        .filter(JournalEvents::isEntity);
   }
 
-  private static boolean isEntity(String source) {
-    return !source.startsWith(Deletions.PREFIX) && !source.startsWith("_varve/");
+  private static Predicate<Event> ofEntities(Predicate<Event> wanted) {
+    return event -> JournalEvents.isEntity(event.source()) && wanted.test(event);
   }
 
   private Source<EventEnvelope, NotUsed> matching(
-      Mode mode, Filter filter, Predicate<String> sources, Offset offset) {
+      Mode mode, Filter filter, Predicate<Event> wanted, Offset offset) {
     return deferred(
         () ->
             head()
@@ -148,9 +172,7 @@ final class Queries {
                     head -> {
                       VarveOffset start = start(offset, head);
                       return events(mode, filter, start.position(), head)
-                          .filter(
-                              event ->
-                                  event.isMissing() ? skipGap(event) : sources.test(event.source()))
+                          .filter(event -> event.isMissing() ? skipGap(event) : wanted.test(event))
                           .mapConcat(event -> envelopes.of(event, start));
                     }));
   }
@@ -180,8 +202,7 @@ final class Queries {
       return new VarveOffset(head.logIdentity(), 0);
     }
     if (!(offset instanceof VarveOffset start)) {
-      throw new IllegalArgumentException(
-          "the offset " + offset + " is not from Varve. Rebuild the projection from NoOffset");
+      throw notFromVarve(offset);
     }
     if (!start.logIdentity().equals(head.logIdentity()) || start.position() > head.position()) {
       throw new IllegalStateException(
@@ -189,6 +210,13 @@ final class Queries {
               .formatted(start, log.logName(), head.logIdentity(), head.position()));
     }
     return start;
+  }
+
+  private static IllegalArgumentException notFromVarve(Offset offset) {
+    return new IllegalArgumentException(
+        "the offset "
+            + offset
+            + " is not from Varve, nor from a tag that CopyJournal has finished copying. Rebuild the projection from NoOffset");
   }
 
   private CompletableFuture<Head> head() {

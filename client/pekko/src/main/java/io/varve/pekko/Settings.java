@@ -24,9 +24,16 @@ final class Settings {
           """
           target = "", token = "", tls { enabled = off, ca-file = "", certificate-file = "", key-file = "" }
           """);
+
+  /** For a block that an application has written out, rather than copied from the reference. */
+  private static final Config JOURNAL_DEFAULTS =
+      ConfigFactory.parseString("snapshot-log = \"\", timeout = 8s");
+
   private static final Set<String> JOURNAL_KEYS =
       Set.of(
           "log",
+          "snapshot-log",
+          "timeout",
           "learn-addresses",
           "other-clusters",
           "event-adapters",
@@ -71,10 +78,11 @@ final class Settings {
    * @param block the journal's settings, which an entity may have given outside {@code root}
    */
   static VarveClient newClient(Config root, String path, Config block) {
+    requireProtobuf4();
     String parent = path.substring(0, path.lastIndexOf('.'));
     if (root.hasPath(parent)) {
       requireKnown(
-          root.getConfig(parent), parent, key -> key.matches("(journal|snapshot|query)\\..*"));
+          root.getConfig(parent), parent, key -> key.matches("(journal|snapshot|query|copy)\\..*"));
     }
     Config pekkos = root.getConfig("pekko.persistence.journal-plugin-fallback");
     ClusterOptions first =
@@ -87,24 +95,59 @@ final class Settings {
           path + ".log",
           "must be 1 to 118 characters of A-Za-z0-9._-, not starting with _");
     }
-    Duration timeout = block.getDuration(CALL_TIMEOUT);
-    if (timeout.toMillis() <= 0) {
-      throw new ConfigException.BadValue(
-          block.origin(), path + "." + CALL_TIMEOUT, "must be positive");
-    }
     VarveClient.Builder builder =
         VarveClient.builder()
             .targets(first.targets())
             .log(log)
             .learnAddresses(block.getBoolean("learn-addresses"))
-            // A write must have ended before Pekko gives up on it and restarts the entity.
-            .deadline(timeout.multipliedBy(4).dividedBy(5));
+            .deadline(timeout(path, block));
     first.tls().ifPresent(builder::tls);
     first.token().ifPresent(builder::token);
     for (Config other : block.getConfigList("other-clusters")) {
       builder.otherCluster(cluster(other, path + ".other-clusters", key -> false));
     }
     return builder.build();
+  }
+
+  /**
+   * An application's own, older version would otherwise fail with a linkage error, which ends the
+   * JVM.
+   */
+  private static void requireProtobuf4() {
+    try {
+      Class.forName("com.google.protobuf.RuntimeVersion");
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(
+          "Varve's client needs protobuf-java 4, but the class path has an older one. Raise its version in your build",
+          e);
+    }
+  }
+
+  private static Duration timeout(String path, Config given) {
+    Config block = given.withFallback(JOURNAL_DEFAULTS);
+    Duration pekkos = block.getDuration(CALL_TIMEOUT);
+    // A write must have ended before Pekko gives up on it and restarts the entity.
+    Duration timeout =
+        pekkos.isZero() ? block.getDuration("timeout") : pekkos.multipliedBy(4).dividedBy(5);
+    if (timeout.toMillis() <= 0) {
+      throw new ConfigException.BadValue(
+          block.origin(),
+          path + "." + (pekkos.isZero() ? "timeout" : CALL_TIMEOUT),
+          "must be positive");
+    }
+    return timeout;
+  }
+
+  /** Returns the name of the log with a journal's snapshots. */
+  static String snapshotLog(String path, Config block) {
+    String log = block.getString("log");
+    Optional<String> name = text(block.withFallback(JOURNAL_DEFAULTS), "snapshot-log");
+    if (name.isPresent()
+        && (name.get().equals(log) || !name.get().matches("(?!_)[A-Za-z0-9._-]{1,128}"))) {
+      throw new ConfigException.BadValue(
+          block.origin(), path + ".snapshot-log", "must be the name of a log other than " + log);
+    }
+    return name.orElse(log + "-snapshots");
   }
 
   private static ClusterOptions cluster(Config given, String path, Predicate<String> isOtherKey) {

@@ -5,13 +5,10 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
-import io.varve.client.Filter;
-import io.varve.client.FilterItem;
 import io.varve.client.LatestOptions;
-import io.varve.client.LatestPage;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.NewEvent;
-import io.varve.client.ReadOptions;
+import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
@@ -22,40 +19,39 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.ActorSystem;
+import java.util.function.Predicate;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Keeps snapshots as keyed events, in a source per entity. Keys sort from the highest sequence
  * number down. A large snapshot has its data in chunks, under {@code KEY/UUID/NUMBER}, and its own
- * event follows the last of them.
+ * event follows the last of them. A deletion overwrites each key with a {@link DeletedSnapshot}.
  */
 final class Snapshots {
   private static final String SNAPSHOT = "Snapshot";
   private static final String CHUNK = "SnapshotChunk";
-  private static final String DELETED = "SnapshotDeleted";
-  private static final String NOTICE = "_varve/ErasureNotice";
 
   private static final int KEY_DIGITS = 19;
-  private static final int TOMBSTONES_PER_APPEND = 1_000;
+  private static final int DELETIONS_PER_APPEND = 1_000;
 
-  private final VarveClient journal;
-  private final VarveClient log;
-  private final ActorSystem system;
+  /** A usual deletion finds one snapshot, and then what the deletion before it has left. */
+  private static final int FIRST_KEYS_TO_DELETE = 4;
+
+  final VarveClient log;
+  private final Scans scans;
   private final Payloads payloads;
 
-  Snapshots(VarveClient journal, ActorSystem system) {
-    this.journal = journal;
-    this.log = journal.log(journal.logName() + "-snapshots");
-    this.system = system;
-    this.payloads = new Payloads(system);
+  Snapshots(VarveClient log, Scans scans, Payloads payloads) {
+    this.log = log;
+    this.scans = scans;
+    this.payloads = payloads;
+  }
+
+  /** Whether an event is a snapshot or one of its chunks. */
+  static boolean hasState(Event event) {
+    return event.type().equals(SNAPSHOT) || event.type().equals(CHUNK);
   }
 
   /** Serializes on the caller's thread, and returns the events for {@link #save}. */
@@ -85,22 +81,61 @@ final class Snapshots {
     return events;
   }
 
-  CompletionStage<Void> save(List<NewEvent> events) {
-    CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
-    for (NewEvent event : events) {
-      saved = saved.thenCompose(done -> log.appendAsync(event).thenAccept(AppendResult::orThrow));
+  CompletableFuture<Void> save(List<NewEvent> events) {
+    return append(events, 1);
+  }
+
+  private CompletableFuture<Void> append(List<NewEvent> events, int perAppend) {
+    CompletableFuture<Void> appended = Futures.DONE;
+    for (int from = 0; from < events.size(); from += perAppend) {
+      AppendRequest request =
+          AppendRequest.of(
+              events.subList(from, Math.min(events.size(), from + perAppend)), List.of());
+      appended =
+          appended.thenCompose(done -> log.appendAsync(request).thenAccept(AppendResult::orThrow));
     }
-    return saved;
+    return appended;
   }
 
   /** Finds the event of the newest snapshot that matches. */
-  CompletionStage<Optional<Event>> find(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return matching(persistenceId, criteria, 1)
-        .filter(event -> event.type().equals(SNAPSHOT))
-        .runWith(Sink.headOption(), system);
+  CompletableFuture<Optional<Event>> find(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
+    List<Event> found = new ArrayList<>();
+    return scan(
+            persistenceId,
+            criteria,
+            1,
+            event -> {
+              if (event.type().equals(SNAPSHOT) && matches(event, criteria)) {
+                found.add(event);
+              }
+              return found.isEmpty();
+            })
+        .thenApply(done -> found.stream().findFirst());
   }
 
-  CompletionStage<SelectedSnapshot> decode(Event snapshot) {
+  /** Many entities have no snapshot, which a read tells that shares its call with others. */
+  CompletableFuture<Optional<Event>> findIfAny(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
+    return log.sourceAsync(persistenceId, ReadConsistency.linearizable())
+        .thenCompose(
+            source ->
+                source.exists()
+                    ? find(persistenceId, criteria)
+                    : CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  /** An application with another snapshot store, or with none, has no log of snapshots. */
+  CompletableFuture<Optional<Event>> newestIfAnyLog(String persistenceId) {
+    return find(persistenceId, SnapshotSelectionCriteria.latest())
+        .exceptionallyCompose(
+            failure ->
+                Futures.explain(failure) instanceof LogNotFoundException
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  CompletableFuture<SelectedSnapshot> decode(Event snapshot) {
     JsonNode metadata = Payloads.metadata(snapshot);
     return data(snapshot, metadata)
         .thenApplyAsync(
@@ -109,21 +144,29 @@ final class Snapshots {
                     new SnapshotMetadata(
                         snapshot.source(),
                         sequenceNr(snapshot),
-                        timestamp(snapshot),
+                        JournalEvents.timestamp(snapshot),
                         payloads.pekkoMetadata(metadata)),
                     payloads.deserialize(data, metadata)),
-            system.dispatcher());
+            scans.executor);
   }
 
-  private CompletionStage<byte[]> data(Event snapshot, JsonNode metadata) {
+  private CompletableFuture<byte[]> data(Event snapshot, JsonNode metadata) {
     if (!metadata.has("chunkKeyPrefix")) {
       return CompletableFuture.completedFuture(snapshot.data().toByteArray());
     }
     ByteArrayOutputStream data = new ByteArrayOutputStream();
-    return latest(
+    return scans
+        .keys(
+            log,
             LatestOptions.builder(snapshot.source())
-                .keyPrefix(metadata.get("chunkKeyPrefix").asText()))
-        .runForeach(chunk -> data.writeBytes(chunk.data().toByteArray()), system)
+                .keyPrefix(metadata.get("chunkKeyPrefix").asText())
+                .build(),
+            chunk -> {
+              if (hasState(chunk)) {
+                data.writeBytes(chunk.data().toByteArray());
+              }
+              return hasState(chunk);
+            })
         .thenApply(
             done -> {
               if (data.size() != metadata.get("bytes").asInt()) {
@@ -135,61 +178,60 @@ final class Snapshots {
             });
   }
 
-  CompletionStage<Done> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return matching(persistenceId, criteria, LatestOptions.MAX_PAGE_SIZE)
-        .map(
-            event ->
-                NewEvent.builder(persistenceId, DELETED).key(event.key()).tombstone(true).build())
-        .grouped(TOMBSTONES_PER_APPEND)
-        .mapAsync(1, events -> log.appendAsync(AppendRequest.of(events, List.of())))
-        .runForeach(AppendResult::orThrow, system);
-  }
-
-  /** Returns whether an entity has a snapshot that no erasure has outdated. */
-  CompletionStage<Boolean> anyValid(String persistenceId) {
+  /**
+   * Deletes the snapshots that match. Returns whether that may have taken the entity's last one.
+   */
+  CompletableFuture<Boolean> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
+    boolean allEarlier =
+        criteria.minSequenceNr() <= 1
+            && criteria.minTimestamp() <= 0
+            && criteria.maxTimestamp() == Long.MAX_VALUE;
     return find(persistenceId, SnapshotSelectionCriteria.latest())
         .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? CompletableFuture.completedFuture(false)
-                    : isErased(found.get()).thenApply(erased -> !erased))
-        .exceptionallyCompose(
-            failure ->
-                Futures.explain(failure) instanceof LogNotFoundException
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(failure));
+            newest -> {
+              // After a failed save, Pekko deletes that snapshot. That must not discard what a lost
+              // one replaced.
+              boolean mayBeLast = newest.map(event -> matches(event, criteria)).orElse(allEarlier);
+              List<NewEvent> records = new ArrayList<>();
+              return scan(
+                      persistenceId,
+                      criteria,
+                      FIRST_KEYS_TO_DELETE,
+                      event -> {
+                        if (hasState(event) && matches(event, criteria)) {
+                          records.add(
+                              new DeletedSnapshot(event.version(), allEarlier).toRecord(event));
+                        }
+                        // What a second instance has saved out of order must not become the newest.
+                        return mayBeLast
+                            || !DeletedSnapshot.of(event)
+                                .map(DeletedSnapshot::allEarlier)
+                                .orElse(false);
+                      })
+                  .thenCompose(done -> append(records, DELETIONS_PER_APPEND))
+                  .thenApply(done -> mayBeLast);
+            });
   }
 
-  /** Returns whether an erasure's notice follows a snapshot. It reads no other events. */
-  CompletionStage<Boolean> isErased(Event snapshot) {
-    Filter notices =
-        new Filter(List.of(FilterItem.builder().source(snapshot.source()).types(NOTICE).build()));
-    return Pages.events(journal, ReadOptions.builder().filter(notices).backward())
-        .filter(Event::isErasureNotice)
-        .runWith(Sink.headOption(), system)
-        .thenApply(newest -> newest.map(Event::version).orElse(0L) > sequenceNr(snapshot));
-  }
-
-  /** Lists the snapshots that match, with their chunks, newest first. */
-  private Source<Event, NotUsed> matching(
-      String persistenceId, SnapshotSelectionCriteria criteria, int pageSize) {
+  /** Visits the keys within the criteria's sequence numbers, newest first. */
+  private CompletableFuture<Void> scan(
+      String persistenceId,
+      SnapshotSelectionCriteria criteria,
+      int firstKeys,
+      Predicate<Event> visitor) {
     long max = criteria.maxSequenceNr();
-    return latest(
-            LatestOptions.builder(persistenceId)
-                .afterKey(max == Long.MAX_VALUE ? "" : key(max + 1) + "~")
-                .pageSize(pageSize))
-        .takeWhile(event -> sequenceNr(event) >= criteria.minSequenceNr())
-        .filter(event -> matches(event, criteria));
-  }
-
-  private Source<Event, NotUsed> latest(LatestOptions.Builder options) {
-    return Pages.of(
-        options.build(), log::readLatestPageAsync, LatestPage::events, LatestPage::next);
+    return scans.keys(
+        log,
+        LatestOptions.builder(persistenceId)
+            .afterKey(max == Long.MAX_VALUE ? "" : key(max + 1) + "~")
+            .pageSize(firstKeys)
+            .build(),
+        event -> sequenceNr(event) >= criteria.minSequenceNr() && visitor.test(event));
   }
 
   private static boolean matches(Event event, SnapshotSelectionCriteria criteria) {
     long sequenceNr = sequenceNr(event);
-    long timestamp = timestamp(event);
+    long timestamp = JournalEvents.timestamp(event);
     return criteria.minSequenceNr() <= sequenceNr
         && sequenceNr <= criteria.maxSequenceNr()
         && criteria.minTimestamp() <= timestamp
@@ -202,9 +244,5 @@ final class Snapshots {
 
   static long sequenceNr(Event event) {
     return Long.MAX_VALUE - Long.parseLong(event.key(), 0, KEY_DIGITS, 10);
-  }
-
-  private static long timestamp(Event event) {
-    return event.occurred().orElse(event.recorded()).toEpochMilli();
   }
 }

@@ -4,20 +4,27 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.Filter;
 import io.varve.client.Paged;
 import io.varve.client.ReadOptions;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
-/** Frees the disk space of events that Pekko has deleted. It needs the rights read and rules. */
+/**
+ * Frees the disk space of the events and snapshots that Pekko has deleted. It needs the rights read
+ * and rules in both logs.
+ */
 public final class TrimDeleted {
   private TrimDeleted() {}
 
   /**
-   * Trims the log of the application's configuration.
+   * Trims the logs of the application's configuration.
    *
    * @param args the minimum age of the deletions, such as {@code 7d}; optionally, the path of the
    *     configuration block, by default {@code varve.pekko}
@@ -35,8 +42,9 @@ public final class TrimDeleted {
   }
 
   /**
-   * Trims the events of all deletions that are at least {@code minAge} old. Blocks, and is safe to
-   * repeat, also while the application runs.
+   * Trims the events and snapshots of all deletions that are at least {@code minAge} old. Blocks,
+   * and is safe to repeat, also while the application runs. Logs a warning for snapshots that it
+   * cannot trim.
    *
    * @param path the configuration block, such as {@code varve.pekko}
    * @return how many of the entities' events it has removed
@@ -46,34 +54,75 @@ public final class TrimDeleted {
     if (minAge.isNegative()) {
       throw new IllegalArgumentException("minAge must not be negative: " + minAge);
     }
-    Instant cutoff = Instant.now().minus(minAge);
+    return until(config, path, Instant.now().minus(minAge));
+  }
+
+  /** Trims the deletions that were recorded until a time. */
+  static long until(Config config, String path, Instant cutoff) {
+    String journalId = path + ".journal";
+    Config journal = config.getConfig(journalId);
+    try (VarveClient log = Settings.newClient(config, journalId, journal)) {
+      long events = trimEvents(log, cutoff);
+      SnapshotTrim.run(log.log(Settings.snapshotLog(journalId, journal)), cutoff);
+      return events;
+    }
+  }
+
+  /** Reads the records and lists the sources once, so that an entity without work costs no call. */
+  private static long trimEvents(VarveClient log, Instant cutoff) {
+    Map<String, Long> upTo = new HashMap<>();
+    forEachRecord(
+        log,
+        DeletedEvents.TYPE,
+        cutoff,
+        record -> {
+          if (record.source().startsWith(DeletedEvents.PREFIX)) {
+            upTo.put(
+                record.source().substring(DeletedEvents.PREFIX.length()),
+                DeletedEvents.of(record).deleted());
+            upTo.put(record.source(), record.version() - 1);
+          }
+        });
+    // An entity starts empty only if a notice names the last of its missing events. A restore
+    // replaces the notice, and names only those events that are left.
+    forEachRecord(
+        log,
+        Store.NOTICE,
+        Instant.MAX,
+        notice ->
+            upTo.computeIfPresent(
+                notice.source(), (entity, version) -> version < notice.version() ? 0 : version));
     long events = 0;
-    try (VarveClient log =
-            Settings.newClient(config, path + ".journal", config.getConfig(path + ".journal"));
-        Paged<SourceState> sources = log.listSources(Deletions.PREFIX)) {
-      for (SourceState records : sources) {
-        events += trim(log, records, cutoff);
-      }
+    for (String source : untrimmed(log, upTo)) {
+      long trimmed = log.rules().trim(source, upTo.get(source));
+      events += JournalEvents.isEntity(source) ? trimmed : 0;
     }
     return events;
   }
 
-  private static long trim(VarveClient log, SourceState records, Instant cutoff) {
-    String entity = records.source().substring(Deletions.PREFIX.length());
-    try (EventStream newestFirst =
-        log.read(ReadOptions.builder().source(records.source()).backward().tellMissing().build())) {
-      for (Event record : newestFirst) {
-        long upTo = Deletions.Limits.of(record).deleted();
-        if (upTo > 0 && !record.recorded().isAfter(cutoff)) {
-          boolean due = log.source(entity).expiredUpToVersion() < upTo;
-          long events = due ? log.rules().trim(entity, upTo) : 0;
-          if (records.expiredUpToVersion() < record.version() - 1) {
-            log.rules().trim(records.source(), record.version() - 1);
-          }
-          return events;
+  /** Visits the events of a type that were recorded until a time, oldest first. */
+  static void forEachRecord(VarveClient log, String type, Instant cutoff, Consumer<Event> visitor) {
+    try (EventStream records =
+        log.read(ReadOptions.builder().filter(Filter.types(type)).tellMissing().build())) {
+      for (Event record : records) {
+        if (record.isMissing()) {
+          continue;
         }
+        if (record.recorded().isAfter(cutoff)) {
+          return;
+        }
+        visitor.accept(record);
       }
     }
-    return 0;
+  }
+
+  /** Lists the sources that still have events up to their given versions. */
+  static List<String> untrimmed(VarveClient log, Map<String, Long> upTo) {
+    try (Paged<SourceState> sources = log.listSources("")) {
+      return sources.stream()
+          .filter(source -> source.expiredUpToVersion() < upTo.getOrDefault(source.source(), 0L))
+          .map(SourceState::source)
+          .toList();
+    }
   }
 }

@@ -1,24 +1,29 @@
 package io.varve.pekko;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.typesafe.config.Config;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Event;
+import io.varve.client.EventsPage;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
+import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
@@ -28,9 +33,6 @@ public final class VarveJournal extends AsyncWriteJournal {
   /** An entity's batch is split between its atomic writes, to stay within a node's limits. */
   private static final int EVENTS_PER_APPEND = 1_000;
 
-  /** The source of its deletions must fit the nodes' default limit for names. */
-  private static final int MAX_ID_BYTES = 512 - Deletions.PREFIX.length();
-
   /** Stands for an event that an event adapter has thrown for. */
   private record AdapterFailure(Exception cause) {}
 
@@ -38,12 +40,15 @@ public final class VarveJournal extends AsyncWriteJournal {
   private final JournalEvents mapping = new JournalEvents(system);
   private final PendingWrites pending = new PendingWrites();
   private final VarveClient log;
-  private final Deletions deletions;
+  private final Store store;
+
+  /** Completes once the log is known not to be an unfinished copy. */
+  private @Nullable CompletableFuture<Void> usable;
 
   /** Pekko passes the plugin's settings and their path. */
   public VarveJournal(Config config, String pluginId) {
-    log = Clients.of(system, pluginId);
-    deletions = new Deletions(log, new Snapshots(log, system));
+    store = Clients.store(system, pluginId);
+    log = store.log;
   }
 
   /** Pekko would reject the batch itself, and so leave its sequence numbers without versions. */
@@ -85,7 +90,7 @@ public final class VarveJournal extends AsyncWriteJournal {
         }
       }
       if (rejection.isPresent()) {
-        writes.add(events.stream().map(JournalEvents::placeholder).toList());
+        writes.add(Collections.nCopies(events.size(), JournalEvents.placeholder(persistenceId)));
       }
       rejections.add(rejection);
     }
@@ -132,11 +137,14 @@ public final class VarveJournal extends AsyncWriteJournal {
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long snapshotSequenceNr) {
     // Every entity asks this before its first write.
-    requireValid(persistenceId);
+    JournalEvents.requireValid(persistenceId);
+    if (usable == null || usable.isCompletedExceptionally()) {
+      usable = CopyRecord.requireNoneUnfinished(store);
+    }
+    CompletableFuture<Void> checked = usable;
     return Futures.toScala(
         pending
-            .read(
-                persistenceId, () -> log.sourceAsync(persistenceId, ReadConsistency.linearizable()))
+            .read(persistenceId, () -> checked.thenCompose(done -> state(persistenceId)))
             .thenApply(
                 source -> {
                   if (source.version() < snapshotSequenceNr) {
@@ -152,40 +160,57 @@ public final class VarveJournal extends AsyncWriteJournal {
                 }));
   }
 
-  private static void requireValid(String persistenceId) {
-    if (persistenceId.startsWith(Deletions.PREFIX)
-        || persistenceId.getBytes(UTF_8).length > MAX_ID_BYTES) {
-      throw new IllegalArgumentException(
-          "a persistence id must have at most %d bytes, and must not start with %s: %s"
-              .formatted(MAX_ID_BYTES, Deletions.PREFIX, persistenceId));
-    }
+  private CompletableFuture<SourceState> state(String persistenceId) {
+    return log.sourceAsync(persistenceId, ReadConsistency.linearizable());
   }
 
   @Override
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> entity) {
-    boolean afterSnapshot = from > 1;
+    long snapshot = Math.max(from, 1) - 1;
+    // Deletions rarely change where the replay starts, so the first page does not wait for them.
+    CompletableFuture<EventsPage> likelyPage = firstPage(persistenceId, snapshot);
     return Futures.toScala(
-        (afterSnapshot
-                ? CompletableFuture.completedFuture(from - 1)
-                : Deletions.limits(log, persistenceId).thenApply(Deletions.Limits::discarded))
+        store
+            .deletedEvents(persistenceId)
             .thenCompose(
-                after -> {
+                deleted -> {
+                  long after = deleted.replayAfter(snapshot);
                   if (after >= to || max == 0) {
-                    return CompletableFuture.<Void>completedFuture(null);
+                    return Futures.DONE;
                   }
-                  HistoryCheck check = new HistoryCheck(persistenceId, afterSnapshot, after);
-                  return Pages.after(log, persistenceId, after)
-                      .takeWhile(event -> event.version() < to, true)
-                      .filter(check::accept)
-                      .take(max)
-                      .runForeach(event -> entity.accept(mapping.decode(event)), system)
+                  HistoryCheck check = new HistoryCheck(persistenceId, snapshot > 0);
+                  AtomicLong left = new AtomicLong(max);
+                  Predicate<Event> replay =
+                      event -> {
+                        if (check.accept(event) && !deleted.skips(event.version())) {
+                          entity.accept(mapping.decode(event));
+                          left.decrementAndGet();
+                        }
+                        return event.version() < to && left.get() > 0;
+                      };
+                  return store
+                      .scans
+                      .events(
+                          log,
+                          after == snapshot ? likelyPage : firstPage(persistenceId, after),
+                          replay)
                       .thenRun(check::finish);
                 }));
   }
 
+  private CompletableFuture<EventsPage> firstPage(String persistenceId, long afterVersion) {
+    return store.scans.page(log, Pages.first(Pages.after(persistenceId, afterVersion)));
+  }
+
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return Futures.toScala(deletions.delete(persistenceId, toSequenceNr));
+    // The deletion may have to wait, and must not include what the entity writes meanwhile.
+    return Futures.toScala(
+        pending
+            .write(persistenceId, () -> state(persistenceId))
+            .thenCompose(
+                entity ->
+                    store.deleteEvents(persistenceId, Math.min(toSequenceNr, entity.version()))));
   }
 }

@@ -144,11 +144,15 @@ final class Entity {
   }
 
   void deleteSnapshots(long upTo) {
+    deleteSnapshots(0, upTo);
+  }
+
+  void deleteSnapshots(long from, long upTo) {
     await(
         call(
             (self, done) -> {
               self.waiting.add(done);
-              self.deleteSnapshots(SnapshotSelectionCriteria.create(upTo, Long.MAX_VALUE));
+              self.deleteSnapshots(new SnapshotSelectionCriteria(upTo, Long.MAX_VALUE, from, 0));
             }));
   }
 

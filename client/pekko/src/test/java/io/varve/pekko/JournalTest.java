@@ -178,7 +178,7 @@ class JournalTest extends OnOneNode {
   void jsonScalarIsReadable() {
     new Entity(start(""), "a").persist(Mood.GOOD);
 
-    assertThat(Pages.newest(log, "a").join().orElseThrow().contentType())
+    assertThat(new Scans(Runnable::run).newest(log, "a").join().orElseThrow().contentType())
         .isEqualTo("application/json");
   }
 
@@ -229,6 +229,23 @@ class JournalTest extends OnOneNode {
   }
 
   @Test
+  void largeRecoveriesSucceedBesideTheMostLiveQueries() {
+    ActorSystem system = start("");
+    String state =
+        new Entity(system, "large").persist(Collections.nCopies(60, "x".repeat(20_000)).toArray());
+    new Entity(system, "a").persist(1);
+    for (int i = 0; i < 256; i++) {
+      CompletableFuture<Object> open = new CompletableFuture<>();
+      JournalFixture.queries(system)
+          .eventsByPersistenceId("a", 1, Long.MAX_VALUE)
+          .runForeach(open::complete, system);
+      Entity.await(open);
+    }
+
+    assertThat(new Entity(system, "large").state()).hasSameSizeAs(state);
+  }
+
+  @Test
   void concurrentDeletionsKeepTheHighestLimit() {
     ActorSystem system = start("");
     Entity entity = new Entity(system, "a");
@@ -259,14 +276,15 @@ class JournalTest extends OnOneNode {
 
     entity.deleteSnapshots(9);
     try (var keys = snapshots.readLatest("a")) {
-      assertThat(keys.iterator()).isExhausted();
+      assertThat(keys.stream()).isNotEmpty().noneMatch(Snapshots::hasState);
     }
   }
 
   @Test
   void snapshotAheadOfTheJournalFailsTheRecovery() {
-    snapshots.append(
-        new Snapshots(log, start("")).encode(SnapshotMetadata.apply("a", 2, 0), "12").get(0));
+    Clients.store(start(""), "varve.pekko.journal")
+        .saveSnapshot(SnapshotMetadata.apply("a", 2, 0), "12")
+        .join();
 
     assertThatThrownBy(new Entity(start(""), "a")::state)
         .hasMessageContaining("snapshot at sequence number 2, but only 0 events");

@@ -154,8 +154,6 @@ class PekkoGuideTest {
     assertThat(deposit(second, 1)).isEqualTo(12_100);
     awaitProjectedTotal("12100");
 
-    run(Manual.snippet("pekko-snapshot-rule"));
-
     run(Manual.snippet("pekko-erase"));
     assertThat(deposit(second, 1)).isEqualTo(100);
     awaitProjectedTotal("100");
@@ -167,8 +165,10 @@ class PekkoGuideTest {
     String trimToken =
         run(Manual.snippet("pekko-trim").replaceAll("(?s).*\\$\\((varve [^)]*)\\).*", "$1"));
     assertThat(trim(trimToken, "7d")).contains("trimmed 0 events");
-    assertThat(trim(trimToken, "0s")).contains("trimmed 3 events");
+    assertThat(trim(trimToken, "0s")).contains("trimmed 3 events").doesNotContain("No snapshots");
     assertThat(new Entity(Adapter.toClassic(second), "Other|1").state()).isEqualTo("123");
+    String eventsOnly = run("access create old-trim --rights read,rules --log bank");
+    assertThat(trim(eventsOnly, "0s")).contains("No snapshots are trimmed", "trimmed 0 events");
   }
 
   @Test

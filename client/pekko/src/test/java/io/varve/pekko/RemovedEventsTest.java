@@ -149,13 +149,13 @@ class RemovedEventsTest extends OnOneNode {
   }
 
   @Test
-  void snapshotIsRefusedOnceTheErasuresNoticeIsTrimmed() {
+  void snapshotStaysOutdatedOnceTheErasuresNoticeIsTrimmed() {
     entity.snapshot();
     erase(log, "a");
     new Entity(system, "a").deleteEvents(Long.MAX_VALUE);
     trimDeleted(Duration.ZERO);
 
-    assertIncomplete("events after its snapshot");
+    assertThat(recover()).isEmpty();
   }
 
   @ParameterizedTest
@@ -182,14 +182,57 @@ class RemovedEventsTest extends OnOneNode {
   }
 
   @Test
-  void deletedEventsAfterTheSnapshotAreReplayed() {
+  void deletedEventsAfterTheSnapshotAreSkipped() {
     entity.snapshot();
     entity.persist(5, 6);
 
-    // As by another instance, whose newer snapshot this recovery has missed.
     entity.deleteEvents(5);
 
+    assertThat(recover()).isEqualTo("12346");
+    snapshots.rules().trim("a", 1);
+    assertThat(recover()).isEqualTo("12346");
+  }
+
+  @Test
+  void eventsThatAMissedSnapshotReplacedAreReplayed() {
+    entity.snapshot();
+    entity.persist(5, 6);
+    entity.snapshot();
+    entity.deleteEvents(6);
+
+    // As if another instance had saved it during the recovery.
+    snapshots.erasures().erase(new Erasures.Selection.Positions(List.of(2L)), "test");
+
     assertThat(recover()).isEqualTo("123456");
+  }
+
+  @Test
+  void cleanupAfterAFailedSaveKeepsWhatALostSnapshotReplaced() {
+    entity.snapshot();
+    entity.deleteEvents(4);
+    snapshots.rules().trim("a", 1);
+
+    entity.deleteSnapshots(4, 4);
+
+    assertThat(recover()).isEqualTo("1234");
+  }
+
+  @Test
+  void trimDeletedRemovesDeletedSnapshotsUpToTheOldestKeptOne() {
+    for (int event = 5; event <= 8; event++) {
+      entity.persist(event);
+      entity.snapshot();
+    }
+    entity.deleteSnapshots(5, 5);
+    entity.deleteSnapshots(7, 7);
+
+    trimDeleted(Duration.ofHours(1));
+    assertThat(snapshots.source("a").expiredUpToVersion()).isZero();
+    trimDeleted(Duration.ZERO);
+    assertThat(snapshots.source("a").expiredUpToVersion()).isEqualTo(1);
+    entity.deleteSnapshots(7);
+    trimDeleted(Duration.ZERO);
+    assertThat(snapshots.source("a").expiredUpToVersion()).isEqualTo(3);
   }
 
   @ParameterizedTest

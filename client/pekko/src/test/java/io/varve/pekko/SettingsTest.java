@@ -40,7 +40,8 @@ class SettingsTest {
           logs = other                       | varve.pekko.journal.logs': unknown setting
           tls.cafile = a                     | varve.pekko.journal.tls.cafile': unknown setting
           circuit-breaker.call-timout = 1s   | varve.pekko.journal.circuit-breaker.call-timout': unknown setting
-          circuit-breaker.call-timeout = 0s  | varve.pekko.journal.circuit-breaker.call-timeout': must be positive
+          circuit-breaker.call-timeout = -1s | varve.pekko.journal.circuit-breaker.call-timeout': must be positive
+          timeout = 0s                       | varve.pekko.journal.timeout': must be positive
           other-clusters = [{ token = a }]   | varve.pekko.journal.other-clusters.target': set it
           other-clusters = [{ log = a }]     | varve.pekko.journal.other-clusters.log': unknown setting
           """)
@@ -64,6 +65,15 @@ class SettingsTest {
     assertThatThrownBy(
             () -> newClient(config(setting.formatted(longest + "a")), "varve.pekko.journal"))
         .hasMessageContaining("1 to 118 characters");
+  }
+
+  @Test
+  void snapshotsCannotShareTheEventsLog() {
+    Config journal =
+        config("varve.pekko.journal.snapshot-log = pekko").getConfig("varve.pekko.journal");
+
+    assertThatThrownBy(() -> Settings.snapshotLog("varve.pekko.journal", journal))
+        .hasMessageContaining("snapshot-log': must be the name of a log other than pekko");
   }
 
   @Test

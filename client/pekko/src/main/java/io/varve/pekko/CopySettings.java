@@ -1,0 +1,91 @@
+package io.varve.pekko;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The block {@code copy} of the configuration.
+ *
+ * @param persistenceIds ids beside those that the query lists
+ * @param tags empty if the operator has listed none
+ */
+record CopySettings(
+    String journal,
+    String snapshotStore,
+    String query,
+    List<String> persistenceIds,
+    Optional<List<String>> tags) {
+  private static final String IDS = "persistence-ids-file";
+  private static final String TAGS = "tags-file";
+
+  static CopySettings of(Config root, String path, boolean hasTagger) {
+    Config block = root.getConfig(path);
+    Settings.requireKnown(
+        block, path, Set.of("journal", "snapshot-store", "query", IDS, TAGS)::contains);
+    String journal = plugin(root, path, "journal");
+    String snapshotStore = plugin(root, path, "snapshot-store");
+    String query = plugin(root, path, "query");
+    if (root.hasPath(query + ".write-plugin")
+        && !root.getString(query + ".write-plugin").equals(journal)) {
+      throw bad(block, path, "query", "its write-plugin must be " + journal);
+    }
+    Optional<List<String>> ids = lines(block, path, IDS);
+    if (ids.isEmpty() && root.getString(journal + ".class").contains(".persistence.jdbc.")) {
+      throw bad(
+          block,
+          path,
+          IDS,
+          "the JDBC plugin does not list entities whose events are all deleted. Name a file with the result of: SELECT persistence_id FROM event_journal UNION SELECT persistence_id FROM snapshot");
+    }
+    Optional<List<String>> tags = lines(block, path, TAGS);
+    if (tags.isEmpty() && !hasTagger) {
+      throw bad(
+          block,
+          path,
+          TAGS,
+          "Pekko's queries omit tags. Name a file with one tag per line, which may be empty, or pass a tagger");
+    }
+    return new CopySettings(journal, snapshotStore, query, ids.orElse(List.of()), tags);
+  }
+
+  private static String plugin(Config root, String path, String key) {
+    String id = root.getString(path + "." + key);
+    if (id.isEmpty() || !root.hasPath(id + ".class")) {
+      throw bad(
+          root.getConfig(path),
+          path,
+          key,
+          "must be the id of a plugin on the class path, but is '" + id + "'");
+    }
+    return id;
+  }
+
+  private static Optional<List<String>> lines(Config block, String path, String key) {
+    String file = block.getString(key);
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      // Editors on Windows start the file with a byte order mark.
+      return Optional.of(
+          Files.readString(Path.of(file))
+              .replaceFirst("^\\uFEFF", "")
+              .lines()
+              .filter(line -> !line.isBlank())
+              .distinct()
+              .toList());
+    } catch (IOException e) {
+      throw bad(block, path, key, "cannot read it as UTF-8 text: " + e);
+    }
+  }
+
+  private static ConfigException bad(Config block, String path, String key, String problem) {
+    return new ConfigException.BadValue(block.getValue(key).origin(), path + "." + key, problem);
+  }
+}
