@@ -658,6 +658,38 @@ class LocalBufferTest {
   }
 
   @Test
+  void cutEventStaysWithheldThroughASecondRestoreUntilItsSourceIsErased() {
+    LocalBuffer buffer = buffer("a");
+    List<BufferMove> moves = new CopyOnWriteArrayList<>();
+    buffer.onMove(moves::add);
+    LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");
+    log.append(paint("1", "kept"));
+    canvas.append(paint("2", "cut"));
+    Eventually.holds("pulled", () -> canvas.view().position() == 2);
+    get(buffer.landed());
+    buffer.simulateOffline(true);
+    log.cut(1, 2);
+    buffer.simulateOffline(false);
+    Eventually.holds("offered", () -> moves.size() == 1 && buffer.rejected().size() == 1);
+
+    buffer.simulateOffline(true);
+    log.restore(1);
+    buffer.simulateOffline(false);
+    Eventually.holds("moved again", () -> moves.size() == 2 && canvas.view().position() == 1);
+    assertThat(buffer.rejected())
+        .extracting(one -> one.problem().code())
+        .containsExactly("CUT_BY_RESTORE");
+
+    log.append(
+        NewEvent.builder("canvas", "_varve/ErasureNotice")
+            .data("{\"versions\":[1],\"positions\":[1]}")
+            .build());
+
+    Eventually.holds("discarded", () -> buffer.rejected().isEmpty());
+    assertThat(log.events()).extracting(Event::key).doesNotContain("2");
+  }
+
+  @Test
   void supersededEventIsNotResentAfterARestore() {
     LocalBuffer buffer = buffer("a");
     LocalSource<Map<String, LocalEvent>> canvas = buffer.source("canvas");

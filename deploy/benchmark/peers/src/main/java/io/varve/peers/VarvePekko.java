@@ -33,8 +33,8 @@ import scala.Option;
 
 /**
  * Runs persistent actors on the plugins of a configuration file. Answers each line of standard
- * input, {@code persist ENTITIES SECONDS}, {@code recover ENTITIES SECONDS} or {@code delay SECONDS}, with
- * one figure.
+ * input, {@code persist ENTITIES SECONDS}, {@code recover ENTITIES SECONDS} or {@code delay
+ * SECONDS}, with one figure.
  */
 public final class VarvePekko {
   private static final String PAYLOAD = "x".repeat(128);
@@ -63,7 +63,9 @@ public final class VarvePekko {
             case "persist" ->
                 benchmark.persistsPerSecond(
                     Integer.parseInt(words[1]), Double.parseDouble(words[2]));
-            case "recover" -> benchmark.recoveriesPerSecond(Integer.parseInt(words[1]), Double.parseDouble(words[2]));
+            case "recover" ->
+                benchmark.recoveriesPerSecond(
+                    Integer.parseInt(words[1]), Double.parseDouble(words[2]));
             case "delay" -> benchmark.medianDelayMillis(Double.parseDouble(words[1]));
             default -> throw new IllegalArgumentException(line);
           };
@@ -92,7 +94,9 @@ public final class VarvePekko {
     recovered.reset();
     long began = System.nanoTime();
     long recoveries = 0;
-    for (long until = after(seconds); recoveries == 0 || System.nanoTime() - until < 0; recoveries += count) {
+    for (long until = after(seconds);
+        recoveries == 0 || System.nanoTime() - until < 0;
+        recoveries += count) {
       start(ids).forEach(system::stop);
     }
     double rate = recoveries * 1e9 / (System.nanoTime() - began);
