@@ -1002,13 +1002,14 @@
                     <!-- These only bring others. -->
                     <artifact>::pom</artifact>
                     <artifact>:*spring-boot-starter*</artifact>
-                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, s3proxy, and the tests' Browser, GatewaySite and CliNodes. -->
+                    <!-- Loaded at run time: by JDBC, JUnit, gRPC, Pekko, s3proxy, and the tests' Browser, GatewaySite and CliNodes. -->
                     <artifact>:varve-testkit</artifact>
                     <artifact>:varve-cli</artifact>
                     <artifact>:selenium-chrome-driver</artifact>
                     <artifact>:h2</artifact>
                     <artifact>:mariadb-java-client</artifact>
                     <artifact>:postgresql</artifact>
+                    <artifact>:pekko-persistence-jdbc_2.13</artifact>
                     <artifact>:varve-test-logging</artifact>
                     <artifact>:protobuf-java-util</artifact>
                     <artifact>:grpc-netty-shaded</artifact>
