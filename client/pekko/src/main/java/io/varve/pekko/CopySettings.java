@@ -71,18 +71,31 @@ record CopySettings(
     if (file.isEmpty()) {
       return Optional.empty();
     }
+    List<String> lines;
     try {
       // Editors on Windows start the file with a byte order mark.
-      return Optional.of(
+      lines =
           Files.readString(Path.of(file))
               .replaceFirst("^\\uFEFF", "")
               .lines()
               .filter(line -> !line.isBlank())
               .distinct()
-              .toList());
+              .toList();
     } catch (IOException e) {
       throw bad(block, path, key, "cannot read it as UTF-8 text: " + e);
     }
+    for (String line : lines) {
+      if (!line.equals(line.strip())) {
+        throw bad(
+            block,
+            path,
+            key,
+            "the line '"
+                + line
+                + "' starts or ends with white space. With psql, use the flags -At");
+      }
+    }
+    return Optional.of(lines);
   }
 
   private static ConfigException bad(Config block, String path, String key, String problem) {

@@ -14,6 +14,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -32,9 +34,10 @@ import org.apache.pekko.persistence.query.Offset;
 final class JournalCopy {
   private static final System.Logger LOG = System.getLogger(CopyJournal.class.getName());
   private static final int THREADS = 16;
+  private static final String NO_SNAPSHOT_STORE = "pekko.persistence.no-snapshot-store";
 
   /** Each of the merged tags has an open query, with its buffer. */
-  private static final int MAX_DISCOVERED_TAGS = 1_000;
+  private static final int MAX_TAGS = 1_000;
 
   private final CopySettings settings;
   private final BiFunction<String, Object, Set<String>> tagger;
@@ -60,15 +63,21 @@ final class JournalCopy {
 
   CopyJournal.Result run() {
     Optional<CopyRecord> earlier = CopyRecord.read(store).join();
+    if (earlier.isEmpty()) {
+      begin();
+    }
     Set<String> ids = other.persistenceIds();
     ids.forEach(JournalEvents::requireValid);
     List<String> tags = settings.tags().orElseGet(() -> discoverTags(ids));
-    if (earlier.isEmpty()) {
-      begin();
+    if (tags.size() > MAX_TAGS) {
+      throw new IllegalArgumentException(
+          "copy.tags-file lists %d tags; the limit is %d. List those whose order matters, and pass a tagger for all"
+              .formatted(tags.size(), MAX_TAGS));
     }
     // The service may already use a finished copy, so that is only checked.
     Optional<Long> finished = earlier.flatMap(CopyRecord::position);
     if (finished.isEmpty()) {
+      requireSnapshotsIfDeleted(ids);
       progress("Copying the events of " + tags.size() + " tags");
       copyTags(tags, ids);
       progress("Copying " + ids.size() + " entities");
@@ -98,6 +107,41 @@ final class JournalCopy {
     log.append(CopyRecord.started()).orThrow();
   }
 
+  /** A snapshot store that is connected to the wrong database only looks empty. */
+  private void requireSnapshotsIfDeleted(Set<String> ids) {
+    if (settings.snapshotStore().equals(NO_SNAPSHOT_STORE)) {
+      return;
+    }
+    AtomicBoolean hasSnapshots = new AtomicBoolean();
+    AtomicReference<String> withDeletions = new AtomicReference<>();
+    forEach(
+        ids,
+        id -> {
+          if (!hasSnapshots.get()) {
+            OtherJournal.Recovered entity = other.recover(id);
+            if (entity.snapshot().isPresent()) {
+              hasSnapshots.set(true);
+            } else if (deletedUpTo(id, entity) > 0) {
+              withDeletions.set(id);
+            }
+          }
+        });
+    if (!hasSnapshots.get() && withDeletions.get() != null) {
+      throw new IllegalStateException(
+          "'%s' has deleted events, but %s has no snapshot of any entity. Check its connection. If the service uses no snapshots, set copy.snapshot-store = %s"
+              .formatted(withDeletions.get(), settings.snapshotStore(), NO_SNAPSHOT_STORE));
+    }
+  }
+
+  private long deletedUpTo(String id, OtherJournal.Recovered entity) {
+    try (Stream<OtherJournal.Entry> events = other.events(id, 1, Long.MAX_VALUE)) {
+      return events
+          .findFirst()
+          .map(first -> first.sequenceNr() - 1)
+          .orElse(entity.highestSequenceNr());
+    }
+  }
+
   private List<String> discoverTags(Set<String> ids) {
     if (!other.hasTags()) {
       return List.of();
@@ -109,10 +153,10 @@ final class JournalCopy {
           try (Stream<OtherJournal.Entry> events = other.events(id, 1, Long.MAX_VALUE)) {
             events.forEach(entry -> tags.addAll(tagger.apply(id, entry.event().payload())));
           }
-          if (tags.size() > MAX_DISCOVERED_TAGS) {
+          if (tags.size() > MAX_TAGS) {
             throw new IllegalArgumentException(
                 "the tagger gives over "
-                    + MAX_DISCOVERED_TAGS
+                    + MAX_TAGS
                     + " tags. List those whose order matters in copy.tags-file");
           }
         });
@@ -138,7 +182,6 @@ final class JournalCopy {
       try (Stream<OtherJournal.Entry> events = other.events(id, version + 1, sequenceNr)) {
         events.forEachOrdered(entry -> add(writer, entry.event(), Set.of(), Optional.empty()));
       }
-      writer.fillUpTo(id, sequenceNr);
     }
   }
 
@@ -155,6 +198,13 @@ final class JournalCopy {
     OtherJournal.Recovered entity = other.recover(id);
     CopyWriter writer = new CopyWriter(log);
     copyUpTo(writer, id, entity.highestSequenceNr());
+    long copied = writer.version(id);
+    if (copied < entity.highestSequenceNr() && other.newestReplayed(id) > copied) {
+      throw new IllegalStateException(
+          "%s has events after sequence number %d, but %s does not return them. Connect both to the same database, and not to a replica"
+              .formatted(settings.journal(), copied, settings.query()));
+    }
+    writer.fillUpTo(id, entity.highestSequenceNr());
     writer.flush();
     if (entity.snapshot().isPresent()
         && store.snapshots.find(id, SnapshotSelectionCriteria.latest()).join().isEmpty()) {
@@ -162,14 +212,7 @@ final class JournalCopy {
           .saveSnapshot(entity.snapshot().get().metadata(), entity.snapshot().get().snapshot())
           .join();
     }
-    long deleted;
-    try (Stream<OtherJournal.Entry> events = other.events(id, 1, Long.MAX_VALUE)) {
-      deleted =
-          events
-              .findFirst()
-              .map(first -> first.sequenceNr() - 1)
-              .orElse(entity.highestSequenceNr());
-    }
+    long deleted = deletedUpTo(id, entity);
     if (deleted > 0) {
       store.deleteEvents(id, deleted).join();
       trimPlaceholders(id, deleted);

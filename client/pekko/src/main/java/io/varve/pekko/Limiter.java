@@ -1,7 +1,7 @@
 package io.varve.pekko;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /** Limits how many asynchronous calls run at once. The others wait, in order. Thread-safe. */
 final class Limiter {
   private final Executor executor;
-  private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+  private final Set<CompletableFuture<Void>> urgent = new LinkedHashSet<>();
+  private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
   private int free;
 
   /** Calls that have waited start on {@code executor}. */
@@ -20,7 +21,25 @@ final class Limiter {
   }
 
   <T> CompletableFuture<T> run(Supplier<CompletionStage<T>> call) {
-    return acquire().thenCompose(turn -> call.get()).whenComplete((result, failure) -> release());
+    return run(acquire(), call);
+  }
+
+  /** Once {@code awaited} completes, the call goes before all that nobody awaits. */
+  <T> CompletableFuture<T> run(Supplier<CompletionStage<T>> call, CompletionStage<?> awaited) {
+    CompletableFuture<Void> turn = acquire();
+    awaited.thenRun(() -> prioritize(turn));
+    return run(turn, call);
+  }
+
+  private <T> CompletableFuture<T> run(
+      CompletableFuture<Void> turn, Supplier<CompletionStage<T>> call) {
+    return turn.thenCompose(begun -> call.get()).whenComplete((result, failure) -> release());
+  }
+
+  private synchronized void prioritize(CompletableFuture<Void> turn) {
+    if (waiting.remove(turn)) {
+      urgent.add(turn);
+    }
   }
 
   private synchronized CompletableFuture<Void> acquire() {
@@ -34,10 +53,12 @@ final class Limiter {
   }
 
   private synchronized void release() {
-    CompletableFuture<Void> next = waiting.poll();
-    if (next == null) {
+    Set<CompletableFuture<Void>> queue = urgent.isEmpty() ? waiting : urgent;
+    if (queue.isEmpty()) {
       free++;
     } else {
+      CompletableFuture<Void> next = queue.iterator().next();
+      queue.remove(next);
       executor.execute(() -> next.complete(null));
     }
   }

@@ -48,8 +48,13 @@ final class OtherJournal {
     }
   }
 
-  /** What only a recovery tells of an entity. */
-  record Recovered(long highestSequenceNr, Optional<SelectedSnapshot> snapshot) {}
+  /**
+   * What only a recovery tells of an entity.
+   *
+   * @param newestReplayed the sequence number of the last event that it replayed; 0 = none
+   */
+  record Recovered(
+      long highestSequenceNr, Optional<SelectedSnapshot> snapshot, long newestReplayed) {}
 
   private record WithManifest(Object payload, String manifest) {}
 
@@ -127,9 +132,21 @@ final class OtherJournal {
         .map(this::entry);
   }
 
+  /** Recovers without replaying any event. */
   Recovered recover(String persistenceId) {
+    return recover(
+        persistenceId, Recovery.create(SnapshotSelectionCriteria.latest(), Long.MAX_VALUE, 0));
+  }
+
+  /** The sequence number of the newest event that the journal itself returns; 0 = none. */
+  long newestReplayed(String persistenceId) {
+    return recover(persistenceId, Recovery.create(SnapshotSelectionCriteria.none()))
+        .newestReplayed();
+  }
+
+  private Recovered recover(String persistenceId, Recovery recovery) {
     CompletableFuture<Recovered> result = new CompletableFuture<>();
-    system.actorOf(Props.create(Reader.class, () -> new Reader(persistenceId, result)));
+    system.actorOf(Props.create(Reader.class, () -> new Reader(persistenceId, recovery, result)));
     return result.join();
   }
 
@@ -169,13 +186,16 @@ final class OtherJournal {
         metadata.isDefined() ? event.withMetadata(metadata.get()) : event, envelope.offset());
   }
 
-  /** Recovers without replaying any event, and stops. */
+  /** Recovers, and stops. */
   private static final class Reader extends AbstractPersistentActor {
     private final String persistenceId;
+    private final Recovery recovery;
     private final CompletableFuture<Recovered> result;
     private Optional<SelectedSnapshot> snapshot = Optional.empty();
+    private long newestReplayed;
 
-    Reader(String persistenceId, CompletableFuture<Recovered> result) {
+    Reader(String persistenceId, Recovery recovery, CompletableFuture<Recovered> result) {
+      this.recovery = recovery;
       this.persistenceId = persistenceId;
       this.result = result;
     }
@@ -187,7 +207,7 @@ final class OtherJournal {
 
     @Override
     public Recovery recovery() {
-      return Recovery.create(SnapshotSelectionCriteria.latest(), Long.MAX_VALUE, 0);
+      return recovery;
     }
 
     @Override
@@ -200,9 +220,10 @@ final class OtherJournal {
           .match(
               RecoveryCompleted.class,
               completed -> {
-                result.complete(new Recovered(lastSequenceNr(), snapshot));
+                result.complete(new Recovered(lastSequenceNr(), snapshot, newestReplayed));
                 getContext().stop(getSelf());
               })
+          .matchAny(event -> newestReplayed = lastSequenceNr())
           .build();
     }
 

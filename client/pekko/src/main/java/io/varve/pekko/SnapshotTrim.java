@@ -9,7 +9,6 @@ import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,34 @@ import java.util.TreeMap;
 final class SnapshotTrim {
   private static final System.Logger LOG = System.getLogger(TrimDeleted.class.getName());
 
+  /**
+   * An entity's snapshots at a time.
+   *
+   * @param afterVersion the version before the oldest event that was part of one
+   * @param sequenceNr that of the newest; 0 = there was none
+   * @param mayHaveExpired whether any of the source's events are gone
+   */
+  private record Kept(long afterVersion, long sequenceNr, boolean mayHaveExpired) {}
+
+  private record Part(long version, long sequenceNr) {}
+
   private SnapshotTrim() {}
+
+  /**
+   * Returns the sequence number of the snapshot that a restore to the cutoff would find; 0 = none,
+   * and the maximum if that is unknown.
+   */
+  static long newestAt(VarveClient log, String entity, Instant cutoff) {
+    try {
+      Kept kept = keptAt(log, entity, cutoff);
+      // The rule that 0.8 advised expires a snapshot soon after the next one.
+      return kept.sequenceNr() == 0 && kept.mayHaveExpired()
+          ? keptAt(log, entity, Instant.MAX).sequenceNr()
+          : kept.sequenceNr();
+    } catch (LogNotFoundException | PermissionDeniedException e) {
+      return Long.MAX_VALUE;
+    }
+  }
 
   static void run(VarveClient log, Instant cutoff) {
     Map<String, Long> deletedUpTo = new HashMap<>();
@@ -45,7 +71,7 @@ final class SnapshotTrim {
     }
     List<String> blocked = new ArrayList<>();
     for (String entity : TrimDeleted.untrimmed(log, deletedUpTo)) {
-      long upTo = beforeFirstKept(log, entity, cutoff);
+      long upTo = keptAt(log, entity, cutoff).afterVersion();
       if (upTo > 0) {
         log.rules().trim(entity, upTo);
       }
@@ -60,14 +86,15 @@ final class SnapshotTrim {
     }
   }
 
-  /** Returns the version before the oldest event that was part of a snapshot at the cutoff. */
-  private static long beforeFirstKept(VarveClient log, String entity, Instant cutoff) {
-    TreeMap<String, Long> keptByKey = new TreeMap<>();
+  private static Kept keptAt(VarveClient log, String entity, Instant cutoff) {
+    TreeMap<String, Part> keptByKey = new TreeMap<>();
+    boolean hasGap = false;
     long last = 0;
     try (EventStream events =
         log.read(ReadOptions.builder().source(entity).tellMissing().build())) {
       for (Event event : events) {
         if (event.isMissing()) {
+          hasGap = true;
           continue;
         }
         if (event.recorded().isAfter(cutoff)) {
@@ -76,7 +103,10 @@ final class SnapshotTrim {
         last = event.version();
         Optional<DeletedSnapshot> deleted = DeletedSnapshot.of(event);
         if (Snapshots.hasState(event)) {
-          keptByKey.put(event.key(), event.version());
+          keptByKey.put(
+              event.key(),
+              new Part(
+                  event.version(), Snapshots.isWhole(event) ? Snapshots.sequenceNr(event) : 0));
         } else if (deleted.isPresent() && deleted.get().allEarlier()) {
           keptByKey.tailMap(event.key()).clear();
         } else if (deleted.isPresent()) {
@@ -84,10 +114,13 @@ final class SnapshotTrim {
         }
       }
     }
-    return keptByKey.isEmpty() ? last : Collections.min(keptByKey.values()) - 1;
+    return new Kept(
+        keptByKey.values().stream().mapToLong(part -> part.version() - 1).min().orElse(last),
+        keptByKey.values().stream().mapToLong(Part::sequenceNr).max().orElse(0),
+        hasGap);
   }
 
-  private static void warn(String message) {
+  static void warn(String message) {
     LOG.log(System.Logger.Level.WARNING, message);
   }
 }

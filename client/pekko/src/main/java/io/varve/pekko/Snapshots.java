@@ -49,9 +49,14 @@ final class Snapshots {
     this.payloads = payloads;
   }
 
+  /** Whether an event completes a snapshot. */
+  static boolean isWhole(Event event) {
+    return event.type().equals(SNAPSHOT);
+  }
+
   /** Whether an event is a snapshot or one of its chunks. */
   static boolean hasState(Event event) {
-    return event.type().equals(SNAPSHOT) || event.type().equals(CHUNK);
+    return isWhole(event) || event.type().equals(CHUNK);
   }
 
   /** Serializes on the caller's thread, and returns the events for {@link #save}. */
@@ -106,7 +111,7 @@ final class Snapshots {
             criteria,
             1,
             event -> {
-              if (event.type().equals(SNAPSHOT) && matches(event, criteria)) {
+              if (isWhole(event) && matches(event, criteria)) {
                 found.add(event);
               }
               return found.isEmpty();

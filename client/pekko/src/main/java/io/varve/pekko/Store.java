@@ -9,9 +9,11 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
@@ -36,6 +38,9 @@ final class Store {
   /** What a deletion of events records depends on the snapshots, so one order covers both. */
   private final PendingWrites pending = new PendingWrites();
 
+  /** By entity; completing one gives priority to all of its waiting deletions. */
+  private final Map<String, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
+
   Store(ActorSystem system, VarveClient log, String snapshotLog) {
     this.log = log;
     scans = new Scans(system.dispatcher());
@@ -53,12 +58,14 @@ final class Store {
 
   CompletableFuture<Void> saveSnapshot(SnapshotMetadata metadata, Object state) {
     List<NewEvent> events = snapshots.encode(metadata, state);
+    prioritizeDeletions(metadata.persistenceId());
     return pending.write(metadata.persistenceId(), () -> snapshots.save(events));
   }
 
   /** Loads the newest snapshot that matches, unless an erasure has outdated it. */
   CompletableFuture<Optional<SelectedSnapshot>> loadSnapshot(
       String persistenceId, SnapshotSelectionCriteria criteria) {
+    prioritizeDeletions(persistenceId);
     return pending
         .read(persistenceId, () -> snapshots.findIfAny(persistenceId, criteria))
         .thenCompose(found -> found.map(this::unlessOutdated).orElse(none()));
@@ -111,7 +118,22 @@ final class Store {
 
   private CompletableFuture<Void> inTurn(
       String persistenceId, Supplier<CompletionStage<Void>> deletion) {
-    return pending.write(persistenceId, () -> deletions.run(deletion));
+    CompletableFuture<Void> signal = new CompletableFuture<>();
+    CompletableFuture<Void> earlier = awaited.put(persistenceId, signal);
+    if (earlier != null) {
+      var unused = signal.thenAccept(earlier::complete);
+    }
+    return pending
+        .write(persistenceId, () -> deletions.run(deletion, signal))
+        .whenComplete((done, failure) -> awaited.remove(persistenceId, signal));
+  }
+
+  /** A recovery or snapshot follows the entity's deletions, but must not wait for a whole burst. */
+  private void prioritizeDeletions(String persistenceId) {
+    CompletableFuture<Void> signal = awaited.get(persistenceId);
+    if (signal != null) {
+      signal.complete(null);
+    }
   }
 
   /**

@@ -49,8 +49,12 @@ final class TagMerge {
 
   private static void advance(
       Queue<Cursor> cursors, String tag, Iterator<OtherJournal.Entry> events) {
-    if (events.hasNext()) {
-      cursors.add(new Cursor(tag, events.next(), events));
+    try {
+      if (events.hasNext()) {
+        cursors.add(new Cursor(tag, events.next(), events));
+      }
+    } catch (RuntimeException e) {
+      throw new IllegalStateException("cannot read the events with the tag " + tag + ": " + e, e);
     }
   }
 }

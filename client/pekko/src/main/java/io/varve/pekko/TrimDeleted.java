@@ -11,6 +11,7 @@ import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +44,8 @@ public final class TrimDeleted {
 
   /**
    * Trims the events and snapshots of all deletions that are at least {@code minAge} old. Blocks,
-   * and is safe to repeat, also while the application runs. Logs a warning for snapshots that it
-   * cannot trim.
+   * and is safe to repeat, also while the application runs. Logs a warning for what it cannot trim,
+   * such as events whose snapshot was discarded.
    *
    * @param path the configuration block, such as {@code varve.pekko}
    * @return how many of the entities' events it has removed
@@ -62,14 +63,16 @@ public final class TrimDeleted {
     String journalId = path + ".journal";
     Config journal = config.getConfig(journalId);
     try (VarveClient log = Settings.newClient(config, journalId, journal)) {
-      long events = trimEvents(log, cutoff);
-      SnapshotTrim.run(log.log(Settings.snapshotLog(journalId, journal)), cutoff);
+      VarveClient snapshots = log.log(Settings.snapshotLog(journalId, journal));
+      long events = trimEvents(log, snapshots, cutoff);
+      SnapshotTrim.run(snapshots, cutoff);
       return events;
     }
   }
 
   /** Reads the records and lists the sources once, so that an entity without work costs no call. */
-  private static long trimEvents(VarveClient log, Instant cutoff) {
+  private static long trimEvents(VarveClient log, VarveClient snapshots, Instant cutoff) {
+    Map<String, DeletedEvents> deletions = new HashMap<>();
     Map<String, Long> upTo = new HashMap<>();
     forEachRecord(
         log,
@@ -77,9 +80,10 @@ public final class TrimDeleted {
         cutoff,
         record -> {
           if (record.source().startsWith(DeletedEvents.PREFIX)) {
-            upTo.put(
-                record.source().substring(DeletedEvents.PREFIX.length()),
-                DeletedEvents.of(record).deleted());
+            String entity = record.source().substring(DeletedEvents.PREFIX.length());
+            DeletedEvents deleted = DeletedEvents.of(record);
+            deletions.put(entity, deleted);
+            upTo.put(entity, deleted.deleted());
             upTo.put(record.source(), record.version() - 1);
           }
         });
@@ -93,9 +97,21 @@ public final class TrimDeleted {
             upTo.computeIfPresent(
                 notice.source(), (entity, version) -> version < notice.version() ? 0 : version));
     long events = 0;
+    List<String> withoutSnapshot = new ArrayList<>();
     for (String source : untrimmed(log, upTo)) {
-      long trimmed = log.rules().trim(source, upTo.get(source));
-      events += JournalEvents.isEntity(source) ? trimmed : 0;
+      DeletedEvents deleted = deletions.getOrDefault(source, DeletedEvents.NONE);
+      if (deleted.replaced() > deleted.discarded()
+          && SnapshotTrim.newestAt(snapshots, source, cutoff) < deleted.replaced()) {
+        withoutSnapshot.add(source);
+      } else {
+        long trimmed = log.rules().trim(source, upTo.get(source));
+        events += JournalEvents.isEntity(source) ? trimmed : 0;
+      }
+    }
+    if (!withoutSnapshot.isEmpty()) {
+      SnapshotTrim.warn(
+          "%d entities, such as '%s', keep their deleted events until the log %s has a snapshot of the minimum age that replaces them"
+              .formatted(withoutSnapshot.size(), withoutSnapshot.get(0), snapshots.logName()));
     }
     return events;
   }

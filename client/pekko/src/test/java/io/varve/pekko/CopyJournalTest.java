@@ -335,9 +335,46 @@ class CopyJournalTest extends OnOneNode {
     assertThatThrownBy(
             () -> CopyJournal.run(copyConfig("varve.pekko.copy.tags-file = \"\""), "varve.pekko"))
         .hasMessageContaining("queries omit tags");
+    Files.write(directory.resolve("tags.txt"), List.of(" all"));
+    assertThatThrownBy(() -> CopyJournal.run(copyConfig(""), "varve.pekko"))
+        .hasMessageContaining("the line ' all' starts or ends with white space");
+    Files.write(directory.resolve("tags.txt"), TAGS);
     new Entity(start(""), "early").persist(1);
     assertThatThrownBy(() -> CopyJournal.run(copyConfig(""), "varve.pekko"))
         .hasMessageContaining("is not empty");
+  }
+
+  @Test
+  void copyThroughWrongConnectionsIsRefusedAndStopsEntities() throws Exception {
+    Files.write(
+        directory.resolve("tags.txt"), IntStream.range(0, 1_001).mapToObj(i -> "t" + i).toList());
+    assertThatThrownBy(() -> CopyJournal.run(copyConfig(""), "varve.pekko"))
+        .hasMessageContaining("lists 1001 tags");
+    assertThatThrownBy(new Entity(start(plugins), "B|1")::state)
+        .hasMessageContaining("unfinished copy");
+    Files.write(directory.resolve("tags.txt"), TAGS);
+
+    try (Connection connection = database.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE no_snapshots (LIKE snapshot)");
+      statement.execute(
+          "CREATE TABLE replica AS SELECT * FROM event_journal WHERE persistence_id <> 'A|adapted' OR sequence_number = 1");
+    }
+    assertThatThrownBy(
+            () ->
+                CopyJournal.run(
+                    copyConfig("jdbc-snapshot-store.tables.snapshot.tableName = no_snapshots"),
+                    "varve.pekko"))
+        .hasMessageContaining("has no snapshot of any entity");
+    assertThatThrownBy(
+            () ->
+                CopyJournal.run(
+                    copyConfig("jdbc-read-journal.tables.event_journal.tableName = replica"),
+                    "varve.pekko"))
+        .hasMessageContaining("at 'A|adapted': jdbc-journal has events after sequence number 1");
+
+    CopyJournal.run(copyConfig(""), "varve.pekko");
+    assertEqualsOldJournal(start(plugins));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
+import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -214,10 +215,11 @@ class PekkoLifeCycleModelTest {
     steps.add("discard snapshots");
     run("log create " + snapshotLog);
     restartService();
+    VarveClient log = Clients.store(system, "varve.pekko.journal").log;
+    List<String> trimmed =
+        IDS.stream().filter(id -> log.source(id).expiredUpToVersion() > 0).toList();
     for (String id : IDS) {
       Model model = entities.get(id);
-      boolean isTrimmed =
-          Clients.store(system, "varve.pekko.journal").log.source(id).expiredUpToVersion() > 0;
       Entity entity = new Entity(system, id);
       try {
         String state = entity.state();
@@ -225,12 +227,19 @@ class PekkoLifeCycleModelTest {
           assertThat(state).as("the state of %s after %s", id, steps).isEqualTo(model.state());
         }
         model.snapshots.clear();
+        entity.stop();
+        // The events that it has just recovered from must outlast a trim.
+        trim();
+        entity = new Entity(system, id);
+        assertThat(entity.state()).as("the state of %s after %s", id, steps).isEqualTo(state);
         if (entity.lastSequenceNr() > 0) {
           model.snapshots.put(entity.snapshot(), state);
         }
         entity.stop();
       } catch (IncompleteHistoryException e) {
-        assertThat(isTrimmed && model.needsSnapshot).as("%s after %s", e, steps).isTrue();
+        assertThat(trimmed.contains(id) && model.needsSnapshot)
+            .as("%s after %s", e, steps)
+            .isTrue();
         erase(id);
       }
     }

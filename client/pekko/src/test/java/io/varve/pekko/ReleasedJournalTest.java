@@ -109,11 +109,11 @@ class ReleasedJournalTest {
   }
 
   private void assertDeletionsContinue() {
-    // The events that the release has deleted in the entities of the type Kept.
+    // The events that the release has deleted in the entities of the type Kept, except where
+    // they stand in for a lost snapshot.
     assertThat(TrimDeleted.run(system.settings().config(), "varve.pekko", Duration.ZERO))
-        .isEqualTo(3 + 2 + 2 + 3 + 2);
-    assertThatThrownBy(() -> new Entity(system, "Kept|snapshot-lost").state())
-        .isInstanceOf(IncompleteHistoryException.class);
+        .isEqualTo(3 + 2 + 3 + 2);
+    assertThat(new Entity(system, "Kept|snapshot-lost").state()).isEqualTo("123!");
 
     for (String id : List.of("Trimmed|retention", "Kept|retention")) {
       Entity entity = new Entity(system, id);

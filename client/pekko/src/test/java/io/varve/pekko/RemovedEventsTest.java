@@ -160,7 +160,7 @@ class RemovedEventsTest extends OnOneNode {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void deletedEventsReplaceALostSnapshotUntilTheyAreTrimmed(boolean erased) {
+  void deletedEventsReplaceALostSnapshotAndOnlyAnotherTrimRemovesThem(boolean erased) {
     entity.snapshot();
     entity.persist(5);
     entity.snapshot();
@@ -174,6 +174,9 @@ class RemovedEventsTest extends OnOneNode {
     assertThat(recover()).isEqualTo("12345");
 
     trimDeleted(Duration.ZERO);
+    assertThat(recover()).isEqualTo("12345");
+
+    log.rules().trim("a", 4);
     assertIncomplete("events that it needs have expired");
 
     entity.deleteEvents(Long.MAX_VALUE);
