@@ -26,9 +26,9 @@ record DeletedSnapshot(long version, boolean allEarlier) {
             data.path("version").asLong(event.version() - 1), data.path("allEarlier").asBoolean()));
   }
 
-  NewEvent toRecord(Event deleted) {
-    return NewEvent.builder(deleted.source(), TYPE)
-        .key(deleted.key())
+  NewEvent toRecord(String persistenceId, String key) {
+    return NewEvent.builder(persistenceId, TYPE)
+        .key(key)
         .data("{\"version\":" + version + ",\"allEarlier\":" + allEarlier + "}")
         .contentType("application/json")
         .build();

@@ -3,7 +3,6 @@ package io.varve.pekko;
 import io.varve.client.Event;
 import io.varve.client.EventsPage;
 import io.varve.client.ReadOptions;
-import io.varve.client.VarveClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,8 +42,9 @@ final class Pages {
   }
 
   /** Reads events, with gap markers. */
-  static Source<Event, NotUsed> events(VarveClient log, ReadOptions.Builder read) {
-    return of(first(read), log::readPageAsync, EventsPage::events, Pages::next);
+  static Source<Event, NotUsed> events(
+      Function<ReadOptions, CompletableFuture<EventsPage>> fetch, ReadOptions.Builder read) {
+    return of(first(read), fetch, EventsPage::events, Pages::next);
   }
 
   /** The first page of a read, with gap markers. */

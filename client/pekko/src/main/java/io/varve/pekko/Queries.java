@@ -3,6 +3,7 @@ package io.varve.pekko;
 import com.typesafe.config.Config;
 import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
+import io.varve.client.EventsPage;
 import io.varve.client.Filter;
 import io.varve.client.Head;
 import io.varve.client.ListSourcesOptions;
@@ -72,7 +73,7 @@ final class Queries {
     VarveOffset start = new VarveOffset(head.logIdentity(), 0);
     return (mode == Mode.LIVE
             ? follow(id, after)
-            : upTo(head, Pages.events(log, Pages.after(id, after))))
+            : upTo(head, Pages.events(this::page, Pages.after(id, after))))
         .takeWhile(event -> event.version() < to, true)
         .mapConcat(
             event -> {
@@ -106,8 +107,13 @@ final class Queries {
                 .thenApply(
                     copy -> {
                       CopyRecord finished =
-                          copy.filter(found -> found.tags().contains(tag))
+                          copy.filter(found -> found.position().isPresent())
                               .orElseThrow(() -> notFromVarve(offset));
+                      if (!finished.tags().contains(tag)) {
+                        throw new IllegalArgumentException(
+                            "the offset %s is not from Varve, and CopyJournal was not given the tag %s. If the projection had caught up, keep its rows, and set its offset to the one that the copy has printed. Otherwise copy again with that tag"
+                                .formatted(offset, tag));
+                      }
                       return matching(
                           mode,
                           Filter.tags(tag),
@@ -185,7 +191,8 @@ final class Queries {
     return upTo(
         head,
         Pages.events(
-            log, ReadOptions.builder().filter(filter).fromPosition(after + 1).tellErasures()));
+            this::page,
+            ReadOptions.builder().filter(filter).fromPosition(after + 1).tellErasures()));
   }
 
   /** A marker does not tell whose events have expired, nor whether Pekko had deleted them. */
@@ -216,7 +223,11 @@ final class Queries {
     return new IllegalArgumentException(
         "the offset "
             + offset
-            + " is not from Varve, nor from a tag that CopyJournal has finished copying. Rebuild the projection from NoOffset");
+            + " is not from Varve, nor from a journal that CopyJournal has finished copying. Rebuild the projection from NoOffset");
+  }
+
+  private CompletableFuture<EventsPage> page(ReadOptions read) {
+    return store.scans.page(log, read);
   }
 
   private CompletableFuture<Head> head() {

@@ -10,9 +10,11 @@ import io.varve.client.VarveClient;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The part of {@link TrimDeleted} for the snapshots' log. */
@@ -50,6 +52,7 @@ final class SnapshotTrim {
 
   static void run(VarveClient log, Instant cutoff) {
     Map<String, Long> deletedUpTo = new HashMap<>();
+    Set<String> estimated = new HashSet<>();
     try {
       if (log.rules().list().stream().anyMatch(Rule::newestPerKey)) {
         warn(
@@ -60,9 +63,15 @@ final class SnapshotTrim {
           log,
           DeletedSnapshot.TYPE,
           cutoff,
-          record ->
-              deletedUpTo.merge(
-                  record.source(), DeletedSnapshot.of(record).orElseThrow().version(), Math::max));
+          record -> {
+            deletedUpTo.merge(
+                record.source(), DeletedSnapshot.of(record).orElseThrow().version(), Math::max);
+            if (record.tombstone()) {
+              estimated.add(record.source());
+            } else {
+              estimated.remove(record.source());
+            }
+          });
     } catch (LogNotFoundException | PermissionDeniedException e) {
       warn(
           "No snapshots are trimmed. If the application has any, the token needs the rights read and rules in %s: %s"
@@ -75,7 +84,7 @@ final class SnapshotTrim {
       if (upTo > 0) {
         log.rules().trim(entity, upTo);
       }
-      if (upTo < deletedUpTo.get(entity)) {
+      if (upTo < deletedUpTo.get(entity) && !estimated.contains(entity)) {
         blocked.add(entity);
       }
     }

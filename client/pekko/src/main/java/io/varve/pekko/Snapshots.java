@@ -14,11 +14,14 @@ import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -187,25 +190,26 @@ final class Snapshots {
    * Deletes the snapshots that match. Returns whether that may have taken the entity's last one.
    */
   CompletableFuture<Boolean> delete(String persistenceId, SnapshotSelectionCriteria criteria) {
-    boolean allEarlier =
-        criteria.minSequenceNr() <= 1
-            && criteria.minTimestamp() <= 0
-            && criteria.maxTimestamp() == Long.MAX_VALUE;
+    boolean fromStart = criteria.minSequenceNr() <= 1;
+    boolean atAnyTime = criteria.minTimestamp() <= 0 && criteria.maxTimestamp() == Long.MAX_VALUE;
     return find(persistenceId, SnapshotSelectionCriteria.latest())
         .thenCompose(
             newest -> {
               // After a failed save, Pekko deletes that snapshot. That must not discard what a lost
               // one replaced.
-              boolean mayBeLast = newest.map(event -> matches(event, criteria)).orElse(allEarlier);
-              List<NewEvent> records = new ArrayList<>();
+              boolean mayBeLast =
+                  newest.map(event -> matches(event, criteria)).orElse(fromStart && atAnyTime);
+              Map<String, Long> versions = new LinkedHashMap<>();
+              AtomicBoolean allEarlier = new AtomicBoolean(fromStart);
               return scan(
                       persistenceId,
                       criteria,
                       FIRST_KEYS_TO_DELETE,
                       event -> {
                         if (hasState(event) && matches(event, criteria)) {
-                          records.add(
-                              new DeletedSnapshot(event.version(), allEarlier).toRecord(event));
+                          versions.put(event.key(), event.version());
+                        } else if (hasState(event)) {
+                          allEarlier.set(false);
                         }
                         // What a second instance has saved out of order must not become the newest.
                         return mayBeLast
@@ -213,9 +217,18 @@ final class Snapshots {
                                 .map(DeletedSnapshot::allEarlier)
                                 .orElse(false);
                       })
-                  .thenCompose(done -> append(records, DELETIONS_PER_APPEND))
+                  .thenCompose(done -> markDeleted(persistenceId, versions, allEarlier.get()))
                   .thenApply(done -> mayBeLast);
             });
+  }
+
+  private CompletableFuture<Void> markDeleted(
+      String persistenceId, Map<String, Long> versionsByKey, boolean allEarlier) {
+    List<NewEvent> records = new ArrayList<>();
+    versionsByKey.forEach(
+        (key, version) ->
+            records.add(new DeletedSnapshot(version, allEarlier).toRecord(persistenceId, key)));
+    return append(records, DELETIONS_PER_APPEND);
   }
 
   /** Visits the keys within the criteria's sequence numbers, newest first. */

@@ -288,7 +288,7 @@ class CopyJournalTest extends OnOneNode {
     assertThat(log.version("A|wiped")).isEqualTo(4);
     assertThatThrownBy(
             () -> byTag(system, VarveReadJournal.IDENTIFIER, "other", Offset.sequence(5)))
-        .hasMessageContaining("is not from Varve");
+        .hasMessageContaining("was not given the tag other");
   }
 
   @Test

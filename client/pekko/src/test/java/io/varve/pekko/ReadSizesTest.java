@@ -19,7 +19,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How much a recovery reads, and how much of it at once. */
 @Tag("integration")
@@ -54,7 +54,7 @@ class ReadSizesTest extends OnOneNode {
     List<Integer> pages = new CopyOnWriteArrayList<>();
 
     var versions =
-        Pages.events(counting(log, pages), Pages.after("a", 0))
+        Pages.events(counting(log, pages)::readPageAsync, Pages.after("a", 0))
             .map(Event::version)
             .runWith(Sink.seq(), start(""));
 
@@ -81,8 +81,8 @@ class ReadSizesTest extends OnOneNode {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void deletionOfASnapshotReadsAsMuchAtAnyAge(boolean allEarlier) {
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void deletionOfASnapshotReadsAsMuchAtAnyAge(boolean allEarlier, boolean untilATime) {
     List<Integer> pages = new CopyOnWriteArrayList<>();
     Store store = new Store(start(""), counting(log, pages), snapshots.logName());
 
@@ -93,7 +93,7 @@ class ReadSizesTest extends OnOneNode {
           .deleteSnapshots(
               "a",
               new SnapshotSelectionCriteria(
-                  newest - 1, Long.MAX_VALUE, allEarlier ? 0 : newest - 1, 0))
+                  newest - 1, untilATime ? 1 : Long.MAX_VALUE, allEarlier ? 0 : newest - 1, 0))
           .join();
     }
 
