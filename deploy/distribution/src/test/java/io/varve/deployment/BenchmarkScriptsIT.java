@@ -64,6 +64,8 @@ class BenchmarkScriptsIT {
         "load any source: Varve ÷ baseline",
         "load by tag: baseline ÷ PostgreSQL",
         "load and append: Varve ÷ PostgreSQL",
+        "load any source and append: Varve ÷ PostgreSQL",
+        "first loads: Varve ÷ baseline",
         "data on disk, MiB: Varve ÷ PostgreSQL",
         "long source ÷ catch-up: Varve",
         "768MiB, 32 callers, load any source: Varve ÷ PostgreSQL",

@@ -24,7 +24,7 @@ final class CommandDriver {
   static final int THREADS = 32;
 
   private static final int FILL_BATCH = 1_000;
-  static final int EVENTS_PER_SOURCE = 50;
+  static final int EVENTS_PER_SOURCE = Integer.getInteger("varve.benchmark.events", 50);
   static final int HOT_SOURCES = 100;
   private static final int BUSY_SOURCES = 5_000;
   private static final int LOADS_PER_CLOCK_CHECK = 1_000;
@@ -85,6 +85,7 @@ final class CommandDriver {
   private final int hot;
   private final int busy;
   private final Random random = new Random();
+  private int nextSource;
 
   CommandDriver(Store store, int sources) {
     this.store = store;
@@ -110,6 +111,7 @@ final class CommandDriver {
     return switch (load) {
       case "fill" -> fill(count);
       case "each" -> load(callers, IntStream.range(0, sources));
+      case "next" -> loadNext(callers, count);
       case "hot" -> load(callers, random.ints(count, 0, hot));
       case "any" -> load(callers, random.ints(count, 0, sources));
       case "tags" ->
@@ -118,6 +120,7 @@ final class CommandDriver {
               skewed(count),
               (thread, key) -> requireHistory(store.loadTag(thread, tag(key))));
       case "append" -> run(callers, skewed(count), this::appendWithRetries);
+      case "any_append" -> run(callers, random.ints(count, 0, sources), this::appendWithRetries);
       case "command" ->
           run(
               callers,
@@ -141,6 +144,12 @@ final class CommandDriver {
   private double load(int callers, IntStream keys) throws InterruptedException {
     return run(
         callers, keys, (thread, key) -> requireHistory(store.loadSource(thread, source(key))));
+  }
+
+  private double loadNext(int callers, int count) throws InterruptedException {
+    int first = nextSource;
+    nextSource += count;
+    return load(callers, IntStream.range(first, nextSource).map(key -> key % sources));
   }
 
   /** Measures one period of a recurring action. */
