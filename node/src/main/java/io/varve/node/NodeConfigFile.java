@@ -328,6 +328,7 @@ final class NodeConfigFile {
         .maxStreams(overload.number("streams", defaults.maxStreams(), 1, 1_000_000))
         .workers(tuning.number("readWorkers", defaults.workers(), 1, 256))
         .historyCacheBytes(memory.historyCache())
+        .historyDiskBytes(tuning.optionalBytes("historyDiskBytes", "by disk", 0, 1L << 40))
         .build();
   }
 

@@ -29,7 +29,7 @@ final class NodeReports {
         .setProcessId(process.getPid())
         .setAdminAddress(operations.adminAddress().map(HostAndPort::text).orElse(""))
         .setStoreBytes(storeBytes(cluster))
-        .setDiskFreeBytes(directory.getUsableSpace())
+        .setDiskFreeBytes(directory.getUsableSpace() + cluster.disk().cacheBytes())
         .setDiskReservedBytes(cluster.reservedBytes())
         .setDiskSizeBytes(directory.getTotalSpace())
         .setNotReady(operations.health().notReady().orElse(""))

@@ -28,6 +28,7 @@ import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.purge.Purge;
 import io.varve.node.purge.PurgeStatus;
+import io.varve.node.read.DiskHistories;
 import io.varve.node.read.LogReads;
 import io.varve.node.removal.RetentionJob;
 import io.varve.node.removal.RuleChanges;
@@ -82,6 +83,7 @@ public final class VarveNode implements AutoCloseable {
   private final AuditLog audit;
   private final RuleChanges rules;
   private final TimerJob timers;
+  private final DiskHistories histories;
   private final LogReads reads;
   private final GroupManager groups;
   private final HealthMonitor health;
@@ -111,7 +113,10 @@ public final class VarveNode implements AutoCloseable {
     timers = open(new TimerJob(leader, cluster::agreedTime, time, metrics));
     open(new IndexJob(leader, time, metrics));
     LogQuota quota = config.pipeline().logQuota();
-    Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, time, metrics));
+    histories = open(startDiskHistories());
+    Purge purge =
+        open(
+            Purge.start(cluster, config.cluster(), quota, histories::clear, leader, time, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
 
     pipeline = open(startPipeline());
@@ -201,14 +206,22 @@ public final class VarveNode implements AutoCloseable {
         DelayedExecutor.on(timer));
   }
 
+  private DiskHistories startDiskHistories() {
+    DiskHistories started =
+        DiskHistories.start(config.dataDirectory(), config.reads(), cluster.disk()::cacheLimit);
+    cluster.disk().countAsFree(started::bytes);
+    return started;
+  }
+
   private LogReads newReads() {
-    return new LogReads(cluster.logs(), cluster, validator, gates::logIdentity, config.reads());
+    return new LogReads(
+        cluster.logs(), cluster, validator, gates::logIdentity, config.reads(), histories);
   }
 
   private void registerMetrics() {
     router.measure(metrics);
     reads.measure(metrics);
-    StoreMetrics.register(metrics, cluster.reader(), config.dataDirectory());
+    StoreMetrics.register(metrics, cluster.reader(), config.dataDirectory(), histories::bytes);
     LogMetrics.register(metrics, cluster.logs());
     BackupRecords.measure(metrics, cluster.reader());
   }

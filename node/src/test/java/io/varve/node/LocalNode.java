@@ -18,6 +18,7 @@ import io.varve.node.membership.NodeChannels;
 import io.varve.node.monitoring.HealthMonitor;
 import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
+import io.varve.node.read.DiskHistories;
 import io.varve.node.read.LogReads;
 import io.varve.node.read.ReadLimits;
 import io.varve.node.removal.RuleChanges;
@@ -117,7 +118,9 @@ public final class LocalNode implements AutoCloseable {
             bounds.routing(),
             Time.SYSTEM,
             DelayedExecutor.on(timer));
-    reads = new LogReads(raft.logs(), raft, validator, gate::logIdentity, bounds.reads());
+    reads =
+        new LogReads(
+            raft.logs(), raft, validator, gate::logIdentity, bounds.reads(), DiskHistories.none());
     reads.measure(metrics);
     router.measure(metrics);
     raft.onHeadMoved(reads::headMoved);

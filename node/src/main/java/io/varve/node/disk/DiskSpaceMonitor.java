@@ -7,6 +7,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -54,6 +55,7 @@ public final class DiskSpaceMonitor {
   private final FileStore files;
   private final long reserveBytes;
   private final Supplier<StoreStatistics> store;
+  private volatile LongSupplier cacheBytes = () -> 0;
   private volatile State state = new State(Long.MAX_VALUE, 0, Level.AMPLE);
 
   /**
@@ -79,6 +81,28 @@ public final class DiskSpaceMonitor {
             MAX_RESERVE_BYTES, Math.max(MIN_RESERVE_BYTES, files.getTotalSpace() / RESERVE_SHARE));
   }
 
+  /** Counts a cache's files as free space. The cache must stay within {@link #cacheLimit}. */
+  public void countAsFree(LongSupplier cacheBytes) {
+    this.cacheBytes = cacheBytes;
+  }
+
+  /**
+   * The size that the cache may have now. The other half of the spare space lets the store grow
+   * while the cache shrinks. Thread-safe.
+   */
+  public long cacheLimit() {
+    return state.level() == Level.AMPLE ? spareBytes() / 2 : 0;
+  }
+
+  /** The space that the cache takes, and would release. Never blocks. */
+  public long cacheBytes() {
+    return cacheBytes.getAsLong();
+  }
+
+  private long freeBytes() throws IOException {
+    return files.getUsableSpace() + cacheBytes();
+  }
+
   /** The latest measurement. */
   public State state() {
     return state;
@@ -86,7 +110,7 @@ public final class DiskSpaceMonitor {
 
   /** Measures again, by querying the OS and the store. Cheap, but too slow for every append. */
   public State look() throws IOException {
-    long free = files.getUsableSpace();
+    long free = freeBytes();
     StoreStatistics statistics = store.get();
     long needed = reserveBytes + statistics.memtableBytes() + mergeBytes(statistics);
     boolean had = state.level() == Level.AMPLE;
@@ -106,7 +130,7 @@ public final class DiskSpaceMonitor {
   public long spareBytes() {
     try {
       long floor = state.level() == Level.AMPLE ? freeBytesToSpare(0) : reserveBytes / 2;
-      return Math.max(0, files.getUsableSpace() - floor);
+      return Math.max(0, freeBytes() - floor);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

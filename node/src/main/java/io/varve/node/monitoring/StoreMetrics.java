@@ -9,6 +9,7 @@ import io.varve.statemachine.StoreStatistics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Metrics for the store's memory, disk usage and background work. */
@@ -25,12 +26,17 @@ public final class StoreMetrics {
     this.reader = reader;
   }
 
-  /** Registers the metrics of the store and of the data directory's file system. */
-  public static void register(Metrics metrics, LogReader reader, Path dataDirectory) {
+  /**
+   * Registers the metrics of the store and of the data directory's file system.
+   *
+   * @param cacheBytes the disk space that counts as free, because a cache would release it
+   */
+  public static void register(
+      Metrics metrics, LogReader reader, Path dataDirectory, LongSupplier cacheBytes) {
     metrics.gauge(
         "varve_data_free_bytes",
-        "Available space on the data directory's file system.",
-        () -> dataDirectory.toFile().getUsableSpace());
+        "Available space on the data directory's file system, including the history cache's.",
+        () -> dataDirectory.toFile().getUsableSpace() + cacheBytes.getAsLong());
     metrics.gauge(
         "varve_data_size_bytes",
         "The size of the file system of the data directory.",

@@ -25,11 +25,14 @@ final class ErasurePurge {
   private final PurgeContext context;
   private final ClusterConfig config;
   private final PurgeSchedule schedule;
+  private final Runnable clearCache;
   private final PurgeRecords ledger;
   private @Nullable TableRewrite tables;
   private long upTo;
 
-  ErasurePurge(PurgeContext context, ClusterConfig config, PurgeSchedule schedule) {
+  ErasurePurge(
+      PurgeContext context, ClusterConfig config, PurgeSchedule schedule, Runnable clearCache) {
+    this.clearCache = clearCache;
     this.context = context;
     this.config = config;
     this.schedule = schedule;
@@ -62,6 +65,7 @@ final class ErasurePurge {
       return tables.shortage();
     }
     deleteOtherCopies();
+    clearCache.run();
     tables = null;
     if (context.isCurrent()) {
       new NumberFile(DataLayout.purgedFile(context.generation())).write(upTo);

@@ -35,6 +35,7 @@ public final class Purge implements AutoCloseable {
   private final ClusterNode cluster;
   private final ClusterConfig config;
   private final LogQuota defaultQuota;
+  private final Runnable clearCache;
   private final PurgeSchedule schedule;
   private final PurgeRecords ledger;
 
@@ -47,25 +48,33 @@ public final class Purge implements AutoCloseable {
       ClusterNode cluster,
       ClusterConfig config,
       LogQuota defaultQuota,
+      Runnable clearCache,
       LeaderContext leader,
       Job job) {
     this.job = job;
     this.cluster = cluster;
     this.config = config;
     this.defaultQuota = defaultQuota;
+    this.clearCache = clearCache;
     this.schedule = new PurgeSchedule(cluster, config.nodeId(), leader);
     this.ledger = new PurgeRecords(cluster.reader());
   }
 
-  /** Starts the thread. */
+  /**
+   * Starts the thread.
+   *
+   * @param clearCache deletes the files of the history cache
+   */
   public static Purge start(
       ClusterNode cluster,
       ClusterConfig config,
       LogQuota defaultQuota,
+      Runnable clearCache,
       LeaderContext leader,
       Time time,
       Metrics metrics) {
-    Purge purge = new Purge(cluster, config, defaultQuota, leader, new Job("purge", time));
+    Purge purge =
+        new Purge(cluster, config, defaultQuota, clearCache, leader, new Job("purge", time));
     metrics.gauge(
         "varve_erasure_pending_seconds",
         "Age of the oldest erasure or drop that this node has not purged.",
@@ -118,7 +127,7 @@ public final class Purge implements AutoCloseable {
       current =
           new Tasks(
               context,
-              new ErasurePurge(context, config, schedule),
+              new ErasurePurge(context, config, schedule, clearCache),
               new ExpiryCompaction(context, schedule),
               new QuotaCompaction(context, defaultQuota),
               new SnapshotRelease(context));

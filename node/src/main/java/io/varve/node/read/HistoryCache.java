@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the {@link History histories} that are read most often, within a size limit. Thread-safe.
+ * Caches the {@link History histories} that are read most often, within a size limit, and passes
+ * those of sources on to a second tier {@linkplain DiskHistories on disk}. Thread-safe.
  *
  * <p>Nothing invalidates an entry, so appends and erasures do no work here. Instead, every use is
  * checked: with {@link LogReader#headIfUnchanged}, or else against the store with {@link
@@ -44,6 +45,7 @@ final class HistoryCache {
   record Key(int log, ByteString logIdentity, ByteString filter, boolean byVersion) {}
 
   private final Cache<Key, History> histories;
+  private final DiskHistories disk;
   private final long maxHistoryBytes;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -51,13 +53,14 @@ final class HistoryCache {
   /** Guarded by this. */
   private final Pacer fill;
 
-  HistoryCache(long maxBytes, Time time) {
+  HistoryCache(long maxBytes, DiskHistories disk, Time time) {
+    this.disk = disk;
     this.fill = new Pacer(time, FILL_BYTES_PER_SECOND);
     this.maxHistoryBytes = Math.min(maxBytes / MAX_SHARE, 16 << 20);
     this.histories =
         Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumWeight(maxBytes)
+            .maximumWeight(maxBytes - disk.heapBytes())
             .weigher(HistoryCache::bytes)
             .build();
   }
@@ -75,15 +78,21 @@ final class HistoryCache {
         "varve_history_cache_bytes",
         "Heap taken by cached histories of sources and filters.",
         () -> histories.policy().eviction().orElseThrow().weightedSize().orElseThrow());
+    disk.measure(metrics);
   }
 
   void countRead(boolean hit) {
     (hit ? hits : misses).increment();
   }
 
-  /** Returns a history, which may be outdated; null if there is none. */
+  /** Returns a history from memory, which may be outdated; null if there is none. */
   @Nullable History get(Key key) {
     return histories.getIfPresent(key);
+  }
+
+  /** See {@link DiskHistories#read}. */
+  @Nullable History readFromDisk(Key key, long fromVersion, long maxEvents) {
+    return disk.read(key, fromVersion, maxEvents);
   }
 
   /**
@@ -98,6 +107,7 @@ final class HistoryCache {
             && (gone.expired() == 0 ? 0 : reader.newestExpired(filter)) == history.newestExpired();
     if (!current) {
       histories.invalidate(key);
+      disk.remove(key);
     }
     return current;
   }
@@ -123,27 +133,48 @@ final class HistoryCache {
     return FieldFilters.hasFields(filter) ? reader.indexes().drops() : 0;
   }
 
-  /**
-   * Whether a history may grow by this much heap now; if so, counts it against the fill rate. Above
-   * that rate, every read has the same chance whatever its size or log, so frequent ones get in.
-   */
-  boolean admit(History history, int bytes) {
+  /** Whether a tier would now take a history that has grown by this much heap. */
+  boolean canGrow(Key key, History history, int bytes) {
     return bytes == 0
-        || (history.events().heapBytes() + bytes <= maxHistoryBytes && tryFill(bytes));
+        || (history.events().heapBytes() + bytes <= maxHistoryBytes
+            && (isBelowFillRate() || (key.byVersion() && disk.hasCapacity())));
   }
 
-  private synchronized boolean tryFill(int bytes) {
-    if (fill.nanosAhead() >= BURST_NANOS) {
-      return false;
+  private synchronized boolean isBelowFillRate() {
+    return fill.nanosAhead() < BURST_NANOS;
+  }
+
+  /**
+   * Whether the memory tier may grow by this much now; if so, counts it against the fill rate.
+   * Above that rate, every read has the same chance whatever its size or log, so frequent ones get
+   * in.
+   */
+  synchronized boolean tryFill(int bytes) {
+    boolean admitted = isBelowFillRate();
+    if (admitted) {
+      fill.add(bytes);
     }
-    fill.add(bytes);
-    return true;
+    return admitted;
   }
 
-  /** Caches a history unless it is empty. */
-  void put(Key key, History history) {
-    if (history.events().size() > 0) {
+  /**
+   * Offers a history to both tiers, unless it is empty. Does not access the disk.
+   *
+   * @param growing whether the read is about to extend it
+   */
+  void put(Key key, Filter filter, History history, LogReader reader, boolean growing) {
+    History present = histories.policy().getIfPresentQuietly(key);
+    if (history.events().size() == 0 || history.equals(present)) {
+      return;
+    }
+    int growth =
+        history.events().heapBytes() - (present == null ? 0 : present.events().heapBytes());
+    if (growth <= 0 || tryFill(growth)) {
       histories.put(key, history);
+    }
+    if (key.byVersion()) {
+      disk.offer(
+          key, history, growing, () -> isCurrent(key, filter, history, reader, reader.gone()));
     }
   }
 }

@@ -102,13 +102,15 @@ public final class LogReads implements AutoCloseable {
    * Creates the read service.
    *
    * @param logIdentity the default log's identity, not empty
+   * @param disk the history cache's second tier, which the caller closes
    */
   public LogReads(
       LogCatalog logs,
       Replicator replicator,
       AppendValidator validator,
       Supplier<ByteString> logIdentity,
-      ReadLimits options) {
+      ReadLimits options,
+      DiskHistories disk) {
     LogReader reader = logs.defaultLog();
     this.logs = logs;
     this.replicator = replicator;
@@ -117,7 +119,7 @@ public final class LogReads implements AutoCloseable {
     this.workers = newWorkers(options.workers());
     this.tail = new HeadNotifier(logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
-    this.histories = new HistoryCache(options.historyCacheBytes(), Time.SYSTEM);
+    this.histories = new HistoryCache(options.historyCacheBytes(), disk, Time.SYSTEM);
     this.defaultLog = serve(LogNames.DEFAULT, 0, reader, logIdentity, window);
     this.served = new ServedLogs(logs, defaultLog, this::serve);
     this.selections = new Selections(validator);

@@ -3,6 +3,7 @@ package io.varve.node.read;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.statemachine.StoredEvent;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
@@ -67,6 +68,35 @@ final class PackedEvents {
       grown[i] = i < chunks.length ? Arrays.copyOf(chunks[i], length) : new byte[length];
     }
     return grown;
+  }
+
+  int encodedBytes() {
+    return Integer.BYTES + size() * (Long.BYTES + Integer.BYTES) + offsets[size()];
+  }
+
+  void encode(ByteBuffer out) {
+    out.putInt(size());
+    for (int index = 0; index < size(); index++) {
+      out.putLong(positions[index]).putInt(offsets[index + 1]);
+    }
+    for (byte[] chunk : chunks) {
+      out.put(chunk);
+    }
+  }
+
+  /** Reads what {@link #encode} wrote. */
+  static PackedEvents decode(ByteBuffer in) {
+    long[] positions = new long[in.getInt()];
+    int[] offsets = new int[positions.length + 1];
+    for (int index = 0; index < positions.length; index++) {
+      positions[index] = in.getLong();
+      offsets[index + 1] = in.getInt();
+    }
+    byte[][] chunks = NONE.grownTo(offsets[positions.length]);
+    for (byte[] chunk : chunks) {
+      in.get(chunk);
+    }
+    return new PackedEvents(positions, offsets, chunks);
   }
 
   int size() {

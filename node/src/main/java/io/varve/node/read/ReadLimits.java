@@ -2,6 +2,7 @@ package io.varve.node.read;
 
 import com.google.auto.value.AutoBuilder;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * Limits of the read path.
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param windowEvents recent events cached for caught-up subscriptions
  * @param windowBytes bytes in that cache
  * @param historyCacheBytes the heap for the most often read events of sources and filters
+ * @param historyDiskBytes the disk space for loaded sources; empty = a tenth of the file system
  * @param checkpointPositions positions a filter may skip before a checkpoint is sent
  * @param checkpointInterval the delay before a checkpoint reports a shorter skip
  */
@@ -24,6 +26,7 @@ public record ReadLimits(
     int windowEvents,
     int windowBytes,
     long historyCacheBytes,
+    OptionalLong historyDiskBytes,
     int checkpointPositions,
     Duration checkpointInterval) {
 
@@ -88,6 +91,8 @@ public record ReadLimits(
     Builder windowBytes(int value);
 
     Builder historyCacheBytes(long value);
+
+    Builder historyDiskBytes(OptionalLong value);
 
     Builder checkpointPositions(int value);
 

@@ -15,6 +15,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,9 @@ final class ReadPages {
 
   /** The whole history, if {@link #findInMemory} has found it. */
   private @Nullable History unchanged;
+
+  /** The history from disk, for later pages. Weak, so that slow readers hold no heap. */
+  private WeakReference<History> fromDisk = new WeakReference<>(null);
 
   /** Taken before the head. */
   private long mark;
@@ -73,7 +77,7 @@ final class ReadPages {
                 log.identity().get(),
                 filter.toByteString(),
                 range.selection() instanceof Selection.OneSource);
-    this.left = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
+    this.left = range.maxEvents();
   }
 
   /** Whether the last page has been built. */
@@ -97,17 +101,19 @@ final class ReadPages {
    */
   OptionalInt findInMemory() {
     History cached = key != null && key.byVersion() ? cache.get(key) : null;
-    if (cached == null || !range.startsWithin(cached)) {
-      return OptionalInt.empty();
-    }
-    String source = ((Selection.OneSource) range.selection()).source();
-    head = reader.headIfUnchanged(source, cached.currentAt()).orElse(-1);
-    if (head < cached.upTo()) {
+    if (cached == null || !range.startsWithin(cached) || !isUnchanged(cached)) {
       return OptionalInt.empty();
     }
     unchanged = cached;
     int from = range.indexIn(cached);
     return OptionalInt.of(cached.events().bytes(from, endOfPage(cached.events(), from)));
+  }
+
+  /** Whether memory alone shows that a source's history is whole. If so, sets the read's head. */
+  private boolean isUnchanged(History cached) {
+    String source = ((Selection.OneSource) range.selection()).source();
+    head = reader.headIfUnchanged(source, cached.currentAt()).orElse(-1);
+    return head >= cached.upTo();
   }
 
   /**
@@ -167,7 +173,7 @@ final class ReadPages {
   private void start(CursorSlot slot, List<ByteString> page) {
     ReadRange rest = begun ? range.fromPosition(lookedAt + range.direction().step()) : range;
     history = null;
-    boolean hit = key != null && (takeUnchanged(page) || takeCached(rest, slot, page));
+    boolean hit = key != null && takeCached(rest, slot, page);
     if (key != null && rest.from() <= 1) {
       cache.countRead(hit);
       if (!hit) {
@@ -193,26 +199,51 @@ final class ReadPages {
     }
   }
 
-  /** Fills the first page from a history that is known to be current, if there is one. */
-  private boolean takeUnchanged(List<ByteString> page) {
-    if (begun || (unchanged == null && findInMemory().isEmpty())) {
-      return false;
-    }
-    PackedEvents events = unchanged.events();
-    int from = range.indexIn(unchanged);
+  /** Fills the first page from a history that is known to be current. */
+  private void takeUnchanged(History whole, List<ByteString> page) {
+    PackedEvents events = whole.events();
+    int from = range.indexIn(whole);
     int to = endOfPage(events, from);
     take(events, from, to, page);
     exhausted = to == events.size();
-    unchanged = null;
-    return true;
+  }
+
+  /** Returns the history of the tier that has more of the events that remain to be read. */
+  private @Nullable History findHistory() {
+    History known = cache.get(key);
+    if (!key.byVersion() || !(range.byVersion() || range.from() <= 1)) {
+      return known;
+    }
+    History earlier = fromDisk.get();
+    if (earlier != null && (known == null || known.nextVersion() < earlier.nextVersion())) {
+      known = earlier;
+    }
+    long next = Math.max(1, range.from()) + (range.maxEvents() - left);
+    long lacking = Math.max(next, known == null ? 0 : known.nextVersion());
+    History stored = cache.readFromDisk(key, lacking, left - (lacking - next));
+    if (stored == null || (known != null && stored.nextVersion() <= known.nextVersion())) {
+      return known;
+    }
+    fromDisk = new WeakReference<>(stored);
+    return stored;
   }
 
   /** Adds cached events to a page. Returns false if the cache has no current history for it. */
   private boolean takeCached(ReadRange rest, CursorSlot slot, List<ByteString> page) {
+    if (unchanged != null) {
+      takeUnchanged(unchanged, page);
+      unchanged = null;
+      return true;
+    }
     mark = begun ? mark : reader.changeMark();
-    History cached = cache.get(key);
+    History cached = findHistory();
     if (cached == null || !rest.startsWithin(cached)) {
       return false;
+    }
+    if (!begun && key.byVersion() && isUnchanged(cached)) {
+      cache.put(key, filter, cached, reader, false);
+      takeUnchanged(cached, page);
+      return true;
     }
     head = begun ? head : reader.head();
     PackedEvents events = cached.events();
@@ -235,9 +266,7 @@ final class ReadPages {
     if (key.byVersion() && cached.upTo() >= head) {
       checked = checked.currentAt(mark);
     }
-    if (!checked.equals(cached)) {
-      cache.put(key, checked);
-    }
+    cache.put(key, filter, checked, reader, continuesInStore);
     take(events, from, to, page);
     exhausted = isAtEnd && !continuesInStore;
     if (continuesInStore) {
@@ -303,13 +332,14 @@ final class ReadPages {
   private void extendHistory(List<StoredEvent> events) {
     if (history == null
         || !history.accepts(events)
-        || !cache.admit(history, history.events().heapGrowth(events))) {
+        || !cache.canGrow(key, history, history.events().heapGrowth(events))) {
       history = null;
       return;
     }
     // A reopened cursor may have searched beyond the read's head.
     history = history.plus(events, exhausted ? head : Math.min(head, lookedAt));
-    cache.put(key, exhausted ? history.currentAt(mark) : history);
+    cache.put(
+        key, filter, exhausted ? history.currentAt(mark) : history, reader, !exhausted && left > 0);
   }
 
   /** Clips events and gap markers to the original head, which a reopened cursor can pass. */

@@ -42,6 +42,10 @@ record ReadRange(
         selection, direction, from, request.hasFromVersion(), limit, request.getTellMissing());
   }
 
+  long maxEvents() {
+    return limit == 0 ? Long.MAX_VALUE : limit;
+  }
+
   /** The same read, from another position. */
   ReadRange fromPosition(long position) {
     return new ReadRange(selection, direction, position, false, limit, sendsGapMarkers);

@@ -85,11 +85,15 @@ class PurgeTest extends WithClusterApi {
   }
 
   private double pendingSeconds() throws IOException {
+    return metric("varve_erasure_pending_seconds");
+  }
+
+  private double metric(String name) throws IOException {
     URI metrics = URI.create("http://" + cluster.adminAddress("node-1") + "/metrics");
     try (InputStream in = metrics.toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
-          .filter(line -> line.startsWith("varve_erasure_pending_seconds "))
+          .filter(line -> line.startsWith(name + " "))
           .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
           .findFirst()
           .orElseThrow();
@@ -112,6 +116,20 @@ class PurgeTest extends WithClusterApi {
     awaitState("node-1", "gone");
     assertThat(pendingSeconds()).isZero();
     awaitGone();
+  }
+
+  @Test
+  void purgeEmptiesTheHistoryCacheOnDisk() throws IOException {
+    startAndErase(1);
+    long position = append("", Requests.event("loaded", "Named"));
+    load("loaded");
+    Eventually.holds("a history on disk", () -> metric("varve_history_disk_bytes") > 0);
+    assertThat(cluster.node("node-1").disk().cacheBytes()).isPositive();
+    erase("", List.of(position));
+
+    Eventually.value(() -> pending(true), Map::isEmpty);
+
+    assertThat(metric("varve_history_disk_bytes")).isZero();
   }
 
   @Test

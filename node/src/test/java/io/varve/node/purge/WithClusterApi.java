@@ -9,6 +9,7 @@ import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ReadRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,12 @@ abstract class WithClusterApi extends WithOwnCluster {
         .append(AppendRequest.newBuilder().setLog(log).setAppend(append).build())
         .getAppended()
         .getFirstPosition();
+  }
+
+  final void load(String source) {
+    LogServiceGrpc.newBlockingStub(leader())
+        .read(ReadRequest.newBuilder().setSource(source).build())
+        .forEachRemaining(page -> {});
   }
 
   final void erase(String log, List<Long> positions) {

@@ -3,146 +3,35 @@ package io.varve.node.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.metrics.Metrics;
-import io.varve.node.LocalReplicator;
 import io.varve.node.records.CommandFactory;
-import io.varve.proto.features.Capability;
-import io.varve.proto.replicated.v1.Command;
-import io.varve.proto.replicated.v1.Erase;
-import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.v1.Append;
-import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ReadBatchRequest;
-import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SmallAnswer;
-import io.varve.proto.v1.SmallRead;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogReader;
-import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.validation.AppendLimits;
-import io.varve.statemachine.validation.AppendValidator;
-import io.varve.testing.Eventually;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The history cache saves reads of the store, and never changes a result. */
-class HistoryCacheTest {
-  private static final int CACHE_BYTES = 256 << 10;
-  private static final int PAGE_EVENTS = 4;
-
-  @TempDir private Path directory;
-  private LocalReplicator raft;
-  private CountingReader store;
-  private LogReads cached;
-  private LogReads uncached;
-
-  @BeforeEach
-  void start() {
-    raft = new LocalReplicator(directory, 10);
-    raft.activate();
-    store = new CountingReader(raft.logs());
-    cached = open(store.logs, CACHE_BYTES);
-    uncached = open(raft.logs(), 0);
-  }
-
-  @AfterEach
-  void stop() {
-    cached.close();
-    uncached.close();
-    raft.close();
-  }
-
-  private LogReads open(LogCatalog logs, long cacheBytes) {
-    return new LogReads(
-        logs,
-        raft,
-        new AppendValidator(AppendLimits.defaults()),
-        () -> LocalReplicator.LOG_IDENTITY,
-        ReadLimits.builder()
-            .batchEvents(PAGE_EVENTS)
-            .windowEvents(1)
-            .checkpointPositions(1_000)
-            .historyCacheBytes(cacheBytes)
-            .build());
-  }
-
-  @Tag("integration")
-  @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
-  void cachedReadsEqualUncachedOnes(long seed) throws Exception {
-    SplittableRandom random = new SplittableRandom(seed);
-    apply(CommandFactory.create(List.of("tenant"), Instant.EPOCH));
-    for (int step = 0; step < 400; step++) {
-      String log = random.nextBoolean() ? "" : "tenant";
-      String source = "s" + random.nextInt(8);
-      long position = 1 + random.nextLong(1 + raft.readerOf(log).orElseThrow().head());
-      switch (random.nextInt(60)) {
-        case 0, 1 -> erase(log, position);
-        case 2 -> expire(log, position);
-        case 3, 4 ->
-            raft.readerOf(log)
-                .orElseThrow()
-                .kept(source, 1, 2)
-                .forEach(oldest -> expire(log, oldest.lastPosition()));
-        default -> append(log, source, "t" + random.nextInt(4), random.nextInt(3));
-      }
-      for (int read = 0; read < 4; read++) {
-        ReadRequest.Builder request = randomRead(random).setLog(log);
-        assertThat(read(cached, request))
-            .as("step %d: %s", step, request)
-            .isEqualTo(read(uncached, request));
-        assertThat(cached.batch(batchOf(request), (name, id) -> true, deadline()).join())
-            .extracting(HistoryCacheTest::firstPage)
-            .as("step %d, in a batch: %s", step, request)
-            .isEqualTo(
-                firstPage(uncached.batch(batchOf(request), (name, id) -> true, deadline()).join()));
-      }
-    }
-  }
-
-  /** Local, because this replicator's read index takes another thread. */
-  private static ReadBatchRequest batchOf(ReadRequest.Builder request) {
-    request.getConsistencyBuilder().setLocal(true);
-    return ReadBatchRequest.newBuilder()
-        .addReads(SmallRead.newBuilder().setEvents(request).setFirstPage(true))
-        .build();
-  }
-
-  /** The head and the events. Pages may differ in whether they know that they are the last. */
-  private static List<Object> firstPage(ReadBatchResponse response) {
-    try {
-      ReadResponse page = ReadResponse.parseFrom(response.getAnswers(0).getEvents().toByteString());
-      return List.of(page.getHead(), page.getEventsList());
-    } catch (InvalidProtocolBufferException e) {
-      throw new AssertionError(e);
-    }
-  }
+class HistoryCacheTest extends WithHistoryCache {
+  private static final HistoryCache.Key KEY =
+      new HistoryCache.Key(0, ByteString.EMPTY, ByteString.EMPTY, true);
 
   @ParameterizedTest
   @ValueSource(strings = {"", "tenant"})
@@ -169,33 +58,6 @@ class HistoryCacheTest {
     assertThat(
             isServedFromMemory(request.setConsistency(ReadConsistency.newBuilder().setAtLeast(99))))
         .isFalse();
-  }
-
-  /** Only a worker asks whether the log is known. */
-  private boolean isServedFromMemory(ReadRequest.Builder request) {
-    AtomicBoolean onWorker = new AtomicBoolean();
-    cached
-        .batch(batchOf(request), (name, id) -> onWorker.compareAndSet(false, true), deadline())
-        .join();
-    return !onWorker.get();
-  }
-
-  private static ReadRequest.Builder randomRead(SplittableRandom random) {
-    ReadRequest.Builder request = ReadRequest.newBuilder();
-    String source = "s" + random.nextInt(8);
-    switch (random.nextInt(5)) {
-      case 0 -> request.getFilterBuilder().addAnyOfBuilder().addTags("t" + random.nextInt(4));
-      case 1 -> request.getFilterBuilder().addAnyOfBuilder().setSource(source);
-      case 2 -> request.setSource(source).setFromVersion(random.nextInt(12));
-      default -> request.setSource(source);
-    }
-    if (random.nextInt(5) == 0) {
-      request.setFromPosition(random.nextInt(200));
-    }
-    return request
-        .setLimit(random.nextInt(4) == 0 ? random.nextInt(10) : 0)
-        .setTellErasures(random.nextInt(4) == 0)
-        .setTellMissing(true);
   }
 
   @Test
@@ -305,12 +167,12 @@ class HistoryCacheTest {
   @Test
   void fillRateIsLimitedAndNotSpentOnHistoriesThatAreTooLong() {
     AtomicLong nanos = new AtomicLong();
-    HistoryCache cache = new HistoryCache(1 << 30, nanos::get);
+    HistoryCache cache = new HistoryCache(1 << 30, DiskHistories.none(), nanos::get);
     History history = History.empty(new History.Epoch(0, 0));
     LongSupplier admittedMib =
-        () -> IntStream.range(0, 100).filter(i -> cache.admit(history, 1 << 20)).count();
+        () -> IntStream.range(0, 100).filter(i -> cache.tryFill(1 << 20)).count();
 
-    assertThat(cache.admit(history, 17 << 20)).isFalse();
+    assertThat(cache.canGrow(KEY, history, 17 << 20)).isFalse();
     assertThat(admittedMib.getAsLong()).isEqualTo(32);
     nanos.addAndGet(Duration.ofMillis(250).toNanos());
     assertThat(admittedMib.getAsLong()).isEqualTo(8);
@@ -320,30 +182,29 @@ class HistoryCacheTest {
 
   @Test
   void historyWithoutNewEventsAdvancesAboveTheFillRate() {
-    HistoryCache cache = new HistoryCache(1 << 30, () -> 0);
+    HistoryCache cache = new HistoryCache(1 << 30, DiskHistories.none(), () -> 0);
     History history = History.empty(new History.Epoch(0, 0));
-    cache.admit(history, 16 << 20);
-    cache.admit(history, 16 << 20);
+    cache.tryFill(16 << 20);
+    cache.tryFill(16 << 20);
 
-    assertThat(cache.admit(history, 1)).isFalse();
-    assertThat(cache.admit(history, 0)).isTrue();
+    assertThat(cache.canGrow(KEY, history, 1)).isFalse();
+    assertThat(cache.canGrow(KEY, history, 0)).isTrue();
   }
 
   @ParameterizedTest(name = "misses of {0} bytes beside a load of {1}")
   @CsvSource({"10000, 1000000", "1000000, 10000"})
   void missesAtTenTimesTheFillRateDoNotStarveAnotherReader(int missBytes, int loadBytes) {
     AtomicLong nanos = new AtomicLong();
-    HistoryCache cache = new HistoryCache(1 << 30, nanos::get);
-    History history = History.empty(new History.Epoch(0, 0));
+    HistoryCache cache = new HistoryCache(1 << 30, DiskHistories.none(), nanos::get);
     SplittableRandom random = new SplittableRandom(1);
     int missesPerSecond = (320 << 20) / missBytes;
     int admitted = 0;
     for (int load = 0; load < 500; load++) {
       for (int miss = 0; miss < missesPerSecond / 4; miss++) {
-        cache.admit(history, missBytes);
+        cache.tryFill(missBytes);
         nanos.addAndGet((long) (random.nextExponential() * 1e9 / missesPerSecond));
       }
-      admitted += cache.admit(history, loadBytes) ? 1 : 0;
+      admitted += cache.tryFill(loadBytes) ? 1 : 0;
     }
 
     assertThat(admitted).as("about a tenth of 500").isBetween(25, 75);
@@ -432,66 +293,5 @@ class HistoryCacheTest {
     }
     String bytes = metrics.text().replaceFirst("(?s).*\nvarve_history_cache_bytes (\\d+).*", "$1");
     assertThat(Integer.parseInt(bytes)).isBetween(CACHE_BYTES / 2, CACHE_BYTES);
-  }
-
-  private static ReadRequest.Builder source(String source) {
-    return ReadRequest.newBuilder().setSource(source);
-  }
-
-  private long eventsFromStore(ReadRequest.Builder request) throws Exception {
-    long before = store.events.get();
-    read(cached, request);
-    return store.events.get() - before;
-  }
-
-  private static List<RecordedEvent> read(LogReads reads, ReadRequest.Builder request)
-      throws Exception {
-    PacedSink<ReadResponse> sink = PacedSink.eager();
-    reads.read(request.build(), sink, deadline());
-    assertThat(sink.end()).isEqualTo(Error.getDefaultInstance());
-    List<RecordedEvent> events = new ArrayList<>();
-    while (sink.waiting() > 0) {
-      events.addAll(sink.next().getEventsList());
-    }
-    return events;
-  }
-
-  private static long deadline() {
-    return System.nanoTime() + Eventually.TIMEOUT.toNanos();
-  }
-
-  private static NewEvent event(String source, String tag) {
-    return NewEvent.newBuilder()
-        .setSource(source)
-        .setType("T")
-        .addTags(tag)
-        .setData(ByteString.copyFromUtf8("payload"))
-        .build();
-  }
-
-  private void append(String log, String source, String tag, int events) {
-    if (events > 0) {
-      Append.Builder append =
-          Append.newBuilder().addAllEvents(Collections.nCopies(events, event(source, tag)));
-      apply(CommandFactory.append(log, append, Instant.EPOCH));
-    }
-  }
-
-  private void erase(String log, long position) {
-    Erase.Builder erase = Erase.newBuilder().setLog(log).addPositions(position);
-    apply(Command.newBuilder().setErase(erase.setStamped(CommandFactory.at(Instant.EPOCH))));
-  }
-
-  private void expire(String log, long position) {
-    LogReader reader = raft.readerOf(log).orElseThrow();
-    if (reader.event(position) instanceof StoredEvent) {
-      Expire.Builder expire =
-          Expire.newBuilder().setLog(log).addAllStretches(reader.stretches(List.of(position), 1));
-      apply(Command.newBuilder().setExpire(expire));
-    }
-  }
-
-  private void apply(Command.Builder command) {
-    raft.replicate(command.setFormat(Capability.NEWEST_LEVEL).build()).join();
   }
 }

@@ -83,7 +83,8 @@ class LogReadsTest {
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,
-            change.apply(ReadLimits.builder()).build());
+            change.apply(ReadLimits.builder()).build(),
+            DiskHistories.none());
     raft.onHeadMoved(reads::headMoved);
   }
 

@@ -49,7 +49,8 @@ class ManySubscriptionsTest {
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,
-            ReadLimits.defaults());
+            ReadLimits.defaults(),
+            DiskHistories.none());
     raft.onHeadMoved(reads::headMoved);
   }
 

@@ -51,7 +51,7 @@ class ReadPagesTest {
           new ReadPages(
               ReadRange.of(read, new Selections(new AppendValidator(AppendLimits.defaults()))),
               new ServedLog("", 0, reader, reader::logIdentity, null, null, null, null),
-              new HistoryCache(1 << 20, () -> 0),
+              new HistoryCache(1 << 20, DiskHistories.none(), () -> 0),
               ReadLimits.defaults());
       assertThat(next(pages)).isPresent();
       assertThat(next(pages)).isPresent();

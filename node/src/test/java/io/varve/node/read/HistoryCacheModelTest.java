@@ -1,0 +1,242 @@
+package io.varve.node.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.varve.metrics.Metrics;
+import io.varve.node.records.CommandFactory;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ReadBatchResponse;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.statemachine.LogReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Through random changes of the store and faults of the disk, both tiers change no result, and the
+ * disk keeps no removed event for longer than it may.
+ */
+@Tag("integration")
+class HistoryCacheModelTest extends WithHistoryCache {
+  private static final int DISK_BYTES = 192 << 10;
+
+  private enum Bug {
+    NONE,
+    OVERLOOKS_ERASURES,
+    PURGE_SKIPS_THE_DISK
+  }
+
+  /** The payload of each event, by log and position. No two are equal. */
+  private final Map<String, Map<Long, String>> payloads = new HashMap<>();
+
+  private final Set<String> erased = new HashSet<>();
+  private final Set<String> expired = new HashSet<>();
+  private CacheDisk disk;
+  private String tenant;
+  private boolean forgetsErasures;
+
+  @AfterEach
+  void closeDisk() {
+    disk.tier.close();
+  }
+
+  @ParameterizedTest(name = "seed {0}, {1} bytes of memory")
+  @CsvSource({"1, 262144", "2, 262144", "3, 8192", "4, 8192", "5, 0"})
+  void cachedReadsEqualUncachedOnes(long seed, int memoryBytes) throws Exception {
+    Metrics metrics = run(seed, memoryBytes, Bug.NONE);
+
+    if (memoryBytes < CACHE_BYTES) {
+      assertThat(metrics.text()).containsPattern("varve_history_disk_hits_total \\d{3}");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OVERLOOKS_ERASURES, source: ", "PURGE_SKIPS_THE_DISK, after a purge"})
+  void findsASeededBugOfTheDiskTier(Bug bug, String finding) {
+    assertThatThrownBy(() -> run(1, 0, bug))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining(finding);
+  }
+
+  private Metrics run(long seed, int memoryBytes, Bug bug) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
+    disk = new CacheDisk(directory, DISK_BYTES, 4 << 20);
+    cached.close();
+    cached = open(store.logs, memoryBytes, disk.tier);
+    Metrics metrics = new Metrics();
+    cached.measure(metrics);
+    store.onResult =
+        result ->
+            result instanceof long[] positions
+                ? bug == Bug.OVERLOOKS_ERASURES
+                    ? new long[positions.length]
+                    : forgetsErasures ? new long[0] : positions
+                : result;
+    createTenant(0);
+    for (int step = 1; step <= 400; step++) {
+      String log = random.nextBoolean() ? "" : tenant;
+      for (int read = 0; read < 4; read++) {
+        compare(step, randomRead(random).setLog(log));
+      }
+      // Between the reads and the writer's turn, so that the queue has outdated histories.
+      changeStore(random, log, step);
+      changeDisk(random, bug);
+      if (random.nextBoolean()) {
+        disk.advance(Duration.ofMillis(300));
+        disk.tier.writeQueued();
+        assertThat(disk.contents().length())
+            .isLessThanOrEqualTo((int) Math.min(DISK_BYTES, disk.availableBytes));
+      }
+    }
+    return metrics;
+  }
+
+  private void compare(int step, ReadRequest.Builder request) throws Exception {
+    assertThat(read(cached, request))
+        .as("step %d: %s", step, request)
+        .isEqualTo(read(uncached, request));
+    assertThat(cached.batch(batchOf(request), (name, id) -> true, deadline()).join())
+        .extracting(HistoryCacheModelTest::firstPage)
+        .as("step %d, in a batch: %s", step, request)
+        .isEqualTo(
+            firstPage(uncached.batch(batchOf(request), (name, id) -> true, deadline()).join()));
+  }
+
+  private void changeStore(SplittableRandom random, String log, int step) {
+    LogReader reader = raft.readerOf(log).orElseThrow();
+    String source = "s" + random.nextInt(8);
+    long position = 1 + random.nextLong(1 + reader.head());
+    switch (random.nextInt(60)) {
+      case 0, 1, 2 -> {
+        erase(log, position);
+        removed(log, position, erased);
+      }
+      case 3 -> expireAndRecord(log, position);
+      case 4, 5 ->
+          reader.kept(source, 1, 2).forEach(oldest -> expireAndRecord(log, oldest.lastPosition()));
+      // As after the installation of a snapshot.
+      case 6 -> forgetsErasures = !forgetsErasures;
+      default -> {
+        for (int i = random.nextInt(3); i > 0; i--) {
+          String payload = "<%d.%d>".formatted(step, i);
+          NewEvent.Builder event = event(source, "t" + random.nextInt(4)).toBuilder();
+          Append.Builder append =
+              Append.newBuilder().addEvents(event.setData(ByteString.copyFromUtf8(payload)));
+          apply(CommandFactory.append(log, append, Instant.EPOCH));
+          payloads.computeIfAbsent(log, name -> new HashMap<>()).put(reader.head(), payload);
+        }
+      }
+    }
+    if (step % 250 == 0) {
+      apply(CommandFactory.drop(tenant, event("dropped", "t"), Instant.EPOCH));
+      erased.addAll(payloads.remove(tenant).values());
+      createTenant(step);
+    }
+  }
+
+  private void createTenant(int step) {
+    tenant = "tenant-" + step;
+    apply(CommandFactory.create(List.of(tenant), Instant.EPOCH));
+  }
+
+  private void expireAndRecord(String log, long position) {
+    expire(log, position);
+    removed(log, position, expired);
+  }
+
+  private void removed(String log, long position, Set<String> into) {
+    String payload = payloads.computeIfAbsent(log, name -> new HashMap<>()).remove(position);
+    if (payload != null) {
+      into.add(payload);
+    }
+  }
+
+  private void changeDisk(SplittableRandom random, Bug bug) throws IOException {
+    List<FileChannel> files = disk.openFiles();
+    FileChannel file = files.isEmpty() ? null : files.get(random.nextInt(files.size()));
+    switch (random.nextInt(80)) {
+      case 0, 1 -> {
+        if (bug != Bug.PURGE_SKIPS_THE_DISK) {
+          disk.tier.clear();
+        }
+        assertAbsent(erased, "after a purge");
+      }
+      case 2 -> {
+        disk.advance(DiskHistories.MAX_AGE);
+        assertAbsent(expired, "a week after its expiry");
+      }
+      case 3, 4, 5, 6, 7, 8 -> {
+        if (file != null && file.size() > 0) {
+          file.write(ByteBuffer.wrap(new byte[] {-1}), random.nextLong(file.size()));
+        }
+      }
+      case 9 -> {
+        if (file != null) {
+          file.truncate(random.nextLong(1 + file.size()));
+        }
+      }
+      case 10 -> {
+        if (file != null) {
+          file.close();
+        }
+      }
+      case 11 -> disk.full = true;
+      case 12 -> disk.availableBytes = random.nextInt(8 << 10);
+      case 13, 14, 15, 16, 17, 18, 19, 20 -> {
+        disk.full = false;
+        disk.availableBytes = Long.MAX_VALUE;
+      }
+      default -> {}
+    }
+  }
+
+  private void assertAbsent(Set<String> removed, String when) throws IOException {
+    disk.tier.writeQueued();
+    assertThat(removed).as("on disk " + when).noneMatch(disk.contents()::contains);
+  }
+
+  /** The head and the events. Pages may differ in whether they know that they are the last. */
+  private static List<Object> firstPage(ReadBatchResponse response) {
+    try {
+      ReadResponse page = ReadResponse.parseFrom(response.getAnswers(0).getEvents().toByteString());
+      return List.of(page.getHead(), page.getEventsList());
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static ReadRequest.Builder randomRead(SplittableRandom random) {
+    ReadRequest.Builder request = ReadRequest.newBuilder();
+    String source = "s" + random.nextInt(8);
+    switch (random.nextInt(5)) {
+      case 0 -> request.getFilterBuilder().addAnyOfBuilder().addTags("t" + random.nextInt(4));
+      case 1 -> request.getFilterBuilder().addAnyOfBuilder().setSource(source);
+      case 2 -> request.setSource(source).setFromVersion(random.nextInt(12));
+      default -> request.setSource(source);
+    }
+    if (random.nextInt(5) == 0) {
+      request.setFromPosition(random.nextInt(200));
+    }
+    return request
+        .setLimit(random.nextInt(4) == 0 ? random.nextInt(10) : 0)
+        .setTellErasures(random.nextInt(4) == 0)
+        .setTellMissing(true);
+  }
+}
