@@ -1,5 +1,6 @@
 package io.varve.node.read;
 
+import com.google.common.primitives.Longs;
 import io.varve.metrics.Metrics;
 import io.varve.node.read.HistoryCache.Key;
 import io.varve.node.scheduling.Job;
@@ -64,7 +65,7 @@ public final class DiskHistories implements AutoCloseable {
   private final SegmentFiles files;
   private final long maxBytes;
   private final LongSupplier availableBytes;
-  private final long maxIndexEntries;
+  private final int maxIndexEntries;
   private final long maxQueuedBytes;
   private final Pacer pace;
   private final Job writer;
@@ -73,8 +74,8 @@ public final class DiskHistories implements AutoCloseable {
   private final LongAdder hits = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
 
-  /** Null until the first write, which many nodes never make. */
-  private volatile @Nullable HistoryIndex index;
+  /** Grows with the number of sources, because the memory tier gets the heap that it leaves. */
+  private volatile HistoryIndex index = new HistoryIndex(0);
 
   /**
    * Creates the tier, without starting its thread.
@@ -94,7 +95,9 @@ public final class DiskHistories implements AutoCloseable {
     // A small cache gains more from the index than from the few histories that would fit instead.
     long indexBytes = Math.min(cacheBytes / 2, Math.max(cacheBytes / 8, 16 << 20));
     this.maxIndexEntries =
-        Math.min(indexBytes / HistoryIndex.ENTRY_BYTES, maxBytes / SMALL_HISTORY_BYTES);
+        (int)
+            Longs.min(
+                indexBytes / HistoryIndex.ENTRY_BYTES, maxBytes / SMALL_HISTORY_BYTES, 1 << 29);
     this.maxQueuedBytes = Math.min(cacheBytes / 16, 16 << 20);
     this.pace = new Pacer(time, WRITE_BYTES_PER_SECOND);
     this.writer = new Job("history-writer", time);
@@ -128,9 +131,11 @@ public final class DiskHistories implements AutoCloseable {
     return tier;
   }
 
-  /** The limit of the heap that the index and the queue take. */
+  /** The heap that the index takes now, and that the queue may take. */
   long heapBytes() {
-    return maxIndexEntries * HistoryIndex.ENTRY_BYTES + maxQueuedBytes;
+    return maxQueuedBytes == 0
+        ? 0
+        : (long) index.capacity() * HistoryIndex.ENTRY_BYTES + maxQueuedBytes;
   }
 
   /** The size of the files. Never blocks. */
@@ -183,7 +188,7 @@ public final class DiskHistories implements AutoCloseable {
   }
 
   private HistoryIndex.@Nullable Entry find(HistoryCodec codec) {
-    HistoryIndex.Entry entry = index == null ? null : index.get(codec.keyHash());
+    HistoryIndex.Entry entry = index.get(codec.keyHash());
     return entry == null || entry.address() < files.start() ? null : entry;
   }
 
@@ -214,9 +219,7 @@ public final class DiskHistories implements AutoCloseable {
   /** Forgets a history. Its bytes stay in their file. */
   void remove(Key key) {
     release(queue.remove(key));
-    if (index != null) {
-      index.remove(new HistoryCodec(key).keyHash());
-    }
+    index.remove(new HistoryCodec(key).keyHash());
   }
 
   private void release(@Nullable Queued queued) {
@@ -265,14 +268,14 @@ public final class DiskHistories implements AutoCloseable {
     if (queued.length() > limit || !isCurrent(queued)) {
       return;
     }
-    if (index == null) {
-      index = new HistoryIndex(maxIndexEntries);
-    }
     trim(limit - queued.length());
     HistoryCodec codec = new HistoryCodec(key);
     long segmentBytes = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, limit / SEGMENTS));
     long address = files.append(codec.encode(queued.history()), segmentBytes);
     int lastVersion = (int) Math.min(Integer.MAX_VALUE, queued.history().nextVersion() - 1);
+    if (index.capacity() < maxIndexEntries && index.evicts(codec.keyHash()) >= files.start()) {
+      index = index.grownTo(Math.min(maxIndexEntries, 2 * index.capacity()));
+    }
     index.put(codec.keyHash(), new HistoryIndex.Entry(address, queued.length(), lastVersion));
     writtenBytes.add(queued.length());
     pace.add(queued.length());

@@ -8,6 +8,8 @@ import io.varve.node.scheduling.Pacer;
 import io.varve.node.scheduling.Time;
 import io.varve.proto.v1.Filter;
 import io.varve.sources.FieldFilters;
+import io.varve.sources.SystemType;
+import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.RemovalTotals;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,9 @@ final class HistoryCache {
 
   private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A history on disk keeps its epoch, so beyond this a lookup in the store is cheaper. */
+  private static final int MAX_ERASURES_COMPARED = 32;
+
   /** The heap of an entry without events, beside its encoded filter. */
   private static final int ENTRY_OVERHEAD = 512;
 
@@ -46,23 +51,37 @@ final class HistoryCache {
 
   private final Cache<Key, History> histories;
   private final DiskHistories disk;
+  private final long maxBytes;
   private final long maxHistoryBytes;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
+
+  /** The memory tier's limit, which shrinks as the disk tier's index grows. */
+  private volatile long appliedMemoryBytes;
 
   /** Guarded by this. */
   private final Pacer fill;
 
   HistoryCache(long maxBytes, DiskHistories disk, Time time) {
     this.disk = disk;
+    this.maxBytes = maxBytes;
     this.fill = new Pacer(time, FILL_BYTES_PER_SECOND);
     this.maxHistoryBytes = Math.min(maxBytes / MAX_SHARE, 16 << 20);
     this.histories =
         Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumWeight(maxBytes - disk.heapBytes())
+            .maximumWeight(memoryBytes())
             .weigher(HistoryCache::bytes)
             .build();
+  }
+
+  private long memoryBytes() {
+    return Math.max(0, maxBytes - disk.heapBytes());
+  }
+
+  private synchronized void applyMemoryBytes() {
+    appliedMemoryBytes = memoryBytes();
+    histories.policy().eviction().orElseThrow().setMaximum(appliedMemoryBytes);
   }
 
   private static int bytes(Key key, History history) {
@@ -102,7 +121,7 @@ final class HistoryCache {
   boolean isCurrent(Key key, Filter filter, History history, LogReader reader, RemovalTotals gone) {
     boolean current =
         indexDrops(filter, reader) == history.epoch().indexDrops()
-            && survivedErasures(history, gone.erased(), reader)
+            && survivedErasures(key, filter, history, gone.erased(), reader)
             && gone.newestExpired() < history.firstBookkeeping()
             && (gone.expired() == 0 ? 0 : reader.newestExpired(filter)) == history.newestExpired();
     if (!current) {
@@ -112,17 +131,31 @@ final class HistoryCache {
     return current;
   }
 
-  /** False if an erasure since the history's epoch affected it, or is no longer known. */
-  private static boolean survivedErasures(History history, long erased, LogReader reader) {
+  /** False if an erasure since the history's epoch may have affected it. */
+  private static boolean survivedErasures(
+      Key key, Filter filter, History history, long erased, LogReader reader) {
     long checked = history.epoch().erased();
-    while (checked < erased) {
+    for (int erasures = 0; checked < erased; erasures++) {
       long[] positions = reader.erasedAfter(checked);
+      if (key.byVersion() && (positions.length == 0 || erasures == MAX_ERASURES_COMPARED)) {
+        return !hasNoticeAfter(history.upTo(), filter, reader);
+      }
       if (positions.length == 0 || history.events().hasAnyOf(positions)) {
         return false;
       }
       checked += positions.length;
     }
     return checked == erased;
+  }
+
+  /** Every erasure appends a notice to its source. A gap marker may stand for one. */
+  private static boolean hasNoticeAfter(long position, Filter source, LogReader reader) {
+    Filter.Builder notices = source.toBuilder();
+    notices.getAnyOfBuilder(0).addTypes(SystemType.NOTICE.type());
+    try (EventCursor later =
+        reader.filter(notices.build(), position + 1, LogReader.Direction.FORWARD)) {
+      return later.next().isPresent();
+    }
   }
 
   static History.Epoch epoch(Filter filter, LogReader reader) {
@@ -169,6 +202,9 @@ final class HistoryCache {
     }
     int growth =
         history.events().heapBytes() - (present == null ? 0 : present.events().heapBytes());
+    if (growth > 0 && appliedMemoryBytes != memoryBytes()) {
+      applyMemoryBytes();
+    }
     if (growth <= 0 || tryFill(growth)) {
       histories.put(key, history);
     }

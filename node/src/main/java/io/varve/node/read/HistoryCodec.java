@@ -23,8 +23,8 @@ final class HistoryCodec {
     this.key = bytes.array();
   }
 
-  long keyHash() {
-    return Hashing.farmHashFingerprint64().hashBytes(key).asLong();
+  int keyHash() {
+    return Hashing.farmHashFingerprint64().hashBytes(key).asInt();
   }
 
   int length(History history) {

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds a history on disk by the hash of its key, in a fixed amount of heap. A new entry replaces
  * the oldest of its two buckets, and two keys may share an entry. It consists of arrays, because
- * millions of objects would lengthen garbage collections. Thread-safe.
+ * millions of objects would lengthen garbage collections. One thread may put; any may get and
+ * remove.
  */
 final class HistoryIndex {
   static final int ENTRY_BYTES = Long.BYTES + 3 * Integer.BYTES;
@@ -27,33 +28,57 @@ final class HistoryIndex {
   private final int[] lengths;
   private final int[] lastVersions;
 
-  HistoryIndex(long maxEntries) {
-    int entries =
-        (int) Math.max(1, Math.min(1 << 30, maxEntries) / BUCKET_ENTRIES) * BUCKET_ENTRIES;
+  HistoryIndex(int capacity) {
+    int entries = Math.max(1, (capacity + BUCKET_ENTRIES - 1) / BUCKET_ENTRIES) * BUCKET_ENTRIES;
     addresses = new long[entries];
     hashes = new int[entries];
     lengths = new int[entries];
     lastVersions = new int[entries];
   }
 
-  synchronized @Nullable Entry get(long hash) {
-    int slot = slot(hash);
-    return hashes[slot] == (int) hash && addresses[slot] != 0
-        ? new Entry(addresses[slot], lengths[slot], lastVersions[slot])
-        : null;
+  int capacity() {
+    return hashes.length;
   }
 
-  synchronized void put(long hash, Entry entry) {
+  /** Returns a larger copy, for the thread that puts. It may keep entries removed meanwhile. */
+  HistoryIndex grownTo(int capacity) {
+    HistoryIndex grown = new HistoryIndex(capacity);
+    for (int slot = 0; slot < capacity(); slot++) {
+      Entry entry = entry(slot);
+      if (entry != null) {
+        grown.put(hashes[slot], entry);
+      }
+    }
+    return grown;
+  }
+
+  synchronized @Nullable Entry get(int hash) {
     int slot = slot(hash);
-    hashes[slot] = (int) hash;
+    return hashes[slot] == hash ? entry(slot) : null;
+  }
+
+  private @Nullable Entry entry(int slot) {
+    long address = addresses[slot];
+    return address == 0 ? null : new Entry(address, lengths[slot], lastVersions[slot]);
+  }
+
+  /** The address of the other key's entry that a put would replace; 0 = none. */
+  synchronized long evicts(int hash) {
+    int slot = slot(hash);
+    return hashes[slot] == hash ? 0 : addresses[slot];
+  }
+
+  synchronized void put(int hash, Entry entry) {
+    int slot = slot(hash);
+    hashes[slot] = hash;
     addresses[slot] = entry.address();
     lengths[slot] = entry.length();
     lastVersions[slot] = entry.lastVersion();
   }
 
-  synchronized void remove(long hash) {
+  synchronized void remove(int hash) {
     int slot = slot(hash);
-    if (hashes[slot] == (int) hash) {
+    if (hashes[slot] == hash) {
       addresses[slot] = 0;
     }
   }
@@ -62,13 +87,13 @@ final class HistoryIndex {
    * The slot that has this hash, or else the oldest one of its two buckets. Scanning them in step
    * fills the emptier one, so that almost all slots get used before an entry is replaced.
    */
-  private int slot(long hash) {
-    int one = bucket((int) (hash >>> Integer.SIZE));
-    int other = bucket((int) hash);
+  private int slot(int hash) {
+    int one = bucket(hash);
+    int other = bucket(Integer.reverse(hash));
     int oldest = one;
     for (int i = 0; i < 2 * BUCKET_ENTRIES; i++) {
       int slot = (i % 2 == 0 ? one : other) + i / 2;
-      if (hashes[slot] == (int) hash) {
+      if (hashes[slot] == hash) {
         return slot;
       }
       oldest = addresses[slot] < addresses[oldest] ? slot : oldest;
@@ -77,6 +102,6 @@ final class HistoryIndex {
   }
 
   private int bucket(int hash) {
-    return Math.floorMod(hash, hashes.length / BUCKET_ENTRIES) * BUCKET_ENTRIES;
+    return Math.floorMod(hash, capacity() / BUCKET_ENTRIES) * BUCKET_ENTRIES;
   }
 }

@@ -17,7 +17,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +59,7 @@ class DiskHistoriesTest extends WithHistoryCache {
 
   private long metric(String name) {
     return Long.parseLong(
-        metrics.text().replaceFirst("(?s).*\\nvarve_history_disk_" + name + " (\\d+).*", "$1"));
+        metrics.text().replaceFirst("(?s).*\\nvarve_history_" + name + " (\\d+).*", "$1"));
   }
 
   @Test
@@ -69,11 +71,11 @@ class DiskHistoriesTest extends WithHistoryCache {
 
     assertThat(load("a")).isZero();
     assertThat(store.cursors).hasValue(cursors);
-    assertThat(metric("hits_total")).isOne();
+    assertThat(metric("disk_hits_total")).isOne();
 
     append("", "a", "t", 1);
     assertThat(load("a")).isOne();
-    assertThat(metric("bytes")).isEqualTo(disk.contents().length());
+    assertThat(metric("disk_bytes")).isEqualTo(disk.contents().length());
   }
 
   @Test
@@ -84,7 +86,7 @@ class DiskHistoriesTest extends WithHistoryCache {
 
     assertThat(isServedFromMemory(source("a"))).isFalse();
     assertThat(isServedFromMemory(source("a"))).isTrue();
-    assertThat(metric("hits_total")).isOne();
+    assertThat(metric("disk_hits_total")).isOne();
   }
 
   @Test
@@ -105,11 +107,11 @@ class DiskHistoriesTest extends WithHistoryCache {
 
     assertThat(eventsFromStore(source("long").setFromVersion(1_999))).isEqualTo(2);
     assertThat(eventsFromStore(source("long").setLimit(2))).isEqualTo(2);
-    assertThat(metric("hits_total")).isZero();
+    assertThat(metric("disk_hits_total")).isZero();
 
     assertThat(load("long")).isZero();
     // Once, and after each garbage collection.
-    assertThat(metric("hits_total")).isBetween(1L, 50L);
+    assertThat(metric("disk_hits_total")).isBetween(1L, 50L);
   }
 
   @Test
@@ -138,7 +140,29 @@ class DiskHistoriesTest extends WithHistoryCache {
     }
 
     int size = read(cached, source("a")).stream().mapToInt(e -> e.getSerializedSize() + 12).sum();
-    assertThat(metric("written_bytes_total")).isBetween((long) size, 10L * size);
+    assertThat(metric("disk_written_bytes_total")).isBetween((long) size, 10L * size);
+  }
+
+  @Test
+  void manyErasuresOutdateOnlyTheirSourcesAndAreNotAllCompared() throws Exception {
+    append("", "a", "t", 3);
+    append("", "b", "t", 3);
+    append("", "other", "t", 100);
+    load("a");
+    load("b");
+    LongStream.range(7, 107).forEach(position -> erase("", position));
+    erase("", 4);
+    append("", "a", "t", 1);
+    AtomicLong compared = new AtomicLong();
+    store.onResult =
+        result -> {
+          compared.addAndGet(result instanceof long[] ? 1 : 0);
+          return result;
+        };
+
+    assertThat(load("a")).isOne();
+    assertThat(compared).hasValueLessThan(50);
+    assertThat(read(cached, source("b")).get(0).getType()).isEqualTo("_varve/Erased");
   }
 
   @Test
@@ -188,7 +212,7 @@ class DiskHistoriesTest extends WithHistoryCache {
             "",
             Append.newBuilder().addAllEvents(Collections.nCopies(100, large.build())),
             Instant.EPOCH));
-    while (metric("written_bytes_total") < 8 << 20) {
+    while (metric("disk_written_bytes_total") < 8 << 20) {
       disk.tier.clear();
       load("b");
     }
@@ -236,9 +260,26 @@ class DiskHistoriesTest extends WithHistoryCache {
   }
 
   @Test
+  void indexTakesMemoryOnlyAsSourcesAreLoaded() throws Exception {
+    reopen(CACHE_BYTES);
+    long before = disk.tier.heapBytes();
+    for (int i = 0; i < 300; i++) {
+      append("", "s" + i, "t", 5);
+      load("s" + i);
+    }
+    long indexBytes = disk.tier.heapBytes() - before;
+
+    assertThat(indexBytes / HistoryIndex.ENTRY_BYTES).isBetween(280L, 1_024L);
+    assertThat(metric("cache_bytes")).isBetween(CACHE_BYTES / 2L, CACHE_BYTES - indexBytes);
+    for (int i = 0; i < 300; i++) {
+      assertThat(load("s" + i)).isZero();
+    }
+  }
+
+  @Test
   void nearlyFullIndexLosesHardlyAnyEntry() {
     HistoryIndex index = new HistoryIndex(20_000);
-    long[] hashes = new Random(1).longs(19_000).toArray();
+    int[] hashes = new Random(1).ints(19_000).toArray();
     for (int i = 0; i < hashes.length; i++) {
       index.put(hashes[i], new HistoryIndex.Entry(1 + i, 1, 1));
     }

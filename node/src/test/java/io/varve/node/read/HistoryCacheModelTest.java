@@ -12,6 +12,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.LogReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,7 +59,7 @@ class HistoryCacheModelTest extends WithHistoryCache {
   }
 
   @ParameterizedTest(name = "seed {0}, {1} bytes of memory")
-  @CsvSource({"1, 262144", "2, 262144", "3, 8192", "4, 8192", "5, 0"})
+  @CsvSource({"1, 262144", "2, 262144", "3, 4096", "4, 4096", "5, 0"})
   void cachedReadsEqualUncachedOnes(long seed, int memoryBytes) throws Exception {
     Metrics metrics = run(seed, memoryBytes, Bug.NONE);
 
@@ -90,6 +91,7 @@ class HistoryCacheModelTest extends WithHistoryCache {
                     : forgetsErasures ? new long[0] : positions
                 : result;
     createTenant(0);
+    int purged = 0;
     for (int step = 1; step <= 400; step++) {
       String log = random.nextBoolean() ? "" : tenant;
       for (int read = 0; read < 4; read++) {
@@ -97,7 +99,14 @@ class HistoryCacheModelTest extends WithHistoryCache {
       }
       // Between the reads and the writer's turn, so that the queue has outdated histories.
       changeStore(random, log, step);
-      changeDisk(random, bug);
+      if (erased.size() > purged && random.nextInt(4) == 0) {
+        purged = erased.size();
+        if (bug != Bug.PURGE_SKIPS_THE_DISK) {
+          disk.tier.clear();
+        }
+        assertAbsent(erased, "after a purge");
+      }
+      changeDisk(random);
       if (random.nextBoolean()) {
         disk.advance(Duration.ofMillis(300));
         disk.tier.writeQueued();
@@ -119,15 +128,16 @@ class HistoryCacheModelTest extends WithHistoryCache {
             firstPage(uncached.batch(batchOf(request), (name, id) -> true, deadline()).join()));
   }
 
-  private void changeStore(SplittableRandom random, String log, int step) {
+  private void changeStore(SplittableRandom random, String log, int step) throws Exception {
     LogReader reader = raft.readerOf(log).orElseThrow();
     String source = "s" + random.nextInt(8);
     long position = 1 + random.nextLong(1 + reader.head());
     switch (random.nextInt(60)) {
-      case 0, 1, 2 -> {
+      case 0, 1 -> {
         erase(log, position);
         removed(log, position, erased);
       }
+      case 2, 7, 8 -> eraseFromCachedSource(log, source, step);
       case 3 -> expireAndRecord(log, position);
       case 4, 5 ->
           reader.kept(source, 1, 2).forEach(oldest -> expireAndRecord(log, oldest.lastPosition()));
@@ -151,6 +161,18 @@ class HistoryCacheModelTest extends WithHistoryCache {
     }
   }
 
+  private void eraseFromCachedSource(String log, String source, int step) throws Exception {
+    ReadRequest.Builder load = source(source).setLog(log).setTellMissing(true);
+    List<RecordedEvent> events = read(cached, load);
+    disk.tier.writeQueued();
+    if (!events.isEmpty()) {
+      long position = events.get(events.size() - 1).getPosition();
+      erase(log, position);
+      removed(log, position, erased);
+      compare(step, load);
+    }
+  }
+
   private void createTenant(int step) {
     tenant = "tenant-" + step;
     apply(CommandFactory.create(List.of(tenant), Instant.EPOCH));
@@ -168,16 +190,10 @@ class HistoryCacheModelTest extends WithHistoryCache {
     }
   }
 
-  private void changeDisk(SplittableRandom random, Bug bug) throws IOException {
+  private void changeDisk(SplittableRandom random) throws IOException {
     List<FileChannel> files = disk.openFiles();
     FileChannel file = files.isEmpty() ? null : files.get(random.nextInt(files.size()));
     switch (random.nextInt(80)) {
-      case 0, 1 -> {
-        if (bug != Bug.PURGE_SKIPS_THE_DISK) {
-          disk.tier.clear();
-        }
-        assertAbsent(erased, "after a purge");
-      }
       case 2 -> {
         disk.advance(DiskHistories.MAX_AGE);
         assertAbsent(expired, "a week after its expiry");
