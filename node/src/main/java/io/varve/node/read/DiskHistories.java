@@ -168,8 +168,9 @@ public final class DiskHistories implements AutoCloseable {
     HistoryCodec codec = new HistoryCodec(key);
     HistoryIndex.Entry entry = find(codec);
     if (entry == null
+        || entry.length() == 0
         || !isWorthReading(
-            entry.length(), Math.min(maxEvents, entry.lastVersion() - fromVersion + 1))) {
+            entry.length(), Math.min(maxEvents, entry.version() - fromVersion + 1))) {
       return null;
     }
     try {
@@ -207,6 +208,14 @@ public final class DiskHistories implements AutoCloseable {
     HistoryCodec codec = new HistoryCodec(key);
     int length = codec.length(history);
     HistoryIndex.Entry stored = find(codec);
+    // A source that loses events between any two loads would be written for nothing each time.
+    int expired = (int) history.expiredVersions();
+    if (stored != null && stored.length() == 0 && stored.version() != expired) {
+      if (!growing) {
+        index.outdate(codec.keyHash(), expired);
+      }
+      return;
+    }
     if ((hasCapacity() || queue.containsKey(key))
         && isWorthReading(length, history.events().size())
         && (stored == null || length - stored.length() >= stored.length() / REWRITE_GROWTH)) {
@@ -219,7 +228,7 @@ public final class DiskHistories implements AutoCloseable {
   /** Forgets a history. Its bytes stay in their file. */
   void remove(Key key) {
     release(queue.remove(key));
-    index.remove(new HistoryCodec(key).keyHash());
+    index.outdate(new HistoryCodec(key).keyHash(), 0);
   }
 
   private void release(@Nullable Queued queued) {

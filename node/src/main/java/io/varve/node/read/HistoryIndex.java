@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Finds a history on disk by the hash of its key, in a fixed amount of heap. A new entry replaces
  * the oldest of its two buckets, and two keys may share an entry. It consists of arrays, because
  * millions of objects would lengthen garbage collections. One thread may put; any may get and
- * remove.
+ * outdate.
  */
 final class HistoryIndex {
   static final int ENTRY_BYTES = Long.BYTES + 3 * Integer.BYTES;
@@ -17,30 +17,31 @@ final class HistoryIndex {
    * Where a history is stored.
    *
    * @param address positive, and higher for newer entries
-   * @param lastVersion the history's newest version, or the maximum
+   * @param length 0 if the history is outdated
+   * @param version the history's newest version, or the maximum; if it is outdated, a note
    */
-  record Entry(long address, int length, int lastVersion) {}
+  record Entry(long address, int length, int version) {}
 
   /** 0 = unused. */
   private final long[] addresses;
 
   private final int[] hashes;
   private final int[] lengths;
-  private final int[] lastVersions;
+  private final int[] versions;
 
   HistoryIndex(int capacity) {
     int entries = Math.max(1, (capacity + BUCKET_ENTRIES - 1) / BUCKET_ENTRIES) * BUCKET_ENTRIES;
     addresses = new long[entries];
     hashes = new int[entries];
     lengths = new int[entries];
-    lastVersions = new int[entries];
+    versions = new int[entries];
   }
 
   int capacity() {
     return hashes.length;
   }
 
-  /** Returns a larger copy, for the thread that puts. It may keep entries removed meanwhile. */
+  /** Returns a larger copy, for the thread that puts. It may miss a concurrent {@link #outdate}. */
   HistoryIndex grownTo(int capacity) {
     HistoryIndex grown = new HistoryIndex(capacity);
     for (int slot = 0; slot < capacity(); slot++) {
@@ -59,7 +60,7 @@ final class HistoryIndex {
 
   private @Nullable Entry entry(int slot) {
     long address = addresses[slot];
-    return address == 0 ? null : new Entry(address, lengths[slot], lastVersions[slot]);
+    return address == 0 ? null : new Entry(address, lengths[slot], versions[slot]);
   }
 
   /** The address of the other key's entry that a put would replace; 0 = none. */
@@ -73,13 +74,15 @@ final class HistoryIndex {
     hashes[slot] = hash;
     addresses[slot] = entry.address();
     lengths[slot] = entry.length();
-    lastVersions[slot] = entry.lastVersion();
+    versions[slot] = entry.version();
   }
 
-  synchronized void remove(int hash) {
+  /** Marks an entry as outdated, if there is one. */
+  synchronized void outdate(int hash, int note) {
     int slot = slot(hash);
     if (hashes[slot] == hash) {
-      addresses[slot] = 0;
+      lengths[slot] = 0;
+      versions[slot] = note;
     }
   }
 

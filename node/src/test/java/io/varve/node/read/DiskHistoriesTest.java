@@ -166,6 +166,26 @@ class DiskHistoriesTest extends WithHistoryCache {
   }
 
   @Test
+  void slidingWindowIsWrittenAgainOnlyOnceItStays() throws Exception {
+    append("", "a", "t", 20);
+    load("a");
+    long written = metric("disk_written_bytes_total");
+    ReadRequest.Builder window = source("a").setTellMissing(true);
+    for (int oldest = 1; oldest <= 10; oldest++) {
+      append("", "a", "t", 1);
+      expire("", oldest);
+      read(cached, window);
+      disk.tier.writeQueued();
+    }
+    assertThat(metric("disk_written_bytes_total")).isEqualTo(written);
+
+    read(cached, window);
+    disk.tier.writeQueued();
+
+    assertThat(eventsFromStore(window)).isZero();
+  }
+
+  @Test
   void appendsAndFiltersWriteNothing() throws Exception {
     append("", "a", "t", 10);
     ReadRequest.Builder tagged = ReadRequest.newBuilder();
