@@ -18,7 +18,8 @@ final class HistoryIndex {
    *
    * @param address positive, and higher for newer entries
    * @param length 0 if the history is outdated
-   * @param version the history's newest version, or the maximum; if it is outdated, a note
+   * @param version the history's newest version, or the maximum. If it is outdated, the newest
+   *     expired version that a load has seen since
    */
   record Entry(long address, int length, int version) {}
 
@@ -78,11 +79,11 @@ final class HistoryIndex {
   }
 
   /** Marks an entry as outdated, if there is one. */
-  synchronized void outdate(int hash, int note) {
+  synchronized void outdate(int hash, int expiredVersion) {
     int slot = slot(hash);
     if (hashes[slot] == hash) {
       lengths[slot] = 0;
-      versions[slot] = note;
+      versions[slot] = expiredVersion;
     }
   }
 
