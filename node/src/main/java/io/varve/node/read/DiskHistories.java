@@ -2,7 +2,6 @@ package io.varve.node.read;
 
 import com.google.common.primitives.Longs;
 import io.varve.metrics.Metrics;
-import io.varve.node.read.HistoryCache.Key;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Pacer;
 import io.varve.node.scheduling.Time;
@@ -69,7 +68,7 @@ public final class DiskHistories implements AutoCloseable {
   private final long maxQueuedBytes;
   private final Pacer pace;
   private final Job writer;
-  private final Map<Key, Queued> queue = new ConcurrentHashMap<>();
+  private final Map<HistoryCache.Key, Queued> queue = new ConcurrentHashMap<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final LongAdder hits = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
@@ -160,7 +159,7 @@ public final class DiskHistories implements AutoCloseable {
    *
    * @param maxEvents how many versions are wanted at most
    */
-  @Nullable History read(Key key, long fromVersion, long maxEvents) {
+  @Nullable History read(HistoryCache.Key key, long fromVersion, long maxEvents) {
     Queued queued = queue.get(key);
     if (queued != null) {
       return fromVersion <= queued.history().nextVersion() ? queued.history() : null;
@@ -204,7 +203,7 @@ public final class DiskHistories implements AutoCloseable {
    * @param growing whether a read is about to extend it
    * @param isCurrent whether the store still has these events; called on another thread
    */
-  void offer(Key key, History history, boolean growing, BooleanSupplier isCurrent) {
+  void offer(HistoryCache.Key key, History history, boolean growing, BooleanSupplier isCurrent) {
     HistoryCodec codec = new HistoryCodec(key);
     int length = codec.length(history);
     HistoryIndex.Entry stored = find(codec);
@@ -226,7 +225,7 @@ public final class DiskHistories implements AutoCloseable {
   }
 
   /** Forgets a history. Its bytes stay in their file. */
-  void remove(Key key) {
+  void remove(HistoryCache.Key key) {
     release(queue.remove(key));
     index.outdate(new HistoryCodec(key).keyHash(), 0);
   }
@@ -246,7 +245,7 @@ public final class DiskHistories implements AutoCloseable {
     try {
       long limit = Math.min(maxBytes, availableBytes.getAsLong());
       trim(limit);
-      for (Map.Entry<Key, Queued> next : List.copyOf(queue.entrySet())) {
+      for (Map.Entry<HistoryCache.Key, Queued> next : List.copyOf(queue.entrySet())) {
         if (next.getValue().dueNanos() - writer.nanoTime() > 0) {
           continue;
         }
@@ -273,7 +272,8 @@ public final class DiskHistories implements AutoCloseable {
   }
 
   /** Checks under the lock of {@link #clear}, or a slow read could bring erased events back. */
-  private synchronized void write(Key key, Queued queued, long limit) throws IOException {
+  private synchronized void write(HistoryCache.Key key, Queued queued, long limit)
+      throws IOException {
     if (queued.length() > limit || !isCurrent(queued)) {
       return;
     }
