@@ -48,7 +48,7 @@ public final class CopyJournal {
    * Copies, with the tags that {@code copy.tags-file} lists. Blocks.
    *
    * @param path the configuration block, such as {@code varve.pekko}
-   * @throws ConfigException if a setting is missing or wrong
+   * @throws com.typesafe.config.ConfigException if a setting is missing or wrong
    * @throws RuntimeException if a journal fails, or the copy differs; the message has the remedy
    */
   public static Result run(Config config, String path) {
