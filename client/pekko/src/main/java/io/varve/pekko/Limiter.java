@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Limits how many asynchronous calls run at once. The others wait, in order. Thread-safe. */
+@SuppressWarnings("CollectionUndefinedEquality") // Turns are compared by identity.
 final class Limiter {
   private final Executor executor;
   private final Set<CompletableFuture<Void>> urgent = new LinkedHashSet<>();
