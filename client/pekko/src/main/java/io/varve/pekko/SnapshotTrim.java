@@ -36,7 +36,7 @@ final class SnapshotTrim {
 
   /**
    * Returns the sequence number of the snapshot that a restore to the cutoff would find; 0 = none,
-   * and the maximum if that is unknown.
+   * or unknown. A dropped log looks like one that the token is not for.
    */
   static long newestAt(VarveClient log, String entity, Instant cutoff) {
     try {
@@ -46,7 +46,7 @@ final class SnapshotTrim {
           ? keptAt(log, entity, Instant.MAX).sequenceNr()
           : kept.sequenceNr();
     } catch (LogNotFoundException | PermissionDeniedException e) {
-      return Long.MAX_VALUE;
+      return 0;
     }
   }
 
@@ -74,7 +74,7 @@ final class SnapshotTrim {
           });
     } catch (LogNotFoundException | PermissionDeniedException e) {
       warn(
-          "No snapshots are trimmed. If the application has any, the token needs the rights read and rules in %s: %s"
+          "No snapshots are trimmed, nor events that they replace. If the application has any, the token needs the rights read and rules in %s: %s"
               .formatted(log.logName(), e.getMessage()));
       return;
     }

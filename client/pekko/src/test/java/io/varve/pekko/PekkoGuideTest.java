@@ -168,7 +168,11 @@ class PekkoGuideTest {
     assertThat(trim(trimToken, "0s")).contains("trimmed 3 events").doesNotContain("No snapshots");
     assertThat(new Entity(Adapter.toClassic(second), "Other|1").state()).isEqualTo("123");
     String eventsOnly = run("access create old-trim --rights read,rules --log bank");
-    assertThat(trim(eventsOnly, "0s")).contains("No snapshots are trimmed", "trimmed 0 events");
+    other.persist(4);
+    other.snapshot();
+    other.deleteEvents(4);
+    assertThat(trim(eventsOnly, "0s"))
+        .contains("No snapshots are trimmed", "keep their deleted events", "trimmed 0 events");
   }
 
   @Test

@@ -301,6 +301,18 @@ class RemovedEventsTest extends OnOneNode {
   }
 
   @Test
+  void trimDeletedKeepsEventsWhoseLogOfSnapshotsWasDropped() {
+    entity.snapshot();
+    entity.deleteEvents(4);
+    log.logs().drop(snapshots.logName());
+
+    assertThat(trimDeleted(Duration.ZERO)).isZero();
+
+    system = start("pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store");
+    assertThat(recover()).isEqualTo("1234");
+  }
+
+  @Test
   void deletionContinuesAfterItsRecordsHaveExpired() {
     entity.deleteEvents(1);
     entity.deleteEvents(2);
