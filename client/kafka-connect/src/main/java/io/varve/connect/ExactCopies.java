@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.util.UUID;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps the history that an exact copy shares with its original from reaching Kafka twice. */
 final class ExactCopies {
+  private static final Logger LOG = LoggerFactory.getLogger(ExactCopies.class);
   private static final String RESTORES = "_varve/restores";
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -44,7 +47,12 @@ final class ExactCopies {
         }
       }
     } catch (PermissionDeniedException limitedToSourcePrefixes) {
-      // Such a token cannot tell a copy from a new log, and new logs must not stop the task.
+      // New logs must not stop the task.
+      LOG.warn(
+          "Copying the log {} from its start. If it is an exact copy, Kafka gets its original's"
+              + " events twice: the token cannot read {} to check",
+          log,
+          RESTORES);
     }
   }
 
@@ -66,6 +74,7 @@ final class ExactCopies {
     try {
       return JSON.readTree(record.data().toByteArray());
     } catch (IOException notJson) {
+      LOG.warn("Ignoring the record at position {} of {}: not JSON", record.position(), RESTORES);
       return JSON.missingNode();
     }
   }
