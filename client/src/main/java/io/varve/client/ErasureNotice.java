@@ -42,21 +42,28 @@ public record ErasureNotice(
     this(event, versions, positions, reason, by, 0);
   }
 
-  /** Parses the event; returns empty if it is not a notice. */
+  /** Parses the event; returns empty if it is no notice, or a {@link FieldErasureNotice}. */
   public static Optional<ErasureNotice> of(Event event) {
+    return dataOf(event)
+        .filter(data -> !data.has(FieldErasureNotice.CHANGED_EVENTS))
+        .map(
+            data ->
+                new ErasureNotice(
+                    event,
+                    numbers(data.path("versions")),
+                    numbers(data.path("positions")),
+                    data.path("reason").asText(),
+                    data.path("by").asText(),
+                    data.path("upToVersion").asLong()));
+  }
+
+  /** The data of either kind of notice. */
+  static Optional<JsonNode> dataOf(Event event) {
     if (!event.isErasureNotice()) {
       return Optional.empty();
     }
     try {
-      JsonNode data = JSON.readTree(event.data().toUtf8());
-      return Optional.of(
-          new ErasureNotice(
-              event,
-              numbers(data.path("versions")),
-              numbers(data.path("positions")),
-              data.path("reason").asText(),
-              data.path("by").asText(),
-              data.path("upToVersion").asLong()));
+      return Optional.of(JSON.readTree(event.data().toUtf8()));
     } catch (JsonProcessingException e) {
       // An application event from before the type was reserved.
       return Optional.empty();

@@ -46,7 +46,8 @@ public enum Capability {
   LABEL_EXPIRY_MARKS(8, "expiry marks for tags and indexes"),
 
   /** See {@link PositionIds}. */
-  POSITION_IDS(9, "append ids with a position");
+  POSITION_IDS(9, "append ids with a position"),
+  FIELD_ERASURE(10, "erasing fields");
 
   /** The level of a store that has activated none. */
   public static final int FIRST_LEVEL = APPENDS.level;

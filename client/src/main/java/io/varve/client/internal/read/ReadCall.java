@@ -119,6 +119,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
             .setLimit(options.limit())
             .setTellMissing(options.tellMissing())
             .setTellErasures(options.tellErasures())
+            .setKnowsFieldErasures(options.tellErasures())
             .setConsistency(Convert.consistency(options.consistency()));
     options.source().ifPresent(request::setSource);
     options.filter().ifPresent(filter -> request.setFilter(Convert.filter(filter)));

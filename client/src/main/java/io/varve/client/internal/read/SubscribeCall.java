@@ -141,7 +141,8 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
             .setLogIdentity(log.identity())
             .setName(options.name())
             .setTellMissing(options.tellMissing())
-            .setTellErasures(options.tellErasures());
+            .setTellErasures(options.tellErasures())
+            .setKnowsFieldErasures(options.tellErasures());
     options.source().ifPresent(request::setSource);
     options.filter().ifPresent(filter -> request.setFilter(Convert.filter(filter)));
     if (afterVersion != NONE) {
