@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -70,6 +71,7 @@ public final class DiskHistories implements AutoCloseable {
   private final Job writer;
   private final Map<HistoryCache.Key, Queued> queue = new ConcurrentHashMap<>();
   private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicBoolean hasWarnedOfReads = new AtomicBoolean();
   private final LongAdder hits = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
 
@@ -177,7 +179,9 @@ public final class DiskHistories implements AutoCloseable {
       hits.increment();
       return history;
     } catch (IOException e) {
-      LOG.debug("cannot read a cached history", e);
+      if (!files.isTrimmed(entry.address()) && !hasWarnedOfReads.getAndSet(true)) {
+        LOG.warn("cannot read the history cache from disk; using the store: {}", e.toString());
+      }
       remove(key);
       return null;
     }

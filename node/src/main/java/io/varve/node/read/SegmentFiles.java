@@ -116,6 +116,10 @@ final class SegmentFiles {
     return ByteBuffer.wrap(bytes, from, Math.min(MAX_TRANSFER_BYTES, bytes.length - from));
   }
 
+  boolean isTrimmed(long address) {
+    return segments.floorKey(address) == null;
+  }
+
   /** Deletes the oldest files until the rest is within both limits. */
   void trim(long maxBytes, Duration maxAge) {
     for (Segment oldest : segments.values()) {
