@@ -5,7 +5,7 @@ package io.varve.statemachine;
  *
  * @param expired how many events have expired
  * @param newestExpired the highest of their positions; 0 = none
- * @param erased how many events were ever erased
+ * @param erased how many events were ever erased; each erasure of an event's fields counts too
  * @param newestErased the highest of their positions; 0 = none
  * @param newestUnprovable the highest position of an erased event of format 1; 0 = none
  */

@@ -6,6 +6,7 @@ import com.google.protobuf.TextFormat;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.statemachine.fields.Redaction;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -33,6 +34,9 @@ public final class StoredEvent implements Lookup {
 
   /** The format of a marker for expired events. Never stored. */
   static final int MISSING_FORMAT = 4;
+
+  /** The format of an event whose fields were erased. Its {@link Stub} precedes the flags. */
+  static final int REDACTED_FORMAT = 5;
 
   /** The length of the salt between header and payload. */
   public static final int SALT_BYTES = 16;
@@ -88,6 +92,8 @@ public final class StoredEvent implements Lookup {
   private final Optional<Timestamp> occurred;
   private final long clientSequence;
 
+  // The offset after the recorded time.
+  private final int numbersEnd;
   // The offset of the client-supplied part of the header.
   private final int clientSuppliedStart;
   private final int sourceStart;
@@ -107,13 +113,17 @@ public final class StoredEvent implements Lookup {
     this.record = record;
     ByteReader in = new ByteReader(record);
     format = in.readByte();
-    if (format < FORMAT || format > MISSING_FORMAT) {
+    if (format < FORMAT || format > REDACTED_FORMAT) {
       throw new StoreException(
-          "it has format " + format + ", not " + FORMAT + " to " + STUB_FORMAT);
+          "it has format " + format + ", not " + FORMAT + " to " + REDACTED_FORMAT);
     }
     position = in.readVarint();
     version = in.readVarint();
     recordedMicros = in.readVarint();
+    numbersEnd = in.offset();
+    if (format == REDACTED_FORMAT) {
+      in.skipString();
+    }
     clientSuppliedStart = in.offset();
     flags = in.readByte();
     occurred =
@@ -177,12 +187,22 @@ public final class StoredEvent implements Lookup {
     return format == STUB_FORMAT;
   }
 
+  /** Whether fields of this event were erased. */
+  public boolean isRedacted() {
+    return format == REDACTED_FORMAT;
+  }
+
+  /** Whether an erasure of either kind has replaced the committed record: see {@link Stub}. */
+  public boolean hasStub() {
+    return isErased() || isRedacted();
+  }
+
   /** Whether this is a marker for expired events: see {@link GapMarkers}. */
   public boolean isMissing() {
     return format == MISSING_FORMAT;
   }
 
-  /** Whether it is from before format level 4, and not erased. */
+  /** Whether it is from before format level 4, and no erasure has changed it. */
   public boolean hasFirstFormat() {
     return format == FORMAT;
   }
@@ -190,7 +210,7 @@ public final class StoredEvent implements Lookup {
   /** The bytes that survive erasure: position, version, recorded time and source. */
   public ByteString kept() {
     int sourceEnd = spans[2 * SOURCE] + spans[2 * SOURCE + 1];
-    return bytes(1, clientSuppliedStart - 1).concat(bytes(sourceStart, sourceEnd - sourceStart));
+    return bytes(1, numbersEnd - 1).concat(bytes(sourceStart, sourceEnd - sourceStart));
   }
 
   /** The bytes that erasure replaces with their digest: from the flags on, including the salt. */
@@ -198,9 +218,43 @@ public final class StoredEvent implements Lookup {
     return bytes(clientSuppliedStart, record.length - clientSuppliedStart);
   }
 
-  /** The bytes after a stub's header. */
-  ByteString proof() {
-    return bytes(headerLength, record.length - headerLength);
+  /** The encoded {@link Stub}, if it {@linkplain #hasStub has one}. */
+  ByteString stub() {
+    if (isErased()) {
+      return bytes(headerLength, record.length - headerLength);
+    }
+    ByteReader in = new ByteReader(record);
+    in.seek(numbersEnd);
+    return in.readBytes();
+  }
+
+  /** The parts that a field erasure can change. */
+  public Redaction.Parts parts() {
+    return new Redaction.Parts(tags(), data(), metadata());
+  }
+
+  /** Encodes the record that replaces this event after an erasure of its fields. */
+  public byte[] redacted(Redaction.Parts parts, ByteString salt, Stub stub) {
+    ByteWriter out = new ByteWriter(record.length + 128);
+    out.writeByte(REDACTED_FORMAT);
+    out.write(record, 1, numbersEnd - 1);
+    out.writeBytes(stub.encode());
+    out.write(record, clientSuppliedStart, sourceStart - clientSuppliedStart);
+    copyStrings(SOURCE, KEY, out);
+    out.writeVarint(parts.tags().size());
+    parts.tags().forEach(out::writeString);
+    copyStrings(KEY, METADATA, out);
+    out.writeBytes(parts.metadata());
+    out.write(record, clientSuppliedEnd, headerLength - clientSuppliedEnd);
+    out.write(salt);
+    out.write(parts.data());
+    return out.toByteArray();
+  }
+
+  private void copyStrings(int from, int to, ByteWriter out) {
+    for (int field = from; field < to; field++) {
+      out.writeBytes(bytes(spans[2 * field], spans[2 * field + 1]));
+    }
   }
 
   /** The event's position in the log, from 1. */

@@ -5,20 +5,22 @@ import io.varve.sources.SystemType;
 import java.nio.ByteBuffer;
 
 /**
- * The data that an erased event keeps in addition to position, version, time and source.
+ * The data that an erased event keeps in addition to position, version, time and source. An event
+ * whose fields were erased has one too, without the origin, which is still in its record.
  *
- * @param notice the position of the notice that lists the event
+ * @param notice the position of the last notice that lists the event
  * @param origin the number of the origin that sent it; 0 = none
  * @param sequence its sequence number in that origin
- * @param proof the digest of its erasable part; for format 1, the chain hashes before and after it
+ * @param proof the digest of its erasable part as committed; for format 1, the chain hashes before
+ *     and after it
  */
 public record Stub(long notice, long origin, long sequence, ByteString proof) {
   private static final int HASH_BYTES = 32;
   private static final int NUMBERS_BYTES = 3 * Long.BYTES;
 
-  /** Decodes the stub of an {@linkplain StoredEvent#isErased erased} event. */
+  /** Decodes the stub of an event that {@linkplain StoredEvent#hasStub has one}. */
   public static Stub of(StoredEvent erased) {
-    ByteString bytes = erased.proof();
+    ByteString bytes = erased.stub();
     if (bytes.size() != NUMBERS_BYTES + HASH_BYTES
         && bytes.size() != NUMBERS_BYTES + 2 * HASH_BYTES) {
       throw new StoreException("the stub at position " + erased.position() + " is malformed");
@@ -43,10 +45,19 @@ public record Stub(long notice, long origin, long sequence, ByteString proof) {
     return proof.substring(HASH_BYTES);
   }
 
-  /** Encodes the record that replaces an event. */
-  public byte[] recordFor(StoredEvent event) {
+  /** The same stub, listed by another notice. */
+  public Stub withNotice(long position) {
+    return new Stub(position, origin, sequence, proof);
+  }
+
+  ByteString encode() {
     ByteBuffer numbers =
         ByteBuffer.allocate(NUMBERS_BYTES).putLong(notice).putLong(origin).putLong(sequence);
+    return ByteString.copyFrom(numbers.array()).concat(proof);
+  }
+
+  /** Encodes the record that replaces a whole event. */
+  public byte[] recordFor(StoredEvent event) {
     return GapMarkers.record(
         StoredEvent.STUB_FORMAT,
         event.position(),
@@ -54,6 +65,6 @@ public record Stub(long notice, long origin, long sequence, ByteString proof) {
         event.recordedMicros(),
         event.source(),
         SystemType.ERASED,
-        ByteString.copyFrom(numbers.array()).concat(proof));
+        encode());
   }
 }

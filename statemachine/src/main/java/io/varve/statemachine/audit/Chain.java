@@ -33,12 +33,16 @@ final class Chain {
   }
 
   private byte[] contentDigest(StoredEvent event) {
-    if (event.isErased()) {
+    if (event.hasStub()) {
       return Stub.of(event).proof().toByteArray();
     }
     ByteString content =
         event.hasFirstFormat() ? event.salt().concat(event.data()) : event.erasable();
     return sha256.digest(content.toByteArray());
+  }
+
+  ByteString digest(ByteString bytes) {
+    return ByteString.copyFrom(sha256.digest(bytes.toByteArray()));
   }
 
   /** Resumes from a stored hash, after events whose hash cannot be recomputed. */

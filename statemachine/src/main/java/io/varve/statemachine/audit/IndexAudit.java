@@ -195,7 +195,7 @@ final class IndexAudit {
       contents.nextEvent(position).map(EventRow::event).ifPresent(events::add);
     }
     if (row.isUncompared()
-        && (events.size() < row.count() || events.stream().anyMatch(StoredEvent::isErased))) {
+        && (events.size() < row.count() || events.stream().anyMatch(StoredEvent::hasStub))) {
       return;
     }
     if (events.size() != row.count()) {

@@ -8,6 +8,8 @@ import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import io.varve.statemachine.store.column.Hole;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -31,9 +33,11 @@ final class RecordAudit {
   private Optional<Hole> nextHole = Optional.empty();
   private RemovalTotals found = RemovalTotals.NOTHING;
 
-  // The position of the last notice read; {@link #noticed} has the positions it lists.
+  // The position of the last notice read; {@link #noticed} has the positions it lists, and {@link
+  // #digests} their digests if it is about fields.
   private long notice;
   private Set<Long> noticed = Set.of();
+  private Map<Long, ByteString> digests = Map.of();
 
   /** Creates an audit that reports the hash at {@code chainPosition}, or at the head if lower. */
   RecordAudit(
@@ -102,14 +106,19 @@ final class RecordAudit {
             new RemovalTotals(0, 0, 1, event.position(), stub.proves() ? 0 : event.position()));
     if (stub.notice() != notice) {
       notice = stub.notice();
-      noticed =
-          contents
-              .event(notice)
-              .map(row -> Set.copyOf(Notice.positions(row.event())))
-              .orElse(Set.of());
+      Optional<StoredEvent> listing = contents.event(notice).map(EventRow::event);
+      noticed = Set.copyOf(listing.map(Notice::positions).orElse(List.of()));
+      digests = listing.map(Notice::digests).orElse(Map.of());
     }
-    if (!noticed.contains(event.position())) {
-      problems.add("events " + event.position() + ": erased, and no notice names it");
+    ByteString digest = digests.get(event.position());
+    if (!noticed.contains(event.position()) || event.isRedacted() != (digest != null)) {
+      problems.add(
+          "events "
+              + event.position()
+              + (event.isErased() ? ": erased" : ": changed")
+              + ", and no notice names it");
+    } else if (digest != null && !digest.equals(chain.digest(event.erasable()))) {
+      problems.add("events " + event.position() + ": differs from the digest in its notice");
     }
   }
 
@@ -151,7 +160,7 @@ final class RecordAudit {
     if (position != head + 1) {
       problems.add("events " + (head + 1) + ": missing, the next is " + position);
     }
-    if (row.event().isErased()) {
+    if (row.event().hasStub()) {
       auditStub(row.event());
     } else {
       chain.append(row.event());

@@ -44,6 +44,7 @@ import io.varve.statemachine.store.write.EraseOperation;
 import io.varve.statemachine.store.write.ExpireOperation;
 import io.varve.statemachine.store.write.FireOperation;
 import io.varve.statemachine.store.write.IndexOperation;
+import io.varve.statemachine.store.write.RedactOperation;
 import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.store.write.StagedStore;
 import java.nio.ByteBuffer;
@@ -275,15 +276,25 @@ public final class StoreCore implements AutoCloseable {
 
   private ApplyResult erase(Erase erase) {
     requireActive(
-        (erase.getWholeSourcesCount() > 0 ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE)
+        (erase.hasFields()
+                ? Capability.FIELD_ERASURE
+                : erase.getWholeSourcesCount() > 0
+                    ? Capability.ERASURE_OF_EXPIRED
+                    : Capability.ERASURE)
             .level());
     if (active.isMoving(erase.getLog())) {
       return new ApplyResult.Removed();
     }
     staged.seedSalts(erase.getStamped().getSaltSeed());
     Runnable record = () -> record(erase.getStamped());
-    named(erase.getLog())
-        .ifPresentOrElse(of -> EraseOperation.apply(of, erase, encoded, record), record);
+    Optional<StagedLog> target = named(erase.getLog());
+    if (target.isEmpty()) {
+      record.run();
+    } else if (erase.hasFields()) {
+      RedactOperation.apply(target.get(), erase, encoded, record);
+    } else {
+      EraseOperation.apply(target.get(), erase, encoded, record);
+    }
     return new ApplyResult.Removed();
   }
 

@@ -53,8 +53,7 @@ public final class OriginMemory {
     for (; more && run.number() <= last; more = run.next()) {
       long position = known.position(run.number());
       StoredEvent committed = position > 0 ? log.event(position) : null;
-      boolean gone =
-          position == StagedOrigin.EXPIRED || (committed != null && committed.isErased());
+      boolean gone = position == StagedOrigin.EXPIRED || (committed != null && committed.hasStub());
       boolean same =
           run.isVoid()
               ? position == 0

@@ -2,6 +2,7 @@ package io.varve.statemachine.expiry;
 
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Origin;
+import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.SourcePage.ListedSource;
@@ -20,6 +21,9 @@ import java.util.stream.Collectors;
 
 /** Builds erase commands. */
 public final class ErasurePlanner {
+  /** Every node holds the records that one command rewrites in memory. */
+  private static final long MAX_REWRITTEN_BYTES = 4 << 20;
+
   private ErasurePlanner() {}
 
   /**
@@ -31,6 +35,36 @@ public final class ErasurePlanner {
    */
   public record Plan(
       Erase.Builder command, SortedMap<Long, Long> recordedMicros, List<Origin> origins) {}
+
+  /**
+   * Divides ascending positions into steps of one command each; one empty step if there are none.
+   *
+   * @param ofFields whether the commands erase only fields
+   */
+  public static List<List<Long>> steps(LogReader log, List<Long> positions, boolean ofFields) {
+    FieldIndexes indexes = log.indexes();
+    List<List<Long>> steps = new ArrayList<>();
+    int from = 0;
+    int values = 0;
+    long bytes = 0;
+    for (int i = 0; i < positions.size(); i++) {
+      if (i - from == EraseOperation.MAX_POSITIONS
+          || values >= FieldIndexes.MAX_REMOVED_VALUES
+          || bytes >= MAX_REWRITTEN_BYTES) {
+        steps.add(positions.subList(from, i));
+        from = i;
+        values = 0;
+        bytes = 0;
+      }
+      if ((ofFields || !indexes.all().isEmpty())
+          && log.event(positions.get(i)) instanceof StoredEvent event) {
+        values += indexes.countValues(event);
+        bytes += ofFields ? event.size() : 0;
+      }
+    }
+    steps.add(positions.subList(from, positions.size()));
+    return steps;
+  }
 
   /** Plans the erasure of the given positions, skipping those without an erasable event. */
   public static Plan plan(LogReader log, Collection<Long> positions) {

@@ -3,13 +3,10 @@ package io.varve.statemachine.expiry;
 import io.varve.sources.SystemSource;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.FieldIndexes;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Lookup;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.StoredTimer;
-import io.varve.statemachine.store.write.EraseOperation;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -72,25 +69,5 @@ public record RelatedRecords(List<Long> positions, boolean mayMatchExpired) {
             }
           });
     }
-  }
-
-  /** The positions in steps of one command each; one empty step if there are none. */
-  public List<List<Long>> steps(LogReader log) {
-    FieldIndexes indexes = log.indexes();
-    List<List<Long>> steps = new ArrayList<>();
-    int from = 0;
-    int values = 0;
-    for (int i = 0; i < positions.size(); i++) {
-      if (i - from == EraseOperation.MAX_POSITIONS || values >= FieldIndexes.MAX_REMOVED_VALUES) {
-        steps.add(positions.subList(from, i));
-        from = i;
-        values = 0;
-      }
-      if (!indexes.all().isEmpty() && log.event(positions.get(i)) instanceof StoredEvent event) {
-        values += indexes.countValues(event);
-      }
-    }
-    steps.add(positions.subList(from, positions.size()));
-    return steps;
   }
 }

@@ -59,6 +59,33 @@ final class JsonScanner {
         .toList();
   }
 
+  boolean isWellFormed() {
+    return wellFormed;
+  }
+
+  /** Returns to the start of a well-formed text, for a caller that walks it. */
+  void rewind() {
+    at = text.length > 0 && text[0] == BYTE_ORDER_MARK.byteAt(0) ? BYTE_ORDER_MARK.size() : 0;
+  }
+
+  int offset() {
+    return at;
+  }
+
+  void skipValue() {
+    value(0, 0);
+  }
+
+  /** Consumes a member's name and colon. */
+  String name() {
+    skipSpace();
+    int start = at;
+    string();
+    String name = decode(start + 1, at - 1);
+    token(':');
+    return name;
+  }
+
   /** Adds the values at a wanted pointer. */
   void extract(int pointer, FieldValues values) {
     if (!wellFormed || found[pointer] == IN_ELEMENTS) {
@@ -267,13 +294,13 @@ final class JsonScanner {
     return new String(text, from, to - from, StandardCharsets.UTF_8);
   }
 
-  private boolean token(char wanted) {
+  boolean token(char wanted) {
     skipSpace();
     return take(wanted);
   }
 
   /** Returns the next byte that is not white space, without consuming it. */
-  private int skipSpace() {
+  int skipSpace() {
     while (peek() == ' ' || peek() == '\n' || peek() == '\r' || peek() == '\t') {
       at++;
     }

@@ -1,4 +1,7 @@
-/** Extracts the values of field indexes from events, as the storage format specifies. */
+/**
+ * Extracts the values of field indexes from events, and erases fields, as the storage format
+ * specifies.
+ */
 @NullMarked
 package io.varve.statemachine.fields;
 

@@ -93,6 +93,6 @@ enum LogSection {
   }
 
   private static boolean isWellFormed(StoredEvent event) {
-    return event.version() > 0 && (!event.isErased() || Stub.of(event).notice() > 0);
+    return event.version() > 0 && (!event.hasStub() || Stub.of(event).notice() > 0);
   }
 }

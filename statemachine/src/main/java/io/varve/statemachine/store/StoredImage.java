@@ -125,6 +125,9 @@ public final class StoredImage implements LogImage {
   @Override
   public List<Capability> capabilities() {
     List<Capability> used = new ArrayList<>();
+    if (log.meta().fieldsErased()) {
+      used.add(Capability.FIELD_ERASURE);
+    }
     if (log.meta().idRowsOmittedFrom().isPresent()) {
       used.add(Capability.POSITION_IDS);
     }

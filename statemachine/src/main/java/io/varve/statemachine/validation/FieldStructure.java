@@ -2,6 +2,7 @@ package io.varve.statemachine.validation;
 
 import static io.varve.statemachine.validation.AppendStructure.refused;
 
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.FieldMatch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.IndexDefinition;
@@ -10,6 +11,7 @@ import io.varve.sources.FieldFilters;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.fields.FieldValues;
+import io.varve.statemachine.fields.Redaction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,42 @@ public final class FieldStructure {
                             + " bytes, at most "
                             + MAX_DEFINITION_BYTES
                             + " are allowed"));
+  }
+
+  public static Optional<Refused> check(ErasedFields fields) {
+    if (fields.getDataCount() + fields.getMetadataCount() + fields.getTagNamesCount() == 0) {
+      return refused("fields", "at least one pointer or tag name is required");
+    }
+    return checkErased(fields.getDataList(), "fields.data", FieldStructure::checkErasedPointer)
+        .or(
+            () ->
+                checkErased(
+                    fields.getMetadataList(),
+                    "fields.metadata",
+                    FieldStructure::checkErasedPointer))
+        .or(
+            () ->
+                checkErased(
+                    fields.getTagNamesList(), "fields.tag_names", FieldStructure::checkTagName));
+  }
+
+  private static Optional<Refused> checkErased(
+      List<String> entries, String path, BiFunction<String, String, Optional<Refused>> check) {
+    return entries.isEmpty()
+        ? Optional.empty()
+        : checkEach(entries, path, Redaction.MAX_FIELDS, check);
+  }
+
+  private static Optional<Refused> checkErasedPointer(String pointer, String path) {
+    return checkText(pointer, path).or(() -> checkPointer(pointer, path));
+  }
+
+  /** A whole tag may be personal, and the notice would keep it. */
+  private static Optional<Refused> checkTagName(String name, String path) {
+    return name.indexOf(':') >= 0 || SystemSource.isReserved(name)
+        ? refused(
+            path, "a tag name is the part before the ':', such as email, and is no system tag's")
+        : checkText(name, path);
   }
 
   public static Optional<Refused> check(List<FieldMatch> fields, String path) {

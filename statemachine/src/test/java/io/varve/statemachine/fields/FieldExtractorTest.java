@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,44 +24,23 @@ class FieldExtractorTest {
       new ObjectMapper()
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
-  private static final List<String> NAMES =
-      List.of("a", "a", "\\u0061", "b", "0", "", "ä", "a\\/~");
   private static final List<String> POINTERS =
       List.of("", "/a", "/a", "/b", "/a/a", "/0", "/1/a", "/a/0", "/00", "/", "/ä", "/a~1~0");
-  private static final List<String> SCALARS =
-      List.of(
-          "7",
-          "-0",
-          "7.0",
-          "70e-1",
-          "1E+2",
-          "0.5",
-          "-0.0",
-          "12345678901234567890123",
-          "true",
-          "false",
-          "null",
-          "\"7\"",
-          "\"\"",
-          "\"Köln 😀\"",
-          "\"\\ud83d\\ude00\"",
-          "\"\\ud83d\"",
-          "\"\\u0000\"",
-          "\"\\\"\\\\\\b\\f\\n\\r\\t\"");
   private static final String UNINDEXABLE = "(unindexable)";
 
   private final Random random = new Random(73);
+  private final RandomJson texts = new RandomJson(random);
 
   @Test
   @Tag("integration")
   void agreesWithJacksonOnGeneratedAndDamagedJson() {
     int withValues = 0;
     for (int i = 0; i < 40_000; i++) {
-      String json = i % 2 == 0 ? json(3) : damaged(json(3));
-      String pointer = pick(POINTERS);
+      String json = i % 2 == 0 ? texts.json(3) : texts.damaged(texts.json(3));
+      String pointer = texts.pick(POINTERS);
       Set<String> expected = byJackson(json, pointer);
       assertThat(extract(json, pointer)).as("%s in %s", pointer, json).isEqualTo(expected);
-      String other = pick(POINTERS);
+      String other = texts.pick(POINTERS);
       assertThat(extract(ByteString.copyFromUtf8(json), pointer, other))
           .as("%s and %s in %s", pointer, other, json)
           .isEqualTo(Sets.union(expected, byJackson(json, other)));
@@ -74,14 +52,14 @@ class FieldExtractorTest {
   @Test
   void arbitraryBytesYieldOnlyValidValues() {
     for (int i = 0; i < 40_000; i++) {
-      byte[] bytes = json(3).getBytes(StandardCharsets.UTF_8);
+      byte[] bytes = texts.json(3).getBytes(StandardCharsets.UTF_8);
       for (int changes = i % 10 == 0 ? bytes.length : 1; changes > 0; changes--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
       ByteString data =
           ByteString.copyFrom(
               bytes, 0, i % 3 == 0 ? 1 + random.nextInt(bytes.length) : bytes.length);
-      Set<String> found = extract(data, pick(POINTERS));
+      Set<String> found = extract(data, texts.pick(POINTERS));
       assertThat(found).allMatch(FieldValues::isValue);
       if (!data.isValidUtf8()) {
         assertThat(found).containsExactly(UNINDEXABLE);
@@ -173,34 +151,5 @@ class FieldExtractorTest {
     }
     values.remove("");
     return values;
-  }
-
-  private String json(int depth) {
-    int kind = random.nextInt(depth + 1);
-    String space = pick(List.of("", "", " ", "\r\n\t"));
-    if (kind == 0) {
-      return space + pick(SCALARS) + space;
-    }
-    StringJoiner text =
-        kind == 1
-            ? new StringJoiner(",", "[" + space, "]")
-            : new StringJoiner("," + space, "{" + space, "}");
-    for (int i = random.nextInt(4); i > 0; i--) {
-      text.add((kind == 1 ? "" : '"' + pick(NAMES) + '"' + space + ":") + json(depth - 1));
-    }
-    return text.toString();
-  }
-
-  private String damaged(String json) {
-    int at = json.offsetByCodePoints(0, random.nextInt(json.codePointCount(0, json.length())));
-    return json.substring(0, at)
-        + pick(
-            List.of(
-                "", "", "\"", "\\", ",", ":", "[", "]", "{", "}", "0", ".", "-", "+", "\n", "x"))
-        + json.substring(json.offsetByCodePoints(at, random.nextInt(2)));
-  }
-
-  private String pick(List<String> choices) {
-    return choices.get(random.nextInt(choices.size()));
   }
 }

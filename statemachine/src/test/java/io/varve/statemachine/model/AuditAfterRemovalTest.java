@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.RemovalTotals;
@@ -13,6 +14,7 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.TestLog;
+import io.varve.statemachine.fields.Redaction;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -88,6 +90,36 @@ class AuditAfterRemovalTest {
     }
     assertThat(StoreAudit.run(directory).problems())
         .contains("events 20: erased, and no notice names it")
+        .noneMatch(problem -> problem.contains("chain"));
+  }
+
+  @Test
+  void auditDetectsChangedEventWithoutNoticeOrUnlikeItsNotice() throws Exception {
+    try (TestLog log = filled()) {
+      ErasedFields tag = ErasedFields.newBuilder().addTagNames("own").build();
+      log.apply(Planner.eraseFields(log.reader(), List.of(10L), tag, 0));
+    }
+    assertThat(StoreAudit.run(directory).problems()).isEmpty();
+
+    try (RawStore raw = RawStore.open(directory, false)) {
+      for (int position : List.of(10, 20)) {
+        RawStore.Row row = raw.rows("events").get(position - 1);
+        StoredEvent event = StoredEvent.of(row.value());
+        ByteString proof =
+            event.hasStub() ? Stub.of(event).proof() : ModelChain.sha256(event.erasable());
+        Redaction.Parts forged =
+            new Redaction.Parts(event.tags(), ByteString.copyFromUtf8("999"), event.metadata());
+        raw.put(
+            "events",
+            row.key(),
+            event.redacted(forged, event.salt(), new Stub(EVENTS + 1, 0, 0, proof)));
+      }
+    }
+
+    assertThat(StoreAudit.run(directory).problems())
+        .contains(
+            "events 10: differs from the digest in its notice",
+            "events 20: changed, and no notice names it")
         .noneMatch(problem -> problem.contains("chain"));
   }
 

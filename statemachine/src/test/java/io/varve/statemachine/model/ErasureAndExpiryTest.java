@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.StoredEvent;
@@ -36,21 +37,26 @@ class ErasureAndExpiryTest {
   private static final Seeds SEEDS = Seeds.random(50);
   private static final Generator<Plan> HISTORIES = Plans.plans(40, List.of(Plans.NO_STEP_LIMIT));
 
-  /** Runs a history that starts below format level 4. Half of the histories later use timers. */
+  /**
+   * Runs a history that starts below format level 4. Level 6 adds timers, and level 10 erased
+   * fields.
+   */
   private static void runHistory(ModelWorld world, Plan plan) {
     Planner planner = new Planner();
     world.bootstrap(plan, world.random.nextInt(1, 4));
     int early = world.random.nextInt(4);
-    int level = world.random.nextBoolean() ? 4 : 6;
+    int level = List.of(4, 6, 10, 10).get(world.random.nextInt(4));
+    IndexCommands values = new IndexCommands(world.random);
     TimerCommands timers = new TimerCommands(world.random, UnaryOperator.identity());
     for (Plan.Entry entry : plan.entries()) {
       if (early-- == 0) {
         world.apply(Planner.activation(level));
       }
-      if (entry instanceof Plan.Appends) {
-        world.apply(planner.command(entry, world.model).orElseThrow());
+      if (entry instanceof Plan.Appends appends) {
+        Plan.Appends json = level == 10 ? values.withValues(appends, filter -> filter) : appends;
+        world.apply(planner.command(json, world.model).orElseThrow());
       }
-      if (early < 0 && level == 6) {
+      if (early < 0 && level >= 6) {
         world.apply(timers.next(world.model));
       }
       if (early < 0 && world.model.head() > 0) {
@@ -121,6 +127,22 @@ class ErasureAndExpiryTest {
         .hasMessageFindingMatch("pending timers|outcomes");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void seededLeaksOfFieldsAreFound(RedactionMutant bug) {
+    Random random = new Random(20270105);
+    assertThatThrownBy(
+            () -> {
+              for (int seed = 0; seed < 20; seed++) {
+                try (ModelWorld world = new ModelWorld(seed, bug.model(), "default")) {
+                  runHistory(world, HISTORIES.next(random));
+                }
+              }
+            })
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("changed events");
+  }
+
   /** The timers that were pending at a position, less those that have been erased or expired. */
   private static List<TimerSlot> pendingAt(ModelWorld world, long position) {
     Map<List<String>, StoredEvent> newest = new HashMap<>();
@@ -174,6 +196,7 @@ class ErasureAndExpiryTest {
               .flatMap(event -> Notice.positions(event.orThrow()).stream())
               .filter(
                   at -> at <= taken.position() && world.expected.event(at) instanceof StoredEvent)
+              .distinct()
               .toList();
       assertThat(unnoticed).allMatch(at -> at >= taken.firstUnnoticed());
       for (long position = 1; position <= taken.head(); position++) {
@@ -193,13 +216,16 @@ class ErasureAndExpiryTest {
         }
         assertThat(core.reader().timers("", TimerSlot.FIRST, Integer.MAX_VALUE))
             .isEqualTo(pendingAt(world, taken.position()));
-        if (!unnoticed.isEmpty()) {
+        Erase.Builder again = Erase.newBuilder().setAgain(true);
+        for (long position : unnoticed) {
+          boolean ofFields = core.reader().event(position).orThrow().isRedacted();
+          Erase.Builder one = again.clone().addPositions(position);
           core.apply(
               1,
-              0,
+              core.appliedIndex() + 1,
               Command.newBuilder()
-                  .setFormat(4)
-                  .setErase(Erase.newBuilder().addAllPositions(unnoticed).setAgain(true))
+                  .setFormat(ofFields ? 10 : 4)
+                  .setErase(ofFields ? one.setFields(ErasedFields.getDefaultInstance()) : one)
                   .build()
                   .toByteString());
         }

@@ -12,6 +12,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.sources.FieldFilters;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 
 /** Generates changes of indexes, and gives planned appends values and scopes on fields. */
 final class IndexCommands {
@@ -79,6 +80,10 @@ final class IndexCommands {
   }
 
   Plan.Appends withFields(Plan.Appends entry) {
+    return withValues(entry, filter -> FieldFilters.wrap(withFields(filter)));
+  }
+
+  Plan.Appends withValues(Plan.Appends entry, UnaryOperator<Filter> scopes) {
     return new Plan.Appends(
         entry.clockStep(),
         entry.newLeader(),
@@ -95,7 +100,7 @@ final class IndexCommands {
                                 one ->
                                     one instanceof Plan.ScopePlan scope
                                         ? new Plan.ScopePlan(
-                                            FieldFilters.wrap(withFields(scope.filter())),
+                                            scopes.apply(scope.filter()),
                                             scope.base(),
                                             scope.offset())
                                         : one)

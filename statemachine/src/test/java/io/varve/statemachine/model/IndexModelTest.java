@@ -90,7 +90,7 @@ class IndexModelTest {
     int untilActivation = world.random.nextInt(plan.entries().size() + 1);
     for (Plan.Entry entry : plan.entries()) {
       if (untilActivation-- == 0) {
-        world.apply(Planner.activation(8));
+        world.apply(Planner.activation(world.random.nextBoolean() ? 8 : 10));
       }
       world.apply(indexes.next(world.model));
       if (entry instanceof Plan.Appends appends) {

@@ -17,8 +17,8 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.TestLog;
+import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.expiry.ExpiryPass;
-import io.varve.statemachine.expiry.RelatedRecords;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -134,7 +134,7 @@ class IndexStoreTest {
       log.apply(IndexCommands.command(ChangeIndexes.newBuilder(), 1_000));
       log.apply(create("building", 1));
       List<Long> all = LongStream.rangeClosed(1, 300).boxed().toList();
-      assertThat(RelatedRecords.of(log.reader(), all).steps(log.reader()))
+      assertThat(ErasurePlanner.steps(log.reader(), all, false))
           .isEqualTo(Lists.partition(all, 128));
       assertThat(ExpiryPass.size(log.reader().stretches(all, ExpiryPass.MAX_BYTES))).isEqualTo(128);
       assertThat(ExpiryPass.size(log.reader().stretches(all, Long.MAX_VALUE))).isEqualTo(300);

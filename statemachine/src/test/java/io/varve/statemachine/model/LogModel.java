@@ -11,12 +11,14 @@ import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ConcurrencyScope;
 import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.AppendOutcome.Appended;
@@ -34,6 +36,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,6 +126,12 @@ class LogModel {
   private int formatLevel = 1;
   private ByteString saltSeed = ByteString.EMPTY;
 
+  /** The log's number in its store, which is part of its salts. */
+  int number;
+
+  /** The position of each erasure of an event or its fields. */
+  private final List<Long> erasures = new ArrayList<>();
+
   LogModel() {}
 
   /** Creates an independent copy of another model. */
@@ -132,6 +141,8 @@ class LogModel {
     dedupWindow = other.dedupWindow;
     events.addAll(other.events);
     originals.addAll(other.originals);
+    number = other.number;
+    erasures.addAll(other.erasures);
     expired.addAll(other.expired);
     expiredUnmarked.addAll(other.expiredUnmarked);
     indexes.copyFrom(other.indexes);
@@ -154,6 +165,8 @@ class LogModel {
       found(command.getFounding());
     } else if (command.hasActivation()) {
       formatLevel = Math.max(formatLevel, command.getFormat());
+    } else if (command.getErase().hasFields()) {
+      eraseFields(command.getErase());
     } else if (command.hasErase()) {
       erase(command.getErase());
     } else if (command.hasFireTimers()) {
@@ -279,6 +292,7 @@ class LogModel {
           && !event.source().equals(ModelIndexes.SOURCE)
           && !event.type().equals(SystemType.NOTICE.type())) {
         bySource.computeIfAbsent(event.source(), any -> new ArrayList<>()).add(event);
+        erasures.add(event.position());
         NewEvent nothing =
             NewEvent.newBuilder()
                 .setSource(event.source())
@@ -315,6 +329,91 @@ class LogModel {
         });
   }
 
+  private void eraseFields(Erase erase) {
+    saltSeed = erase.getStamped().getSaltSeed();
+    Map<String, List<RecordedEvent>> bySource = new LinkedHashMap<>();
+    for (StoredEvent event : events) {
+      if (erase.getPositionsList().contains(event.position())
+          && !isGone(event.position())
+          && !event.source().startsWith("_varve/")
+          && !event.type().equals(SystemType.NOTICE.type())) {
+        redact(event.toMessage(), erase.getFields())
+            .filter(now -> !now.equals(event.toMessage()))
+            .ifPresent(
+                now -> bySource.computeIfAbsent(event.source(), any -> new ArrayList<>()).add(now));
+      }
+    }
+    bySource.forEach((source, changed) -> replace(source, changed, erase));
+  }
+
+  /** Empty if the event cannot be changed. */
+  protected Optional<RecordedEvent> redact(RecordedEvent event, ErasedFields fields) {
+    Optional<ByteString> data = redact(event.getData(), fields.getDataList());
+    Optional<ByteString> metadata = redact(event.getMetadata(), fields.getMetadataList());
+    if (data.isEmpty() || metadata.isEmpty()) {
+      return Optional.empty();
+    }
+    RecordedEvent.Builder now =
+        event.toBuilder().setData(data.get()).setMetadata(metadata.get()).clearTags();
+    event.getTagsList().stream()
+        .filter(
+            tag -> fields.getTagNamesList().stream().noneMatch(name -> tag.startsWith(name + ":")))
+        .forEach(now::addTags);
+    return Optional.of(now.build());
+  }
+
+  private static Optional<ByteString> redact(ByteString json, List<String> pointers) {
+    return pointers.isEmpty()
+        ? Optional.of(json)
+        : ModelRedaction.apply(json.toStringUtf8(), pointers).map(ByteString::copyFromUtf8);
+  }
+
+  /** The salt of an event that has lost fields. */
+  protected ByteString newSalt(StoredEvent before) {
+    return ModelChain.salt(saltSeed, number, before.position());
+  }
+
+  private void replace(String source, List<RecordedEvent> changed, Erase erase) {
+    List<String> listed = new ArrayList<>();
+    for (RecordedEvent now : changed) {
+      int index = (int) now.getPosition() - 1;
+      StoredEvent stored =
+          chain.redacted(originals.get(index), now, newSalt(events.get(index)), head() + 1);
+      events.set(index, stored);
+      erasures.add(now.getPosition());
+      listed.add(
+          "{'version':%d,'position':%d,'digest':'%s'}"
+              .formatted(
+                  now.getVersion(),
+                  now.getPosition(),
+                  HexFormat.of().formatHex(ModelChain.sha256(stored.erasable()).toByteArray())));
+    }
+    String json =
+        "{'versions':[],'positions':[],'reason':'%s','by':'','redacted':%s,'fields':{'data':%s,'metadata':%s,'tagNames':%s}}"
+            .formatted(
+                erase.getReason(),
+                listed,
+                quoted(erase.getFields().getDataList()),
+                quoted(erase.getFields().getMetadataList()),
+                quoted(erase.getFields().getTagNamesList()));
+    NewEvent.Builder notice =
+        NewEvent.newBuilder()
+            .setSource(source)
+            .setType(SystemType.NOTICE.type())
+            .setData(ByteString.copyFromUtf8(json.replace(", ", ",").replace('\'', '"')));
+    commit(
+        Append.newBuilder().addEvents(notice).build(),
+        recordedTime(erase.getStamped().getRecordedMicros()));
+  }
+
+  private static List<String> quoted(List<String> texts) {
+    return texts.stream().map(text -> "'" + text + "'").toList();
+  }
+
+  final List<Long> erasures() {
+    return erasures;
+  }
+
   private void expire(long position) {
     if (expired.add(position)) {
       if (formatLevel < 8) {
@@ -337,15 +436,20 @@ class LogModel {
     return position > 0 && (hasExpired(position) || events.get((int) position - 1).isErased());
   }
 
-  private boolean isGone(Appended answer) {
+  /** Whether a retry can no longer be compared with the event. */
+  final boolean isUncomparable(long position) {
+    return isGone(position) || erasures.contains(position);
+  }
+
+  private boolean isUncomparable(Appended answer) {
     return LongStream.rangeClosed(answer.firstPosition(), answer.lastPosition())
-        .anyMatch(this::isGone);
+        .anyMatch(this::isUncomparable);
   }
 
   /** Adjusts a push's outcome if some of its events have been erased or expired. */
   private AppendOutcome uncompared(AppendOutcome outcome) {
     if (!(outcome instanceof Appended answer)
-        || answer.originPositions().stream().noneMatch(this::isGone)) {
+        || answer.originPositions().stream().noneMatch(this::isUncomparable)) {
       return outcome;
     }
     List<Long> positions = new ArrayList<>(answer.originPositions());
@@ -537,7 +641,7 @@ class LogModel {
   /** A retried sequence number must have its original content. */
   protected boolean isSame(Numbered again, Taken earlier) {
     return again.event().equals(earlier.event())
-        || (again.event().isPresent() && isGone(earlier.position()));
+        || (again.event().isPresent() && isUncomparable(earlier.position()));
   }
 
   /** Returns a duplicate push's result, with the time of its newest event if it has one. */
@@ -619,7 +723,7 @@ class LogModel {
 
   /** Deduplication compares events and ignores conditions. */
   protected boolean sameEvents(Committed earlier, Append append) {
-    return earlier.events().equals(append.getEventsList()) || isGone(earlier.answer());
+    return earlier.events().equals(append.getEventsList()) || isUncomparable(earlier.answer());
   }
 
   /** Returns the original result, marked as replayed. */
@@ -632,7 +736,7 @@ class LogModel {
         original.recordedMicros(),
         true,
         List.of(),
-        isGone(original));
+        isUncomparable(original));
   }
 
   // ---- Conditions
@@ -793,7 +897,7 @@ class LogModel {
             .setClientSequence(sequences.next())
             .build(),
         formatLevel < 4 ? 1 : 2,
-        saltSeed);
+        ModelChain.salt(saltSeed, number, position));
   }
 
   // ---- Queries
@@ -854,6 +958,7 @@ class LogModel {
       }
     }
     newest.values().removeIf(event -> isGone(event.position()));
+    newest.replaceAll((key, event) -> events.get((int) event.position() - 1));
     return newest;
   }
 

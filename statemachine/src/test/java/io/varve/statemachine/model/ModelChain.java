@@ -29,14 +29,38 @@ final class ModelChain {
     return hashes.get((int) position);
   }
 
-  /** Extends the chain with an event of the default log, and returns its stored form. */
-  StoredEvent append(RecordedEvent event, int format, ByteString seed) {
-    ByteString salt =
-        sha256(
-                seed.concat(
-                    ByteString.copyFrom(
-                        ByteBuffer.allocate(8).putLong(event.getPosition()).array())))
-            .substring(0, 16);
+  /** The salt that an entry gives the record at a position. */
+  static ByteString salt(ByteString seed, int log, long position) {
+    ByteBuffer numbers = ByteBuffer.allocate(log == 0 ? 8 : 16).putLong(position);
+    if (log != 0) {
+      numbers.putLong(log);
+    }
+    return sha256(seed.concat(ByteString.copyFrom(numbers.array()))).substring(0, 16);
+  }
+
+  /** The record of an event that has lost fields. */
+  StoredEvent redacted(StoredEvent original, RecordedEvent now, ByteString salt, long notice) {
+    ByteString proof =
+        original.hasFirstFormat()
+            ? at(original.position() - 1).concat(at(original.position()))
+            : sha256(original.erasable());
+    ByteString stub =
+        ByteString.copyFrom(ByteBuffer.allocate(24).putLong(notice).array()).concat(proof);
+    ByteString record = TestRecords.bytes(now, 5, salt);
+    int flags =
+        record.size()
+            - StoredEvent.of(TestRecords.bytes(now, 2, salt).toByteArray()).erasable().size();
+    return StoredEvent.of(
+        record
+            .substring(0, flags)
+            .concat(ByteString.copyFrom(new byte[] {(byte) stub.size()}))
+            .concat(stub)
+            .concat(record.substring(flags))
+            .toByteArray());
+  }
+
+  /** Extends the chain with an event, and returns its stored form. */
+  StoredEvent append(RecordedEvent event, int format, ByteString salt) {
     ByteString record = TestRecords.bytes(event, format, salt);
     long micros =
         event.getRecorded().getSeconds() * 1_000_000 + event.getRecorded().getNanos() / 1_000;
@@ -61,7 +85,7 @@ final class ModelChain {
     return StoredEvent.of(record.toByteArray());
   }
 
-  private static ByteString sha256(ByteString bytes) {
+  static ByteString sha256(ByteString bytes) {
     try {
       return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(bytes.toByteArray()));
     } catch (NoSuchAlgorithmException e) {

@@ -204,7 +204,7 @@ final class ModelReader implements LogReader {
         sequence > lastSequence(clientId, bufferId)
             ? 0
             : model.positionOf(clientId, bufferId, sequence);
-    return position > 0 && (!(event(position) instanceof StoredEvent event) || event.isErased());
+    return model.isUncomparable(position);
   }
 
   @Override
@@ -247,12 +247,12 @@ final class ModelReader implements LogReader {
       if (model.hasExpired(at)) {
         gone = gone.and(new RemovalTotals(1, at, 0, 0, 0));
       }
-      if (event.isErased()) {
-        gone =
-            gone.and(
-                new RemovalTotals(
-                    0, 0, 1, at, model.originals().get((int) at - 1).hasFirstFormat() ? at : 0));
-      }
+    }
+    for (long at : model.erasures()) {
+      gone =
+          gone.and(
+              new RemovalTotals(
+                  0, 0, 1, at, model.originals().get((int) at - 1).hasFirstFormat() ? at : 0));
     }
     return gone;
   }

@@ -3,9 +3,11 @@ package io.varve.statemachine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Rule;
 import io.varve.sources.LogNames;
@@ -14,6 +16,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.statemachine.expiry.RedactionPlan;
 import io.varve.statemachine.expiry.RelatedRecords;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -42,6 +45,7 @@ final class ModelWorld implements AutoCloseable {
   ModelWorld(long seed, LogModel model, String log) {
     this.log = log;
     this.model = model;
+    model.number = LogNames.isDefault(log) ? 0 : 1;
     expected = new ModelReader(model);
     random = new Random(seed);
     disturbed =
@@ -146,7 +150,41 @@ final class ModelWorld implements AutoCloseable {
         apply(overlapping);
       }
       case 2 -> applyRetention(rule(""), rule("b"));
-      default -> {}
+      default -> {
+        if (Capability.FIELD_ERASURE.isIn(reader(stable).formatLevel())) {
+          eraseFields(some);
+        }
+      }
+    }
+  }
+
+  private void eraseFields(List<Long> positions) {
+    ErasedFields.Builder fields = ErasedFields.newBuilder();
+    for (int count = random.nextInt(1, 3); count > 0; count--) {
+      switch (random.nextInt(6)) {
+        case 0 -> fields.addTagNames("x");
+        case 1 -> fields.addMetadata("/v");
+        case 2 -> fields.addData("/v/0");
+        case 3 -> fields.addData("/*/*");
+        case 4 -> fields.addData("/v/w");
+        default -> fields.addData("/v");
+      }
+    }
+    RedactionPlan plan = RedactionPlan.of(reader(stable), fields.build(), positions);
+    int before = model.erasures().size();
+    // Apply must skip the positions that a leader would leave out.
+    apply(
+        Planner.eraseFields(reader(stable), positions, fields.build(), model.recordedMicros() + 1));
+    assertThat(model.erasures().subList(before, model.erasures().size()))
+        .as("changed events")
+        .containsExactlyInAnyOrderElementsOf(plan.changed());
+    for (long position : plan.changed()) {
+      assertThat(reader(stable).event(position))
+          .as("changed events")
+          .isEqualTo(expected.event(position));
+      assertThat(reader(stable).event(position).orThrow().salt())
+          .as("the salts of changed events")
+          .isEqualTo(expected.event(position).orThrow().salt());
     }
   }
 

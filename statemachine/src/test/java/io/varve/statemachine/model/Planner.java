@@ -13,6 +13,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.ConcurrencyScope;
 import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.Filter;
@@ -313,6 +314,13 @@ final class Planner {
     ByteBuffer bytes = ByteBuffer.allocate(16);
     bytes.putLong(high).putLong(low).flip();
     return ByteString.copyFrom(bytes);
+  }
+
+  static Command eraseFields(
+      LogReader log, List<Long> positions, ErasedFields fields, long recordedMicros) {
+    Command.Builder command = erase(log, positions, recordedMicros).toBuilder().setFormat(10);
+    command.getEraseBuilder().setFields(fields);
+    return command.build();
   }
 
   /** The command that erases positions, as a leader with this log makes it. */

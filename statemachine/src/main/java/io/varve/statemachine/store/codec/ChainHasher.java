@@ -75,10 +75,10 @@ public final class ChainHasher {
   public void append(StoredEvent event, byte[] record) {
     if (event.hasFirstFormat()) {
       append(record, 0, event.header().size(), record.length);
-    } else if (event.isErased() && !Stub.of(event).proves()) {
+    } else if (event.hasStub() && !Stub.of(event).proves()) {
       Stub.of(event).hashAfter().copyTo(current, 0);
     } else {
-      ByteString digest = event.isErased() ? Stub.of(event).proof() : digest(event);
+      ByteString digest = event.hasStub() ? Stub.of(event).proof() : digest(event);
       sha256.update(current, 0, BYTES);
       sha256.update(ERASABLE, 0, 1);
       sha256.update(event.kept());

@@ -34,6 +34,7 @@ public final class MetaColumn extends Column {
   private static final byte[] LISTED_KEY = {4};
   private static final byte[] SHARES_KEY = {14};
   private static final byte[] OMITTED_IDS_KEY = {18};
+  private static final byte[] FIELDS_ERASED_KEY = {19};
 
   public MetaColumn(Family family, int log) {
     super(family, KeyRange.prefixed(log));
@@ -104,6 +105,15 @@ public final class MetaColumn extends Column {
 
   public void putIdRowsOmittedFrom(Batch batch, long position) {
     putLong(batch, OMITTED_IDS_KEY, position);
+  }
+
+  /** Whether fields of the log's events were ever erased. */
+  public boolean fieldsErased() {
+    return get(FIELDS_ERASED_KEY) != null;
+  }
+
+  public void putFieldsErased(Batch batch) {
+    putLong(batch, FIELDS_ERASED_KEY, 1);
   }
 
   private OptionalLong position(byte[] key) {
@@ -183,7 +193,8 @@ public final class MetaColumn extends Column {
           || key[0] == SETTINGS_KEY[0]
           || key[0] == LISTED_KEY[0]
           || key[0] == SHARES_KEY[0]
-          || key[0] == OMITTED_IDS_KEY[0];
+          || key[0] == OMITTED_IDS_KEY[0]
+          || key[0] == FIELDS_ERASED_KEY[0];
     }
     if (key.length != 1 + Long.BYTES || key[0] != CHAIN_KEY_PREFIX) {
       return false;
@@ -208,6 +219,7 @@ public final class MetaColumn extends Column {
         || (Arrays.equals(key, OMITTED_IDS_KEY)
             && value.length == Long.BYTES
             && Capability.POSITION_IDS.isIn(formatLevel))
+        || (Arrays.equals(key, FIELDS_ERASED_KEY) && Capability.FIELD_ERASURE.isIn(formatLevel))
         || (Arrays.equals(key, STATE_KEY) && readState(new ByteReader(value)).head() >= 0)
         || (key[0] == CHAIN_KEY_PREFIX
             && isExpected(key, Long.MAX_VALUE)

@@ -243,7 +243,7 @@ public final class CommittedLog implements LogReader {
                   : log.byOrigin().position(origin.number(), sequence);
             });
     return position == ByOriginColumn.EXPIRED
-        || (position > 0 && event(position) instanceof StoredEvent event && event.isErased());
+        || (position > 0 && event(position) instanceof StoredEvent event && event.hasStub());
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.LongList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Removes the labels, keys and digests of the events that one entry erases or expires. */
@@ -27,15 +28,28 @@ final class DerivedRows {
 
   /** Registers an event that is being removed. Must be called in log order. */
   void add(StoredEvent event) {
-    positions.add(event.position());
-    Label.allOf(event, staged.indexes(), index -> unlist(index, event))
-        .forEach(
-            label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
+    add(event, Set.of());
     if (!event.key().isEmpty()) {
       long source = staged.sources().find(event.source()).number();
       if (log.latest().find(source, event.key()) == event.position()) {
         log.latest().delete(staged.batch(), log.latest().key(source, event.key()));
         staged.timers().removed(event);
+      }
+    }
+  }
+
+  /** Registers an event that loses fields. Must be called in log order. */
+  void change(StoredEvent before, StoredEvent after) {
+    add(
+        before,
+        Label.allOf(after, staged.indexes(), index -> staged.fields().count(index, after, 1)));
+  }
+
+  private void add(StoredEvent event, Set<Label> kept) {
+    positions.add(event.position());
+    for (Label label : Label.allOf(event, staged.indexes(), index -> unlist(index, event))) {
+      if (!kept.contains(label)) {
+        labels.computeIfAbsent(label, any -> new LongList()).add(event.position());
       }
     }
   }

@@ -239,6 +239,13 @@ public final class StagedLog implements LogView {
     }
   }
 
+  /** The salt that this entry gives the record at a position. */
+  ByteString salt(long position) {
+    ByteWriter salt = new ByteWriter(Salts.BYTES);
+    salts.write(log.number(), position, salt);
+    return ByteString.copyFrom(salt.toByteArray());
+  }
+
   /** Stages the deduplication record of an append that has just committed. */
   public void remember(AppendRow row) {
     stagedAppends.add(row);
