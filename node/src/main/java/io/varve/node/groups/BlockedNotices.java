@@ -55,7 +55,7 @@ final class BlockedNotices {
   private static Set<String> sources(LogReader log, EraseRequest erasure) {
     Set<String> sources = new HashSet<>(erasure.getWholeSourcesList());
     for (long position : erasure.getPositionsList()) {
-      if (log.event(position) instanceof StoredEvent event && event.isErased()) {
+      if (log.event(position) instanceof StoredEvent event && event.hasStub()) {
         sources.add(event.source());
       }
     }

@@ -1,5 +1,6 @@
 package io.varve.node.groups;
 
+import io.varve.node.read.FieldNoticeGuard;
 import io.varve.node.read.MessageSink;
 import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.Delivery;
@@ -22,6 +23,9 @@ final class ConsumerSession {
   final String name;
   final int batchEvents;
   final boolean resumable;
+
+  /** Once it has stopped the consumer, the call ends with the last open delivery. */
+  final FieldNoticeGuard guard;
 
   /** The deadline of a fetch. A fetch ends earlier with its first deliveries, which stay open. */
   final OptionalLong fetchesUntil;
@@ -71,6 +75,7 @@ final class ConsumerSession {
     this.batchEvents = Math.max(1, join.getBatchEvents());
     this.fetchesUntil = fetchesUntil;
     this.resumable = join.getResumable();
+    this.guard = new FieldNoticeGuard(!join.getKnowsFieldErasures());
     this.sink = sink;
   }
 
@@ -90,7 +95,7 @@ final class ConsumerSession {
   }
 
   boolean canReceive() {
-    return credit > 0 && !leaves && bytes < MESSAGE_BYTES && sink.isReady();
+    return credit > 0 && !leaves && !guard.hasStopped() && bytes < MESSAGE_BYTES && sink.isReady();
   }
 
   /** Returns the pending message, sent once the round is durable. */
@@ -147,7 +152,9 @@ final class ConsumerSession {
       bytes = 0;
       spokeNanos = nowNanos;
     }
-    if (leaves) {
+    if (guard.hasStopped() && open == 0) {
+      fail(guard.error().error());
+    } else if (leaves) {
       over = true;
       sink.completed();
     }

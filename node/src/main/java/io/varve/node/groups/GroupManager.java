@@ -19,6 +19,8 @@ import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DeleteGroupResponse;
 import io.varve.proto.v1.DescribeGroupRequest;
 import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.EraseFieldsRequest;
+import io.varve.proto.v1.EraseFieldsResponse;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
 import io.varve.proto.v1.ErrorCode;
@@ -205,6 +207,20 @@ public final class GroupManager implements AutoCloseable {
                     .limit(MAX_LISTED)
                     .toList())
             .build();
+  }
+
+  /** Like {@link #withBlockedGroups(EraseRequest, EraseResponse)}, for fields. */
+  public EraseFieldsResponse withBlockedGroups(
+      EraseFieldsRequest request, EraseFieldsResponse response) {
+    EraseRequest changed =
+        EraseRequest.newBuilder()
+            .setLog(request.getLog())
+            .setDryRun(request.getDryRun())
+            .addAllPositions(response.getPositionsList())
+            .build();
+    return response.toBuilder()
+        .setSummary(withBlockedGroups(changed, response.getSummary()))
+        .build();
   }
 
   /** See {@link GroupMoves#freeze}. */

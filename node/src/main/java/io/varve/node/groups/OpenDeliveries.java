@@ -85,6 +85,8 @@ final class OpenDeliveries {
   /** Deliveries planned in this round. Their timeout starts when they are sent. */
   private final List<Open> unsent = new ArrayList<>();
 
+  private final List<Map.Entry<Lane, PendingSource>> withheld = new ArrayList<>();
+
   private final Queue<Pause> pauses =
       new PriorityQueue<>((a, b) -> Long.signum(a.untilNanos() - b.untilNanos()));
 
@@ -103,7 +105,16 @@ final class OpenDeliveries {
     unsent.add(new Open(number, lane, parcel, worker));
   }
 
+  /**
+   * Offers a parcel that was not delivered again in the next round, without counting an attempt.
+   */
+  void withhold(Lane lane, Lane.Parcel parcel) {
+    withheld.add(Map.entry(lane, parcel.of()));
+  }
+
   void sent(long nowNanos) {
+    withheld.forEach(one -> pauses.add(new Pause(nowNanos, one.getKey(), one.getValue())));
+    withheld.clear();
     unsent.forEach(delivery -> startTimeout(delivery, nowNanos));
     unsent.clear();
   }

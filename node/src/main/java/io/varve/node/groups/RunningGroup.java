@@ -250,6 +250,10 @@ final class RunningGroup {
   }
 
   private void deliver(ConsumerSession worker, Lane lane, Lane.Parcel parcel) {
+    if (parcel.events().stream().anyMatch(worker.guard::stopsAt)) {
+      deliveries.withhold(lane, parcel);
+      return;
+    }
     long number = journal.nextNumber();
     int bytes = 0;
     for (StoredEvent event : parcel.events()) {

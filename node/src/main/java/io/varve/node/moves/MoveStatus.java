@@ -144,6 +144,7 @@ public final class MoveStatus {
       response
           .getContextBuilder()
           .setFormatLevel(leader.defaultLog().formatLevel())
+          .setHasErasedFields(used.contains(Capability.FIELD_ERASURE))
           .setHasPositionIds(used.contains(Capability.POSITION_IDS))
           .setHasLabelExpiryMarks(used.contains(Capability.LABEL_EXPIRY_MARKS))
           .setHasShares(used.contains(Capability.SHARES))

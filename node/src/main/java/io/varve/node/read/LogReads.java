@@ -446,6 +446,7 @@ public final class LogReads implements AutoCloseable {
             end,
             selection,
             request.getTellMissing(),
+            new FieldNoticeGuard(request.getTellErasures() && !request.getKnowsFieldErasures()),
             log.reader(),
             log.recent(),
             log.identity(),

@@ -33,8 +33,9 @@ final class ReadPages {
   private final LogReader reader;
   private final HistoryCache cache;
   private final ReadLimits options;
+  private final FieldNoticeGuard guard;
 
-  // Both are null if this read bypasses the cache.
+  // The key is null if this read bypasses the cache.
   private final @Nullable Filter filter;
   private final HistoryCache.@Nullable Key key;
 
@@ -69,8 +70,9 @@ final class ReadPages {
     this.options = options;
     this.filter =
         range.direction() == Direction.FORWARD ? range.selection().asFilter().orElse(null) : null;
+    this.guard = new FieldNoticeGuard(range.stopsAtFieldNotices());
     this.key =
-        filter == null
+        filter == null || range.stopsAtFieldNotices()
             ? null
             : new HistoryCache.Key(
                 log.number(),
@@ -122,6 +124,9 @@ final class ReadPages {
    * @param slot holds the read's cursor; the caller may close it between pages
    */
   Optional<ReadResponse> next(CursorSlot slot) {
+    if (guard.hasStopped()) {
+      throw guard.error();
+    }
     boolean first = !begun;
     List<ByteString> events = new ArrayList<>();
     RemovalCounts before = first ? removals() : null;
@@ -316,6 +321,8 @@ final class ReadPages {
       if (event.isPresent()) {
         if (range.selection().leavesOut(event.get())) {
           leftOut++;
+        } else if (guard.stopsAt(event.get())) {
+          break;
         } else {
           batch.add(event.get());
           left--;

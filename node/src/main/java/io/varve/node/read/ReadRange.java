@@ -12,6 +12,7 @@ import io.varve.statemachine.LogReader.Direction;
  *
  * @param from the first version if {@code byVersion}, otherwise the first position
  * @param limit at most this many events; 0 = all
+ * @param stopsAtFieldNotices see {@link FieldNoticeGuard}
  */
 record ReadRange(
     Selection selection,
@@ -19,7 +20,8 @@ record ReadRange(
     long from,
     boolean byVersion,
     long limit,
-    boolean sendsGapMarkers) {
+    boolean sendsGapMarkers,
+    boolean stopsAtFieldNotices) {
 
   /** Parses a request; throws an {@link ErrorException} if it is malformed. */
   static ReadRange of(ReadRequest request, Selections selections) {
@@ -39,7 +41,13 @@ record ReadRange(
           case START_NOT_SET -> direction == Direction.FORWARD ? 1 : Long.MAX_VALUE;
         };
     return new ReadRange(
-        selection, direction, from, request.hasFromVersion(), limit, request.getTellMissing());
+        selection,
+        direction,
+        from,
+        request.hasFromVersion(),
+        limit,
+        request.getTellMissing(),
+        request.getTellErasures() && !request.getKnowsFieldErasures());
   }
 
   long maxEvents() {
@@ -48,13 +56,21 @@ record ReadRange(
 
   /** The same read, from another position. */
   ReadRange fromPosition(long position) {
-    return new ReadRange(selection, direction, position, false, limit, sendsGapMarkers);
+    return new ReadRange(
+        selection, direction, position, false, limit, sendsGapMarkers, stopsAtFieldNotices);
   }
 
   /** The same forward read, from the end of its history. */
   ReadRange after(History history) {
     return selection instanceof Selection.OneSource
-        ? new ReadRange(selection, direction, history.nextVersion(), true, limit, sendsGapMarkers)
+        ? new ReadRange(
+            selection,
+            direction,
+            history.nextVersion(),
+            true,
+            limit,
+            sendsGapMarkers,
+            stopsAtFieldNotices)
         : fromPosition(history.upTo() + 1);
   }
 

@@ -30,6 +30,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
 
   private final Selection selection;
   private final boolean sendsGapMarkers;
+  private final FieldNoticeGuard guard;
   private final LogReader reader;
   private final RecentEvents window;
   private final Supplier<ByteString> logIdentity;
@@ -59,6 +60,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
       Runnable whenOver,
       Selection selection,
       boolean sendsGapMarkers,
+      FieldNoticeGuard guard,
       LogReader reader,
       RecentEvents window,
       Supplier<ByteString> logIdentity,
@@ -68,6 +70,7 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
     this.subscriber = subscriber;
     this.selection = selection;
     this.sendsGapMarkers = sendsGapMarkers;
+    this.guard = guard;
     this.reader = reader;
     this.window = window;
     this.logIdentity = logIdentity;
@@ -101,6 +104,9 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
 
   @Override
   boolean step() {
+    if (guard.hasStopped()) {
+      throw guard.error();
+    }
     boolean more = advance();
     sentUpTo = upTo;
     return more;
@@ -139,6 +145,8 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
       if (next.isPresent()) {
         if (selection.leavesOut(next.get())) {
           leftOut++;
+        } else if (guard.stopsAt(next.get())) {
+          break;
         } else {
           batch.add(next.get());
         }
@@ -160,6 +168,9 @@ final class SubscriptionSender extends ServerStream<SubscribeResponse> {
         break;
       }
       if (selection.includes(candidate)) {
+        if (guard.stopsAt(candidate)) {
+          break;
+        }
         batch.add(candidate);
       }
       upTo = candidate.position();

@@ -1,5 +1,6 @@
 package io.varve.node.removal;
 
+import com.google.common.collect.Iterables;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
@@ -10,16 +11,21 @@ import io.varve.node.wire.Fields;
 import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.v1.EraseFieldsRequest;
+import io.varve.proto.v1.EraseFieldsResponse;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ErasurePlanner;
+import io.varve.statemachine.expiry.RedactionPlan;
 import io.varve.statemachine.expiry.RelatedRecords;
 import io.varve.statemachine.store.write.EraseOperation;
+import io.varve.statemachine.validation.FieldStructure;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Handles erase requests on the leader. Thread-safe; blocks its caller. */
 public final class Erasure {
@@ -68,8 +75,26 @@ public final class Erasure {
     }
   }
 
-  /** Names a related log in the response only if it is {@code visible} to the caller. */
-  public EraseResponse erase(EraseRequest request, Predicate<String> visible) {
+  /** Refuses a malformed request. */
+  public static void check(EraseFieldsRequest request) {
+    check(commonPart(request));
+    Errors.throwIfRefused(FieldStructure.check(request.getFields()));
+  }
+
+  private static EraseRequest commonPart(EraseFieldsRequest request) {
+    return EraseRequest.newBuilder()
+        .setLog(request.getLog())
+        .setLogIdentity(request.getLogIdentity())
+        .addAllPositions(request.getPositionsList())
+        .setReason(request.getReason())
+        .setBy(request.getBy())
+        .setDryRun(request.getDryRun())
+        .setMayMatchExpired(request.getMayMatchExpired())
+        .build();
+  }
+
+  /** Returns the request's log, if the positions fit it. */
+  private LogReader logOf(EraseRequest request) {
     leader.requireLead();
     LogReader log = leader.log(request.getLog());
 
@@ -87,6 +112,12 @@ public final class Erasure {
       requireErasable(log, request.getPositions(i), "positions[" + i + "]");
     }
 
+    return log;
+  }
+
+  /** Names a related log in the response only if it is {@code visible} to the caller. */
+  public EraseResponse erase(EraseRequest request, Predicate<String> visible) {
+    LogReader log = logOf(request);
     if (log.timerState().isPresent() && !request.getIncludesTimers()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
@@ -99,6 +130,54 @@ public final class Erasure {
           "this log has shares, which name users: erase with a client of version 0.6 or newer");
     }
     RelatedRecords all = RelatedRecords.of(log, request.getPositionsList());
+    return erase(request, log, all, plans(log, all.positions(), Optional.empty()), visible);
+  }
+
+  /** Like {@link #erase(EraseRequest, Predicate)}, for fields. */
+  public EraseFieldsResponse erase(EraseFieldsRequest request, Predicate<String> visible) {
+    EraseRequest common = commonPart(request);
+    LogReader log = logOf(common);
+    RedactionPlan plan = RedactionPlan.of(log, request.getFields(), request.getPositionsList());
+    if (!plan.refused().isEmpty()) {
+      long first = plan.refused().firstKey();
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          "cannot erase fields at position " + first + ": " + plan.refused().get(first));
+    }
+    RelatedRecords all =
+        RelatedRecords.of(
+            log, Stream.concat(plan.changed().stream(), plan.timers().stream()).toList());
+    Set<Long> changed = Set.copyOf(plan.changed());
+    List<Long> timers = all.positions().stream().filter(at -> !changed.contains(at)).toList();
+    // Timers go first, because a repeated call finds them only through unchanged events.
+    Iterable<ErasurePlanner.Plan> plans =
+        Iterables.concat(
+            timers.isEmpty() ? List.of() : plans(log, timers, Optional.empty()),
+            plans(log, plan.changed(), Optional.of(request.getFields())));
+    return EraseFieldsResponse.newBuilder()
+        .addAllPositions(plan.changed())
+        .addAllMatches(plan.matches())
+        .setSummary(erase(common, log, all, plans, visible))
+        .build();
+  }
+
+  private static Iterable<ErasurePlanner.Plan> plans(
+      LogReader log, List<Long> positions, Optional<ErasedFields> fields) {
+    return Iterables.transform(
+        ErasurePlanner.steps(log, positions, fields.isPresent()),
+        step -> {
+          ErasurePlanner.Plan plan = ErasurePlanner.plan(log, step);
+          fields.ifPresent(plan.command()::setFields);
+          return plan;
+        });
+  }
+
+  private EraseResponse erase(
+      EraseRequest request,
+      LogReader log,
+      RelatedRecords all,
+      Iterable<ErasurePlanner.Plan> plans,
+      Predicate<String> visible) {
     EraseResponse.Builder response =
         EraseResponse.newBuilder()
             .setCoversExpired(Capability.ERASURE_OF_EXPIRED.isIn(leader.defaultLog().formatLevel()))
@@ -108,17 +187,17 @@ public final class Erasure {
             .setMayMatchExpired(request.getMayMatchExpired() || all.mayMatchExpired())
             .build();
     Set<String> relatives = new TreeSet<>();
-    for (Iterator<List<Long>> steps = all.steps(log).iterator(); steps.hasNext(); ) {
-      ErasurePlanner.Plan plan = ErasurePlanner.plan(log, steps.next());
+    for (Iterator<ErasurePlanner.Plan> steps = plans.iterator(); steps.hasNext(); ) {
+      ErasurePlanner.Plan plan = steps.next();
       // A whole source's notice says that all of it is erased, so it comes last.
       EraseRequest step = steps.hasNext() ? request.toBuilder().clearWholeSources().build() : last;
-      relatives.addAll(erase(step, log, plan, response));
+      relatives.addAll(eraseStep(step, log, plan, response));
     }
     return response.addAllRelatedLogs(RelatedLogs.shown(List.copyOf(relatives), visible)).build();
   }
 
   /** Runs and counts one command, and returns the related logs that may still have its events. */
-  private List<String> erase(
+  private List<String> eraseStep(
       EraseRequest request, LogReader log, ErasurePlanner.Plan plan, EraseResponse.Builder total) {
     boolean coversExpired = total.getCoversExpired();
     ErasureRecord record = complete(request, log, plan, coversExpired);
@@ -128,7 +207,9 @@ public final class Erasure {
               .setErase(
                   plan.command()
                       .setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
-          coversExpired ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE);
+          plan.command().hasFields()
+              ? Capability.FIELD_ERASURE
+              : coversExpired ? Capability.ERASURE_OF_EXPIRED : Capability.ERASURE);
     }
     total
         .setErased(total.getErased() + plan.command().getPositionsCount())
@@ -166,9 +247,12 @@ public final class Erasure {
         log.recordedMicros(),
         plan.origins(),
         coversExpired && request.getMayMatchExpired() ? request.getReason() : "",
-        log.gone().expired() == 0 ? List.of() : newestOfKeys(log, erase.getPositionsList()),
+        log.gone().expired() == 0 || erase.hasFields()
+            ? List.of()
+            : newestOfKeys(log, erase.getPositionsList()),
         expired.isEmpty() ? Map.of() : ErasureRecord.restoresOf(log),
-        Optional.of(RestoreRecords.lineage(log)));
+        Optional.of(RestoreRecords.lineage(log)),
+        erase.hasFields() ? Optional.of(erase.getFields()) : Optional.empty());
   }
 
   private static List<Long> newestOfKeys(LogReader log, List<Long> positions) {
@@ -202,8 +286,15 @@ public final class Erasure {
 
   /** Names the caller's token in the notices. Only the node that the client called knows it. */
   public static EraseRequest attributed(EraseRequest request, String token) {
-    return request.toBuilder()
-        .setBy(request.getBy().isEmpty() ? token : token + " for " + request.getBy())
-        .build();
+    return request.toBuilder().setBy(by(request.getBy(), token)).build();
+  }
+
+  /** Like {@link #attributed(EraseRequest, String)}. */
+  public static EraseFieldsRequest attributed(EraseFieldsRequest request, String token) {
+    return request.toBuilder().setBy(by(request.getBy(), token)).build();
+  }
+
+  private static String by(String onBehalfOf, String token) {
+    return onBehalfOf.isEmpty() ? token : token + " for " + onBehalfOf;
   }
 }

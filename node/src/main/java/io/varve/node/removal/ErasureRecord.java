@@ -10,6 +10,7 @@ import io.varve.node.records.RecordJson;
 import io.varve.node.records.RestoreRecords;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
@@ -19,6 +20,7 @@ import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.expiry.RedactionPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ import java.util.stream.Stream;
  * @param restores by position, when the log's restores were recorded; only with {@code sources}
  * @param lineage the log's {@linkplain RestoreRecords#lineage lineage}; empty before version 0.5,
  *     and for a drop before 0.7
+ * @param fields present if the events have lost only these
  */
 public record ErasureRecord(
     String log,
@@ -61,7 +64,8 @@ public record ErasureRecord(
     String repeatReason,
     List<Long> newestOfKeys,
     Map<Long, Long> restores,
-    Optional<UUID> lineage) {
+    Optional<UUID> lineage,
+    Optional<ErasedFields> fields) {
 
   /** The tag of a drop that a restore did not repeat. */
   public static final String SPARED = "spared";
@@ -82,6 +86,12 @@ public record ErasureRecord(
 
   private static final String COPY_DELETED = "LogCopyDeleted";
 
+  /**
+   * A field erasure nests its events and reason in this member. A restore by 0.8 or older then
+   * lists it as an erasure to repeat, instead of erasing the whole events.
+   */
+  private static final String FIELDS = "fields";
+
   public static final SystemRecords<ErasureRecord> ALL =
       new SystemRecords<>(SystemSource.ERASURES.source(), OnMalformed.SKIP, ErasureRecord::decode);
 
@@ -98,14 +108,42 @@ public record ErasureRecord(
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log, Optional<UUID> lineage) {
     return new ErasureRecord(
-            log, true, new TreeMap<>(), Map.of(), 0, List.of(), "", List.of(), Map.of(), lineage)
+            log,
+            true,
+            new TreeMap<>(),
+            Map.of(),
+            0,
+            List.of(),
+            "",
+            List.of(),
+            Map.of(),
+            lineage,
+            Optional.empty())
         .event();
   }
 
   /** A record that only lists erased events, and the buffers that sent them. */
   public static NewEvent ofEvents(String log, SortedMap<Long, Long> events, List<Origin> origins) {
+    return ofEvents(log, events, origins, Optional.empty());
+  }
+
+  private static NewEvent ofEvents(
+      String log,
+      SortedMap<Long, Long> events,
+      List<Origin> origins,
+      Optional<ErasedFields> fields) {
     return new ErasureRecord(
-            log, false, events, Map.of(), 0, origins, "", List.of(), Map.of(), Optional.empty())
+            log,
+            false,
+            events,
+            Map.of(),
+            0,
+            origins,
+            "",
+            List.of(),
+            Map.of(),
+            Optional.empty(),
+            fields)
         .event();
   }
 
@@ -139,7 +177,7 @@ public record ErasureRecord(
             record ->
                 log.equals(as)
                     ? record.event().toBuilder().clearTags().addAllTags(event.tags())
-                    : ofEvents(as, record.events, record.origins).toBuilder())
+                    : ofEvents(as, record.events, record.origins, record.fields).toBuilder())
         .map(
             copy ->
                 copy.setKey(as + " " + Hashing.sha256().hashBytes(copy.getData().toByteArray()))
@@ -158,19 +196,29 @@ public record ErasureRecord(
         .forEach(one -> sources.put(one.getKey(), one.getValue().asLong()));
     List<Origin> origins = new ArrayList<>();
     json.path("origins").forEach(one -> origins.add(origin(one)));
+    JsonNode erased = json.has(FIELDS) ? json.get(FIELDS) : json;
     return Optional.of(
         new ErasureRecord(
             json.required("log").asText(),
             type.equals(DROPPED),
-            times(json.path("events")),
+            times(erased.path("events")),
             sources,
             json.path("recordedUpTo").asLong(),
             origins,
-            json.path("repeatReason").asText(),
+            erased.path("repeatReason").asText(),
             json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList(),
             times(json.path("restores")),
             Optional.ofNullable(json.get(lineageField(type.equals(DROPPED))))
-                .map(id -> UUID.fromString(id.asText()))));
+                .map(id -> UUID.fromString(id.asText())),
+            Optional.ofNullable(json.get(FIELDS)).map(ErasureRecord::fields)));
+  }
+
+  private static ErasedFields fields(JsonNode json) {
+    ErasedFields.Builder fields = ErasedFields.newBuilder();
+    json.path("data").forEach(pointer -> fields.addData(pointer.asText()));
+    json.path("metadata").forEach(pointer -> fields.addMetadata(pointer.asText()));
+    json.path("tagNames").forEach(name -> fields.addTagNames(name.asText()));
+    return fields.build();
   }
 
   /** Before 0.7, "lineage" in a drop would make {@code log restore} refuse that log's copies. */
@@ -202,8 +250,17 @@ public record ErasureRecord(
   NewEvent event() {
     ObjectNode json = RecordJson.object().put("log", log);
     lineage.ifPresent(id -> json.put(lineageField(dropped), id.toString()));
+    ObjectNode erased = json;
+    if (fields.isPresent()) {
+      erased =
+          json.put("repeatReason", "an erasure of fields: restore with Varve 0.9 or newer")
+              .putObject(FIELDS)
+              .putPOJO("data", fields.get().getDataList())
+              .putPOJO("metadata", fields.get().getMetadataList())
+              .putPOJO("tagNames", fields.get().getTagNamesList());
+    }
     if (!events.isEmpty()) {
-      json.putPOJO("events", events);
+      erased.putPOJO("events", events);
     }
     if (!restores.isEmpty()) {
       json.putPOJO("restores", restores);
@@ -224,7 +281,7 @@ public record ErasureRecord(
                 .addPOJO(one.getVoidsList()));
     NewEvent.Builder event = ALL.event(dropped ? DROPPED : ERASED);
     if (!repeatReason.isEmpty()) {
-      json.put("repeatReason", repeatReason);
+      erased.put("repeatReason", repeatReason);
       event.addTags(MAY_MATCH_EXPIRED);
     }
     return event.setData(RecordJson.bytes(json)).build();
@@ -264,9 +321,15 @@ public record ErasureRecord(
                     : Stream.empty());
   }
 
-  /** Whether a log still has some of the erased events. */
+  /** Whether a log still has some of the erased events or values. */
   boolean isPendingIn(LogReader log) {
-    return eventsIn(log, events.keySet()).anyMatch(event -> !event.isErased());
+    Stream<StoredEvent> left = eventsIn(log, events.keySet()).filter(event -> !event.isErased());
+    if (fields.isEmpty()) {
+      return left.findAny().isPresent();
+    }
+    RedactionPlan plan =
+        RedactionPlan.of(log, fields.get(), left.map(StoredEvent::position).toList());
+    return !plan.changed().isEmpty() || !plan.refused().isEmpty();
   }
 
   static Map<Long, Long> restoresOf(LogReader log) {

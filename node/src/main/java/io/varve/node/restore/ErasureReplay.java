@@ -9,6 +9,7 @@ import io.varve.proto.features.Capability;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ErasedFields;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.sources.Origins;
@@ -22,6 +23,7 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.expiry.ErasurePlanner;
+import io.varve.statemachine.expiry.RedactionPlan;
 import io.varve.statemachine.expiry.RelatedRecords;
 import io.varve.statemachine.store.column.OriginName;
 import io.varve.statemachine.store.restore.RestoredLog;
@@ -104,11 +106,15 @@ final class ErasureReplay {
     LogReader log = logs.find(name).orElseThrow();
     for (long from = first; from <= cut; ) {
       Erase.Builder erase = Erase.newBuilder().setAgain(true);
+      List<Long> redacted = new ArrayList<>();
       try (EventCursor events = log.log(from, Direction.FORWARD)) {
-        while (from <= cut && erase.getPositionsCount() < EraseOperation.MAX_POSITIONS) {
+        while (from <= cut
+            && erase.getPositionsCount() + redacted.size() < EraseOperation.MAX_POSITIONS) {
           StoredEvent event = events.next().orElseThrow();
           if (event.isErased() && Stub.of(event).notice() > cut) {
             erase.addPositions(event.position());
+          } else if (event.isRedacted() && Stub.of(event).notice() > cut) {
+            redacted.add(event.position());
           }
           from = event.position() + 1;
         }
@@ -116,6 +122,7 @@ final class ErasureReplay {
       if (erase.getPositionsCount() > 0) {
         apply(name, erase);
       }
+      redact(name, log, redacted, ErasedFields.getDefaultInstance(), true);
     }
   }
 
@@ -152,10 +159,12 @@ final class ErasureReplay {
                 erasedKeys
                     .row(new LogSource(name, event.source()))
                     .merge(event.key(), event.position(), Math::max));
-    erase(
-        name,
-        log,
-        record.eventsIn(log, record.events().keySet()).map(StoredEvent::position).toList());
+    List<Long> positions =
+        record.eventsIn(log, record.events().keySet()).map(StoredEvent::position).toList();
+    record
+        .fields()
+        .ifPresentOrElse(
+            fields -> eraseFields(name, log, positions, fields), () -> erase(name, log, positions));
     long shared = record.sources().isEmpty() ? 0 : record.sharedUpTo(log);
     record
         .sources()
@@ -343,12 +352,36 @@ final class ErasureReplay {
   }
 
   private void erase(String name, LogReader log, List<Long> positions) {
-    for (List<Long> step : RelatedRecords.of(log, positions).steps(log)) {
+    List<Long> all = RelatedRecords.of(log, positions).positions();
+    for (List<Long> step : ErasurePlanner.steps(log, all, false)) {
       Erase.Builder erase = ErasurePlanner.plan(log, step).command();
       if (erase.getPositionsCount() > 0) {
         erasedLogs.putIfAbsent(name, log.head());
         erased += erase.getPositionsCount();
         apply(name, erase);
+      }
+    }
+  }
+
+  private void eraseFields(String name, LogReader log, List<Long> positions, ErasedFields fields) {
+    RedactionPlan plan = RedactionPlan.of(log, fields, positions);
+    if (!plan.changed().isEmpty()) {
+      erasedLogs.putIfAbsent(name, log.head());
+      erased += plan.changed().size();
+    }
+    redact(name, log, plan.changed(), fields, false);
+    // Only an index that was dropped before the erasure can refuse it now. The value must still go.
+    erase(name, log, List.copyOf(plan.refused().keySet()));
+  }
+
+  private void redact(
+      String name, LogReader log, List<Long> positions, ErasedFields fields, boolean again) {
+    for (List<Long> step : ErasurePlanner.steps(log, positions, true)) {
+      if (!step.isEmpty()) {
+        Erase.Builder erase = ErasurePlanner.plan(log, step).command();
+        commands.activate(Capability.FIELD_ERASURE);
+        commands.apply(
+            command(name, erase.setFields(fields).setAgain(again)), Capability.FIELD_ERASURE);
       }
     }
   }

@@ -23,6 +23,7 @@ import io.varve.proto.features.Capability;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.EraseFieldsRequest;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
@@ -175,6 +176,18 @@ public final class RpcTable {
         .dryRun(r -> r.getDryRun())
         .attribute(Erasure::attributed)
         .audit(r -> EraseRequest.newBuilder().setLog(r.getLog()).build())
+        .run(
+            LEADER,
+            (node, r, logs) -> node.groups().withBlockedGroups(r, node.erasure().erase(r, logs)));
+    row(ClusterServiceGrpc.getEraseFieldsMethod())
+        .changes(r -> r.getLog())
+        .log(r -> r.getLog())
+        .right(Right.ERASE)
+        .validate((node, r) -> Erasure.check(r))
+        .requires(Capability.FIELD_ERASURE)
+        .dryRun(r -> r.getDryRun())
+        .attribute(Erasure::attributed)
+        .audit(r -> EraseFieldsRequest.newBuilder().setLog(r.getLog()).build())
         .run(
             LEADER,
             (node, r, logs) -> node.groups().withBlockedGroups(r, node.erasure().erase(r, logs)));

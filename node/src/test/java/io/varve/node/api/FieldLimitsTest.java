@@ -30,6 +30,7 @@ import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DropIndexRequest;
 import io.varve.proto.v1.DropLogRequest;
+import io.varve.proto.v1.EraseFieldsRequest;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
@@ -406,13 +407,31 @@ class FieldLimitsTest {
         refuses(bad(ByteString.copyFrom(new byte[3]), "16", "3")));
     RULES.put("GetChainHashRequest.position", number());
 
+    for (String request : List.of("EraseRequest", "EraseFieldsRequest")) {
+      RULES.put(
+          request + ".positions",
+          refuses(
+              bad(Collections.nCopies(4_097, 1L), "4096", "4097"),
+              bad(List.of(99L), "99").at("[0]").as(ErrorCode.ERROR_CODE_OUT_OF_RANGE)));
+      RULES.put(request + ".reason", refuses(bad(""), bad("x".repeat(1_001), "1000", "1001")));
+      RULES.put(request + ".by", refuses(bad("x".repeat(1_001), "1000", "1001")));
+    }
+    RULES.put("EraseFieldsRequest.fields", refuses(bad(UNSET, "required")));
+    for (String pointers : List.of("ErasedFields.data", "ErasedFields.metadata")) {
+      RULES.put(
+          pointers,
+          refuses(
+              bad(Collections.nCopies(33, "/a"), "32", "33"),
+              bad(List.of("")).at("[0]"),
+              bad(List.of("name"), "'/'").at("[0]")));
+    }
     RULES.put(
-        "EraseRequest.positions",
+        "ErasedFields.tag_names",
         refuses(
-            bad(Collections.nCopies(4_097, 1L), "4096", "4097"),
-            bad(List.of(99L), "99").at("[0]").as(ErrorCode.ERROR_CODE_OUT_OF_RANGE)));
-    RULES.put("EraseRequest.reason", refuses(bad(""), bad("x".repeat(1_001), "1000", "1001")));
-    RULES.put("EraseRequest.by", refuses(bad("x".repeat(1_001), "1000", "1001")));
+            bad(names(33), "32", "33"),
+            bad(List.of("")).at("[0]"),
+            bad(List.of("email:ada"), "before").at("[0]"),
+            bad(List.of("_varve/user"), "system").at("[0]")));
     RULES.put("EraseRequest.whole_sources", refuses(bad(names(4_097), "4096", "4097")));
     for (String flag :
         List.of(
@@ -421,7 +440,8 @@ class FieldLimitsTest {
             "*.tell_missing",
             "*.tell_erasures",
             "GetErasureStatusRequest.force",
-            "EraseRequest.may_match_expired",
+            "*.may_match_expired",
+            "*.knows_field_erasures",
             "EraseRequest.includes_timers",
             "EraseRequest.includes_shares",
             "SetRuleRequest.remove",
@@ -650,6 +670,11 @@ class FieldLimitsTest {
     }
     if (empty instanceof EraseRequest) {
       return EraseRequest.newBuilder().setReason("asked").build();
+    }
+    if (empty instanceof EraseFieldsRequest) {
+      EraseFieldsRequest.Builder erase = EraseFieldsRequest.newBuilder().setReason("asked");
+      erase.getFieldsBuilder().addData("/a").addTagNames("a");
+      return erase.build();
     }
     if (empty instanceof SetRuleRequest) {
       SetRuleRequest.Builder set = SetRuleRequest.newBuilder();

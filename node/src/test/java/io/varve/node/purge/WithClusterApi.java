@@ -32,13 +32,16 @@ abstract class WithClusterApi extends WithOwnCluster {
     return ClusterServiceGrpc.newBlockingStub(leader()).withWaitForReady();
   }
 
+  final LogServiceGrpc.LogServiceBlockingStub logs() {
+    return LogServiceGrpc.newBlockingStub(leader()).withWaitForReady();
+  }
+
   final long append(String log, NewEvent... events) {
     return append(log, Append.newBuilder().addAllEvents(List.of(events)));
   }
 
   final long append(String log, Append.Builder append) {
-    return LogServiceGrpc.newBlockingStub(leader())
-        .withWaitForReady()
+    return logs()
         .append(AppendRequest.newBuilder().setLog(log).setAppend(append).build())
         .getAppended()
         .getFirstPosition();

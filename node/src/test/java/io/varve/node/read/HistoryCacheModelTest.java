@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.metrics.Metrics;
 import io.varve.node.records.CommandFactory;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ReadBatchResponse;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,7 +140,8 @@ class HistoryCacheModelTest extends WithHistoryCache {
         erase(log, position);
         removed(log, position, erased);
       }
-      case 2, 7, 8 -> eraseFromCachedSource(log, source, step);
+      case 2, 7, 8 -> eraseFromCachedSource(log, source, step, this::erase);
+      case 9, 10 -> eraseFromCachedSource(log, source, step, this::eraseFields);
       case 3 -> expireAndRecord(log, position);
       case 4, 5 ->
           reader.kept(source, 1, 2).forEach(oldest -> expireAndRecord(log, oldest.lastPosition()));
@@ -146,9 +150,10 @@ class HistoryCacheModelTest extends WithHistoryCache {
       default -> {
         for (int i = random.nextInt(3); i > 0; i--) {
           String payload = "<%d.%d>".formatted(step, i);
-          NewEvent.Builder event = event(source, "t" + random.nextInt(4)).toBuilder();
+          NewEvent.Builder event = event(source, "t:" + random.nextInt(4)).toBuilder();
           Append.Builder append =
-              Append.newBuilder().addEvents(event.setData(ByteString.copyFromUtf8(payload)));
+              Append.newBuilder()
+                  .addEvents(event.setData(ByteString.copyFromUtf8("[\"" + payload + "\"]")));
           apply(CommandFactory.append(log, append, Instant.EPOCH));
           payloads.computeIfAbsent(log, name -> new HashMap<>()).put(reader.head(), payload);
         }
@@ -161,16 +166,23 @@ class HistoryCacheModelTest extends WithHistoryCache {
     }
   }
 
-  private void eraseFromCachedSource(String log, String source, int step) throws Exception {
+  private void eraseFromCachedSource(
+      String log, String source, int step, ObjLongConsumer<String> erasure) throws Exception {
     ReadRequest.Builder load = source(source).setLog(log).setTellMissing(true);
     List<RecordedEvent> events = read(cached, load);
     disk.tier.writeQueued();
     if (!events.isEmpty()) {
       long position = events.get(events.size() - 1).getPosition();
-      erase(log, position);
+      erasure.accept(log, position);
       removed(log, position, erased);
       compare(step, load);
     }
+  }
+
+  private void eraseFields(String log, long position) {
+    Erase.Builder erase = Erase.newBuilder().setLog(log).addPositions(position);
+    erase.getFieldsBuilder().addData("/0").addTagNames("t");
+    apply(Command.newBuilder().setErase(erase.setStamped(CommandFactory.at(Instant.EPOCH))));
   }
 
   private void createTenant(int step) {
@@ -242,7 +254,7 @@ class HistoryCacheModelTest extends WithHistoryCache {
     ReadRequest.Builder request = ReadRequest.newBuilder();
     String source = "s" + random.nextInt(8);
     switch (random.nextInt(5)) {
-      case 0 -> request.getFilterBuilder().addAnyOfBuilder().addTags("t" + random.nextInt(4));
+      case 0 -> request.getFilterBuilder().addAnyOfBuilder().addTags("t:" + random.nextInt(4));
       case 1 -> request.getFilterBuilder().addAnyOfBuilder().setSource(source);
       case 2 -> request.setSource(source).setFromVersion(random.nextInt(12));
       default -> request.setSource(source);
@@ -253,6 +265,7 @@ class HistoryCacheModelTest extends WithHistoryCache {
     return request
         .setLimit(random.nextInt(4) == 0 ? random.nextInt(10) : 0)
         .setTellErasures(random.nextInt(4) == 0)
+        .setKnowsFieldErasures(true)
         .setTellMissing(true);
   }
 }

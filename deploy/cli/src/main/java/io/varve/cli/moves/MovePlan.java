@@ -37,7 +37,9 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
       throw CommandException.invalid("--to names the cluster that has the log", "--to");
     }
     requireVacant(log.getName(), to, source.clusterId());
-    if (from.getContext().getHasPositionIds()) {
+    if (from.getContext().getHasErasedFields()) {
+      target.requireLevel(Capability.FIELD_ERASURE);
+    } else if (from.getContext().getHasPositionIds()) {
       target.requireLevel(Capability.POSITION_IDS);
     } else if (from.getContext().getHasLabelExpiryMarks()) {
       target.requireLevel(Capability.LABEL_EXPIRY_MARKS);
