@@ -2,15 +2,19 @@ package io.varve.client;
 
 import io.varve.client.text.Names;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Erases the content of events in one log. Their positions, versions, recorded times and sources
- * remain.
+ * remain. {@code eraseFields} erases only some JSON fields, and keeps the rest of each event.
  *
  * <p>Thread-safe. Every call blocks, is safe to retry, and throws {@link VarveException} on
- * failure. Requires format level 4 and the rights {@code erase} and {@code read}.
+ * failure. Requires the rights {@code erase} and {@code read}, and format level 4, or 10 for
+ * fields.
  */
 public interface Erasures {
   /**
@@ -129,6 +133,34 @@ public interface Erasures {
   }
 
   /**
+   * The result of an erasure of fields, or of its preview.
+   *
+   * @param summary as for whole events. Its events and sources are those that changed
+   * @param dataMatches for each pointer into the data, how many events had a value there
+   * @param metadataMatches likewise, for each pointer into the metadata
+   * @param tagMatches for each tag name, how many events had such a tag
+   * @param timerRecords the records of finished timers that held a copy of the fields. They are
+   *     erased whole
+   */
+  record FieldReport(
+      Report summary,
+      Map<String, Long> dataMatches,
+      Map<String, Long> metadataMatches,
+      Map<String, Long> tagMatches,
+      long timerRecords) {
+    public FieldReport {
+      dataMatches = Collections.unmodifiableMap(new LinkedHashMap<>(dataMatches));
+      metadataMatches = Collections.unmodifiableMap(new LinkedHashMap<>(metadataMatches));
+      tagMatches = Collections.unmodifiableMap(new LinkedHashMap<>(tagMatches));
+    }
+
+    /** Returns the number of changed events. An event without the fields does not change. */
+    public long events() {
+      return summary.events();
+    }
+  }
+
+  /**
    * A member whose files may still contain erased bytes, a {@link FormerCluster} that still has its
    * copy, or a log that has moved away and whose copy a restore has brought back.
    *
@@ -230,6 +262,38 @@ public interface Erasures {
 
   /** Erases on behalf of {@code by}, which the notices record after the token's name. */
   Report erase(Selection selection, String reason, String by);
+
+  /**
+   * Reports what {@link #eraseFields(Selection, ErasedFields, String)} would do now, without
+   * changing anything. Throws if that call would refuse an event.
+   */
+  default FieldReport previewFields(Selection selection, ErasedFields fields) {
+    throw new UnsupportedOperationException("previewFields");
+  }
+
+  /**
+   * Sets fields of the selected events to {@code null}, and removes tags, in atomic steps of up to
+   * 4,096 events. Each source with a changed event gets a {@link FieldErasureNotice}. After a
+   * failure, call it again.
+   *
+   * <p>Unlike {@link #erase}, this adds no older events of a key to the selection. It does not check
+   * that the application can read the nulls.
+   *
+   * @param reason as for {@link #erase}
+   * @throws FailedPreconditionException if a selected event cannot be changed, such as one that is
+   *     not JSON or that a pending timer holds, or if matching events keep being appended. Earlier
+   *     steps remain done
+   * @throws UnimplementedException if the nodes need an upgrade
+   */
+  default FieldReport eraseFields(Selection selection, ErasedFields fields, String reason) {
+    return eraseFields(selection, fields, reason, "");
+  }
+
+  /** Erases fields on behalf of {@code by}, which the notices record after the token's name. */
+  default FieldReport eraseFields(
+      Selection selection, ErasedFields fields, String reason, String by) {
+    throw new UnsupportedOperationException("eraseFields");
+  }
 
   /**
    * Reports whether the members have purged erased bytes from their files, which they do within a

@@ -1,16 +1,22 @@
 package io.varve.client.internal;
 
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.EraseFieldsRequest;
+import io.varve.proto.v1.EraseFieldsResponse;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.FormerCluster;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Resolves selections to positions and erases them. */
 final class DefaultErasures implements Erasures {
@@ -37,15 +43,40 @@ final class DefaultErasures implements Erasures {
   @Override
   public Report erase(Selection selection, String reason, String by) {
     ErasureSteps steps = begin(selection, EraseRequest.newBuilder().setReason(reason).setBy(by));
-    for (int pass = 0; pass < MAX_PASSES; pass++) {
-      long before = steps.found();
-      new ErasureTargets(client, steps).scan(selection);
-      if (steps.found() == before) {
-        return steps.report();
+    repeat(() -> new ErasureTargets(client, steps).scan(selection), steps::found);
+    return steps.report();
+  }
+
+  @Override
+  public FieldReport previewFields(Selection selection, ErasedFields fields) {
+    FieldErasure erasure = fieldPreview();
+    ErasureSink steps = erasure.of(fields);
+    checkPositions(selection, steps);
+    new ErasureTargets(client, steps).scan(selection);
+    return erasure.report();
+  }
+
+  @Override
+  public FieldReport eraseFields(
+      Selection selection, ErasedFields fields, String reason, String by) {
+    FieldErasure erasure = fieldErasure(EraseFieldsRequest.newBuilder().setReason(reason).setBy(by));
+    ErasureSink steps = erasure.of(fields);
+    checkPositions(selection, steps);
+    repeat(() -> new ErasureTargets(client, steps).scan(selection), erasure::erased);
+    return erasure.report();
+  }
+
+  /** Makes passes until one adds nothing to the count of events. */
+  private static void repeat(Runnable pass, LongSupplier events) {
+    for (int i = 0; i < MAX_PASSES; i++) {
+      long before = events.getAsLong();
+      pass.run();
+      if (events.getAsLong() == before) {
+        return;
       }
     }
     throw new FailedPreconditionException(
-        steps.report().events()
+        events.getAsLong()
             + " events were erased, but more are still being appended: stop the writer and erase"
             + " again");
   }
@@ -58,10 +89,36 @@ final class DefaultErasures implements Erasures {
                 calls.call(
                     ClusterServiceGrpc.getEraseMethod(),
                     request.setLogIdentity(log.identity()).build()));
-    if (selection instanceof Selection.Positions given) {
-      steps.check(given.positions());
-    }
+    checkPositions(selection, steps);
     return steps;
+  }
+
+  private FieldErasure fieldPreview() {
+    return fieldErasure(EraseFieldsRequest.newBuilder().setReason("preview").setDryRun(true));
+  }
+
+  private FieldErasure fieldErasure(EraseFieldsRequest.Builder template) {
+    return new FieldErasure(template.setLog(log.name()).build(), this::call);
+  }
+
+  private EraseFieldsResponse call(EraseFieldsRequest.Builder request) {
+    try {
+      return calls.call(
+          ClusterServiceGrpc.getEraseFieldsMethod(),
+          request.setLogIdentity(log.identity()).build());
+    } catch (UnimplementedException e) {
+      throw new UnimplementedException("upgrade the nodes to erase fields: " + e.getMessage());
+    }
+  }
+
+  /** Validates all given positions before any is erased. */
+  private static void checkPositions(Selection selection, ErasureSink steps) {
+    if (selection instanceof Selection.Positions given) {
+      List<Long> all = given.positions();
+      for (int from = 0; from < all.size(); from += ErasureSink.MAX_POSITIONS) {
+        steps.check(all.subList(from, Math.min(all.size(), from + ErasureSink.MAX_POSITIONS)));
+      }
+    }
   }
 
   @Override

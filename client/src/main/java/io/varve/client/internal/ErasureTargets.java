@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads the events of a selection into {@link ErasureSteps}, in bounded memory. The log never
+ * Reads the events of a selection into an {@link ErasureSink}, in bounded memory. The log never
  * stores the selection, which may be personal.
  */
 final class ErasureTargets {
@@ -40,7 +40,7 @@ final class ErasureTargets {
   private record Target(long position, String source, int bytes) {}
 
   private final VarveClient client;
-  private final ErasureSteps steps;
+  private final ErasureSink steps;
   private final List<Target> page = new ArrayList<>();
 
   /** By source and key, the newest position in the page. */
@@ -48,7 +48,7 @@ final class ErasureTargets {
 
   private long earlierPagesEnd;
 
-  ErasureTargets(VarveClient client, ErasureSteps steps) {
+  ErasureTargets(VarveClient client, ErasureSink steps) {
     this.client = client;
     this.steps = steps;
   }
@@ -95,7 +95,14 @@ final class ErasureTargets {
     AtomicBoolean hasExpired = new AtomicBoolean();
     read(
         ReadOptions.builder().source(source),
-        event -> steps.add(event.position(), source, event.data().size()),
+        event -> {
+          // Of a timer's records, only those that set it have fields.
+          if (!steps.keepsEvents()
+              || !TimerRecords.areIn(source)
+              || event.type().equals(TimerRecords.SET)) {
+            steps.add(event.position(), source, event.data().size());
+          }
+        },
         () -> hasExpired.set(true));
     // Add this last: its notice declares everything up to the expired events erased.
     if (hasExpired.get()) {
@@ -122,7 +129,7 @@ final class ErasureTargets {
         steps::mayMatchExpired);
     finishPage(selected);
     if (filter.hasFields()) {
-      steps.setUnindexable(timers.unindexable() + unindexableEvents(filter));
+      steps.totals().setUnindexable(timers.unindexable() + unindexableEvents(filter));
     }
   }
 
@@ -176,15 +183,30 @@ final class ErasureTargets {
         ReadOptions.builder().fromPosition(Math.max(1, position - 1)).limit(1),
         record -> {
           if (record.position() == position - 1 && record.type().equals(TimerRecords.FIRED)) {
-            steps.add(record.position(), record.source(), 0);
+            if (steps.keepsEvents()) {
+              addSetRecord(record);
+            } else {
+              steps.add(record.position(), record.source(), 0);
+            }
           }
         },
         () -> {});
   }
 
+  private void addSetRecord(Event fired) {
+    ReadOptions newestFirst =
+        ReadOptions.builder().source(fired.source()).backward().tellMissing().build();
+    try (EventStream records = client.read(newestFirst)) {
+      records.stream()
+          .filter(record -> record.position() < fired.position() && record.key().equals(fired.key()))
+          .findFirst()
+          .ifPresent(set -> steps.add(set.position(), set.source(), set.data().size()));
+    }
+  }
+
   private void select(Event event, Predicate<Event> selected) {
     page.add(new Target(event.position(), event.source(), event.data().size()));
-    if (!event.key().isEmpty()) {
+    if (!event.key().isEmpty() && !steps.keepsEvents()) {
       keys.computeIfAbsent(event.source(), any -> new HashMap<>())
           .put(event.key(), event.position());
     }

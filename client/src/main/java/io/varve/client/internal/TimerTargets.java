@@ -17,13 +17,13 @@ import java.util.List;
 final class TimerTargets {
   private final Indexes indexes;
   private final Filter filter;
-  private final ErasureSteps steps;
+  private final ErasureSink steps;
   private final List<Event> records = new ArrayList<>();
   private final List<NewEvent> events = new ArrayList<>();
   private int bytes;
   private long unindexable;
 
-  TimerTargets(Indexes indexes, Filter filter, ErasureSteps steps) {
+  TimerTargets(Indexes indexes, Filter filter, ErasureSink steps) {
     this.indexes = indexes;
     this.filter = filter;
     this.steps = steps;
