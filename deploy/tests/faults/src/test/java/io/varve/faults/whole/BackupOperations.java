@@ -157,6 +157,7 @@ final class BackupOperations {
       repeatTimerErasures(log, recorded, log.name);
       new ShareOperations(world).replay(log, List.of(recorded));
       log.erased.forEach(event -> world.destroyed.add(event.marker()));
+      log.redacted.forEach(event -> world.destroyed.add(event.name()));
     }
     Checks.members(world);
     Checks.files(world);
@@ -211,6 +212,7 @@ final class BackupOperations {
 
   /** Erasing a whole source may also reach its earlier events in another fork of the history. */
   private static void repeatErasures(ExpectedLog log, Removals removals, List<String> found) {
+    log.redacted.addAll(log.where(one -> log.isLive(one) && removals.redacted.contains(one)));
     for (Written event : log.live()) {
       Instant sourceErased =
           removals.wholeSources.getOrDefault(log.name + "/" + event.event().source(), Instant.MIN);
@@ -280,7 +282,7 @@ final class BackupOperations {
     for (Written event :
         before.where(one -> one.sequenceIn(world.buffer) > 0 && !before.expired.contains(one))) {
       long sequence = event.sequenceIn(world.buffer);
-      if (recorded.erased.contains(event)) {
+      if (recorded.erased.contains(event) || recorded.redacted.contains(event)) {
         assertThat(sequence)
             .as("an erased number of the device")
             .isLessThanOrEqualTo(progress.lastSequence());
@@ -339,6 +341,7 @@ final class BackupOperations {
       assertThat(copied)
           .as("the copied log")
           .isEqualTo(log.live().stream().map(Written::marker).toList());
+      Checks.names(events(copy), log);
       known.forEach(removals -> revived(log, removals, report));
       if (exact) {
         known.forEach(removals -> repeatTimerErasures(log, removals, copy));
@@ -359,10 +362,13 @@ final class BackupOperations {
     }
   }
 
-  private List<String> markers(String log) {
+  private List<Event> events(String log) {
     return World.read(world.client.log(log), ReadOptions.builder()).stream()
         .filter(World::isOfApplication)
-        .map(event -> Written.marker(event.id(), event.data()))
         .toList();
+  }
+
+  private List<String> markers(String log) {
+    return events(log).stream().map(event -> Written.marker(event.id(), event.data())).toList();
   }
 }

@@ -46,6 +46,7 @@ final class Checks {
             log.live().stream()
                 .map(one -> one.position() + " " + one.event().data().toUtf8())
                 .toList());
+    names(live, log);
     assertThat(all.stream().filter(Event::isErased).map(Event::position))
         .as("stubs of %s", log.name)
         .containsExactlyElementsOf(
@@ -111,6 +112,24 @@ final class Checks {
       gaps(client, log, Filter.tags(tag), event -> event.tags().contains(tag));
     }
     gaps(client, log, Filter.streamType("Notes"), event -> !event.streamType().isEmpty());
+  }
+
+  /** The log's live events, or their copies, have lost the erased names and nothing else. */
+  static void names(List<Event> live, ExpectedLog log) {
+    assertThat(live.stream().map(event -> event.metadata().toUtf8() + event.tags()))
+        .as("names in %s", log.name)
+        .containsExactlyElementsOf(
+            log.live().stream()
+                .map(
+                    one -> {
+                      String written = one.event().metadata().toUtf8() + one.event().tags();
+                      return log.redacted.contains(one)
+                          ? written
+                              .replace('"' + one.name() + '"', "null")
+                              .replaceAll("email:" + one.name() + "(, )?", "")
+                          : written;
+                    })
+                .toList());
   }
 
   /** A label that has only one value has a gap if and only if one of its events has expired. */

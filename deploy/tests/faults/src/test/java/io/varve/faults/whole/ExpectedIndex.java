@@ -30,7 +30,15 @@ enum ExpectedIndex {
                 + marker.charAt(0) % 4
                 + "\",\"sellers\":[\"p"
                 + marker.charAt(1) % 4
-                + "\"]}");
+                + "\"],\"name\":\""
+                + nameIn(marker)
+                + "\"}")
+        .tag("email:" + nameIn(marker));
+  }
+
+  /** The value that an erasure of fields removes from an event's metadata and tags. */
+  static String nameIn(String marker) {
+    return new StringBuilder(marker).reverse().toString();
   }
 
   IndexDefinition message() {

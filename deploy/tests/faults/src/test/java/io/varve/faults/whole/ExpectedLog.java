@@ -32,6 +32,10 @@ final class ExpectedLog {
       return id.isEmpty() ? data.toUtf8().replace("\"", "") : id;
     }
 
+    String name() {
+      return ExpectedIndex.nameIn(marker());
+    }
+
     boolean hasSameKeyAs(Written other) {
       return !event.key().isEmpty()
           && event.key().equals(other.event.key())
@@ -49,6 +53,7 @@ final class ExpectedLog {
   final String name;
   final List<Written> written = new ArrayList<>();
   final Set<Written> erased = new HashSet<>();
+  final Set<Written> redacted = new HashSet<>();
   final Set<Written> expired = new HashSet<>();
 
   final ExpectedTimers timers = new ExpectedTimers();
@@ -76,6 +81,7 @@ final class ExpectedLog {
     ExpectedLog copy = new ExpectedLog(as);
     copy.written.addAll(written);
     copy.erased.addAll(erased);
+    copy.redacted.addAll(redacted);
     copy.expired.addAll(expired);
     copy.skipped.addAll(skipped);
     copy.timers.copyFrom(timers);

@@ -105,6 +105,7 @@ final class MoveOperations {
             removals::eraseTag,
             removals::eraseField,
             removals::erasePosition,
+            removals::eraseNames,
             removals::trim);
     for (int i = 0; i < 6; i++) {
       world.pick(operations).accept(log);

@@ -63,6 +63,7 @@ final class RandomHistory {
     add(3, "erase a tag", true, removals::eraseTag);
     add(4, "erase by field", true, removals::eraseField);
     add(5, "erase a position", true, removals::erasePosition);
+    add(6, "erase names", true, removals::eraseNames);
     add(10, "trim", true, removals::trim);
     add(2, "rule", true, removals::rule);
     add(1, "drop", true, removals::drop);

@@ -2,6 +2,7 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.Filter;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
 
 /** The operations that erase, expire, drop and purge. */
 final class RemovalOperations {
+  private static final ErasedFields NAME =
+      new ErasedFields(List.of(), List.of("/name"), List.of("email"));
+
   private final World world;
 
   RemovalOperations(World world) {
@@ -110,19 +114,7 @@ final class RemovalOperations {
     String reason = world.newName("request");
     List<Written> events = log.erasedWith(selected);
     world.note(" ", reason, "covers", events.stream().map(Written::position).toList());
-    List<Long> beforeFired =
-        events.stream()
-            .filter(one -> log.isLive(one) && one.request().events().isEmpty())
-            .map(one -> one.position() - 1)
-            .toList();
-    List<Change> timers =
-        log.timers.erase(one -> selectedTimers.test(one) || beforeFired.contains(one.position()));
-    world.unrecorded.erasedTimers.addAll(timers);
-    // An earlier timer's fired event is not erased with its records.
-    timers.stream()
-        .flatMap(timer -> timer.event().stream())
-        .filter(event -> log.where(one -> one.event().equals(event)).isEmpty())
-        .forEach(event -> world.destroyed.add(event.id()));
+    List<Change> timers = eraseTimers(log, events, selectedTimers);
     Erasures erasures = world.client(log).erasures();
     assertThat(erasures.preview(selection).events())
         .as("the dry run")
@@ -138,6 +130,50 @@ final class RemovalOperations {
       }
     }
     return events;
+  }
+
+  private List<Change> eraseTimers(
+      ExpectedLog log, List<Written> events, Predicate<Change> selected) {
+    List<Long> beforeFired =
+        events.stream()
+            .filter(one -> log.isLive(one) && one.request().events().isEmpty())
+            .map(one -> one.position() - 1)
+            .toList();
+    List<Change> timers =
+        log.timers.erase(one -> selected.test(one) || beforeFired.contains(one.position()));
+    world.unrecorded.erasedTimers.addAll(timers);
+    // An earlier timer's fired event is not erased with its records.
+    timers.stream()
+        .flatMap(timer -> timer.event().stream())
+        .filter(event -> log.where(one -> one.event().equals(event)).isEmpty())
+        .forEach(event -> world.destroyed.add(event.id()));
+    return timers;
+  }
+
+  /** Erases the name in some events, which may have lost it before. */
+  void eraseNames(ExpectedLog log) {
+    List<Written> events =
+        log.where(
+            one ->
+                log.isLive(one)
+                    && one.event().type().equals("Noted")
+                    && world.random.nextInt(3) == 0);
+    List<Written> changed = events.stream().filter(one -> !log.redacted.contains(one)).toList();
+    Erasures.Selection selection =
+        new Erasures.Selection.Positions(events.stream().map(Written::position).toList());
+    world.note(" ", selection);
+    eraseTimers(log, changed, timer -> false);
+    assertThat(
+            world
+                .client(log)
+                .erasures()
+                .eraseFields(selection, NAME, world.newName("request"))
+                .events())
+        .as("changed events")
+        .isEqualTo(changed.size());
+    log.redacted.addAll(changed);
+    world.unrecorded.redacted.addAll(changed);
+    changed.forEach(event -> world.destroyed.add(event.name()));
   }
 
   void trim(ExpectedLog log) {

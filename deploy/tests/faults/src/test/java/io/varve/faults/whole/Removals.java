@@ -11,6 +11,7 @@ import java.util.Set;
 /** Erasures, drops and withdrawals, as a restore must repeat them. */
 final class Removals {
   final Set<Written> erased = new HashSet<>();
+  final Set<Written> redacted = new HashSet<>();
   final Set<Change> erasedTimers = new HashSet<>();
   final Set<ExpectedShares.Change> erasedShares = new HashSet<>();
   final Set<ExpectedShares.Change> shareChanges = new HashSet<>();
@@ -24,6 +25,7 @@ final class Removals {
 
   void moveTo(Removals other) {
     other.erased.addAll(erased);
+    other.redacted.addAll(redacted);
     other.erasedTimers.addAll(erasedTimers);
     other.erasedShares.addAll(erasedShares);
     other.shareChanges.addAll(shareChanges);
@@ -31,6 +33,7 @@ final class Removals {
     other.toRepeat.putAll(toRepeat);
     other.wholeSources.putAll(wholeSources);
     erased.clear();
+    redacted.clear();
     erasedTimers.clear();
     erasedShares.clear();
     shareChanges.clear();

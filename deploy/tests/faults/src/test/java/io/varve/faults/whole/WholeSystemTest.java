@@ -1,6 +1,7 @@
 package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.IndexStatus;
 import java.io.IOException;
@@ -27,6 +28,20 @@ class WholeSystemTest {
   void clusterAgreesWithTheModel(long seed, @TempDir Path directory) {
     try (InProcessNodes nodes = new InProcessNodes(directory, seed % 4 == 0 ? 3 : 1)) {
       RandomHistory.run(nodes, directory, seed, 120);
+    }
+  }
+
+  @Test
+  void checksFindANameThatWasNotErased(@TempDir Path directory) {
+    try (InProcessNodes nodes = new InProcessNodes(directory, 1);
+        World world = new World(nodes, 1)) {
+      ExpectedLog log = world.logs.get("default");
+      new WriteOperations(world).push(log);
+      log.redacted.add(log.written.get(0));
+      world.destroyed.add(log.written.get(0).name());
+
+      assertThatThrownBy(() -> Checks.reads(world.client, log)).hasMessageContaining("names in");
+      assertThatThrownBy(() -> Checks.files(world)).hasMessageContaining("with erased data");
     }
   }
 
