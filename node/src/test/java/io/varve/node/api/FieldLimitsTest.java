@@ -442,6 +442,7 @@ class FieldLimitsTest {
             "GetErasureStatusRequest.force",
             "*.may_match_expired",
             "*.knows_field_erasures",
+            "Join.knows_field_erasures",
             "EraseRequest.includes_timers",
             "EraseRequest.includes_shares",
             "SetRuleRequest.remove",
