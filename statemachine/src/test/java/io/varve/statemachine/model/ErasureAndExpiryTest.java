@@ -3,6 +3,7 @@ package io.varve.statemachine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.function.Supplier;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.ErasedFields;
@@ -114,33 +115,27 @@ class ErasureAndExpiryTest {
   @ParameterizedTest
   @EnumSource
   void seededTimerBugsAreFound(TimerMutant bug) {
-    Random random = new Random(20261229);
-    assertThatThrownBy(
-            () -> {
-              for (int seed = 0; seed < 20; seed++) {
-                try (ModelWorld world = new ModelWorld(seed, bug.model(), "default")) {
-                  runHistory(world, HISTORIES.next(random));
-                }
-              }
-            })
-        .isInstanceOf(AssertionError.class)
-        .hasMessageFindingMatch("pending timers|outcomes");
+    assertFound(bug::model, "pending timers|outcomes");
   }
 
   @ParameterizedTest
   @EnumSource
   void seededLeaksOfFieldsAreFound(RedactionMutant bug) {
-    Random random = new Random(20270105);
+    assertFound(bug::model, "changed events");
+  }
+
+  private static void assertFound(Supplier<LogModel> mutant, String finding) {
+    Random random = new Random(20261229);
     assertThatThrownBy(
             () -> {
               for (int seed = 0; seed < 20; seed++) {
-                try (ModelWorld world = new ModelWorld(seed, bug.model(), "default")) {
+                try (ModelWorld world = new ModelWorld(seed, mutant.get(), "default")) {
                   runHistory(world, HISTORIES.next(random));
                 }
               }
             })
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("changed events");
+        .hasMessageFindingMatch(finding);
   }
 
   /** The timers that were pending at a position, less those that have been erased or expired. */
