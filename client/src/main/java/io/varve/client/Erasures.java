@@ -2,11 +2,13 @@ package io.varve.client;
 
 import io.varve.client.text.Names;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Erases the content of events in one log. Their positions, versions, recorded times and sources
@@ -161,6 +163,16 @@ public interface Erasures {
   }
 
   /**
+   * How far the search for a person's fields has come.
+   *
+   * @param examined the events and timers read so far
+   * @param changed the events changed so far; in a preview, those that would be
+   * @param position where the current read is. Timers are read first, and then events
+   * @param head the position at which that read ends
+   */
+  record Progress(long examined, long changed, long position, long head) {}
+
+  /**
    * A member whose files may still contain erased bytes, a {@link FormerCluster} that still has its
    * copy, or a log that has moved away and whose copy a restore has brought back.
    *
@@ -276,8 +288,8 @@ public interface Erasures {
    * 4,096 events. Each source with a changed event gets a {@link FieldErasureNotice}. After a
    * failure, call it again.
    *
-   * <p>Unlike {@link #erase}, this adds no older events of a key to the selection. It does not check
-   * that the application can read the nulls.
+   * <p>Unlike {@link #erase}, this adds no older events of a key to the selection. It does not
+   * check that the application can read the nulls.
    *
    * @param reason as for {@link #erase}
    * @throws FailedPreconditionException if a selected event cannot be changed, such as one that is
@@ -292,6 +304,59 @@ public interface Erasures {
   /** Erases fields on behalf of {@code by}, which the notices record after the token's name. */
   default FieldReport eraseFields(
       Selection selection, ErasedFields fields, String reason, String by) {
+    throw new UnsupportedOperationException("eraseFields");
+  }
+
+  /**
+   * Reports what {@link #eraseFields(MarkedTypes, String, String)} would do now, without changing
+   * anything. Throws if that call would refuse an event.
+   */
+  default FieldReport previewFields(MarkedTypes types, String subject) {
+    return previewFields(types, List.of(subject), progress -> {});
+  }
+
+  /** Previews {@link #eraseFields(MarkedTypes, Collection, String, String, Consumer)}. */
+  default FieldReport previewFields(
+      MarkedTypes types, Collection<String> subjects, Consumer<Progress> onProgress) {
+    throw new UnsupportedOperationException("previewFields");
+  }
+
+  /**
+   * Erases one person's {@link io.varve.client.commands.Personal} fields, and the tags declared on
+   * them, in all registered generations of the types. After a failure, call it again.
+   *
+   * <p>It reads by source if that is the subject, or by a ready {@link Index} on the subject that
+   * has no unindexable events. Otherwise it reads all events of the type, in bounded memory. It
+   * fails like {@link #eraseFields(Selection, ErasedFields, String)}, and also as follows.
+   *
+   * @param subject the person's id, exactly as stored; a number in decimal digits
+   * @param reason as for {@link #erase}
+   * @throws IllegalArgumentException if no type has a mark, or the subject is empty
+   * @throws io.varve.client.serialization.EventSerializationException if an event may be the
+   *     person's, but its class cannot read it, now or with its nulls. That event is not changed
+   */
+  default FieldReport eraseFields(MarkedTypes types, String subject, String reason) {
+    return eraseFields(types, List.of(subject), reason);
+  }
+
+  /** Erases the fields of several persons with one search. */
+  default FieldReport eraseFields(MarkedTypes types, Collection<String> subjects, String reason) {
+    return eraseFields(types, subjects, reason, "", progress -> {});
+  }
+
+  /**
+   * Erases the fields of several persons, and reports its progress.
+   *
+   * @param by on whose behalf, as for {@link #erase(Selection, String, String)}; may be empty
+   * @param onProgress runs on the calling thread, after every 10,000 events and after each pass. An
+   *     exception from it ends the erasure
+   */
+  default FieldReport eraseFields(
+      MarkedTypes types,
+      Collection<String> subjects,
+      String reason,
+      String by,
+      Consumer<Progress> onProgress) {
     throw new UnsupportedOperationException("eraseFields");
   }
 

@@ -3,6 +3,7 @@ package io.varve.client.internal;
 import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.FailedPreconditionException;
+import io.varve.client.MarkedTypes;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
@@ -14,8 +15,10 @@ import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.FormerCluster;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Resolves selections to positions and erases them. */
@@ -59,10 +62,34 @@ final class DefaultErasures implements Erasures {
   @Override
   public FieldReport eraseFields(
       Selection selection, ErasedFields fields, String reason, String by) {
-    FieldErasure erasure = fieldErasure(EraseFieldsRequest.newBuilder().setReason(reason).setBy(by));
+    FieldErasure erasure =
+        fieldErasure(EraseFieldsRequest.newBuilder().setReason(reason).setBy(by));
     ErasureSink steps = erasure.of(fields);
     checkPositions(selection, steps);
     repeat(() -> new ErasureTargets(client, steps).scan(selection), erasure::erased);
+    return erasure.report();
+  }
+
+  @Override
+  public FieldReport previewFields(
+      MarkedTypes types, Collection<String> subjects, Consumer<Progress> onProgress) {
+    FieldErasure erasure = fieldPreview();
+    new SubjectTargets(client, types.personalFields(), subjects, erasure, onProgress).scan();
+    return erasure.report();
+  }
+
+  @Override
+  public FieldReport eraseFields(
+      MarkedTypes types,
+      Collection<String> subjects,
+      String reason,
+      String by,
+      Consumer<Progress> onProgress) {
+    FieldErasure erasure =
+        fieldErasure(EraseFieldsRequest.newBuilder().setReason(reason).setBy(by));
+    SubjectTargets targets =
+        new SubjectTargets(client, types.personalFields(), subjects, erasure, onProgress);
+    repeat(targets::scan, erasure::erased);
     return erasure.report();
   }
 

@@ -198,7 +198,8 @@ final class ErasureTargets {
         ReadOptions.builder().source(fired.source()).backward().tellMissing().build();
     try (EventStream records = client.read(newestFirst)) {
       records.stream()
-          .filter(record -> record.position() < fired.position() && record.key().equals(fired.key()))
+          .filter(
+              record -> record.position() < fired.position() && record.key().equals(fired.key()))
           .findFirst()
           .ifPresent(set -> steps.add(set.position(), set.source(), set.data().size()));
     }

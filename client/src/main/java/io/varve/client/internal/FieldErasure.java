@@ -47,6 +47,10 @@ final class FieldErasure {
     return totals.erased();
   }
 
+  long changed() {
+    return changed;
+  }
+
   FieldReport report() {
     return new FieldReport(
         totals.report(changed, true),

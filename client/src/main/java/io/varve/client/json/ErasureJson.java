@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.Erasures;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Map;
 
 /** The JSON form of erasure results, shared by the command line and the gateway. */
 public final class ErasureJson {
@@ -30,6 +31,29 @@ public final class ErasureJson {
     if (!report.relatedLogs().isEmpty()) {
       Json.writeTexts(out, "relatedLogs", report.relatedLogs());
     }
+  }
+
+  /** Writes the fields of a field erasure's report into the current object. */
+  public static void writeFields(JsonGenerator out, Erasures.FieldReport report, boolean dryRun)
+      throws IOException {
+    writeFields(out, report.summary(), dryRun);
+    out.writeObjectFieldStart("matches");
+    writeCounts(out, "data", report.dataMatches());
+    writeCounts(out, "metadata", report.metadataMatches());
+    writeCounts(out, "tagNames", report.tagMatches());
+    out.writeEndObject();
+    if (report.timerRecords() > 0) {
+      out.writeNumberField("timerRecords", report.timerRecords());
+    }
+  }
+
+  private static void writeCounts(JsonGenerator out, String name, Map<String, Long> counts)
+      throws IOException {
+    out.writeObjectFieldStart(name);
+    for (Map.Entry<String, Long> count : counts.entrySet()) {
+      out.writeNumberField(count.getKey(), count.getValue());
+    }
+    out.writeEndObject();
   }
 
   /** Writes a status's fields into the current object. */

@@ -2,7 +2,9 @@ package io.varve.client.serialization;
 
 import io.varve.client.Bytes;
 import io.varve.client.Event;
+import io.varve.client.MarkedTypes;
 import io.varve.client.NewEvent;
+import io.varve.client.PersonalFields;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Because events are permanent, encoding verifies that each one can be decoded again. With
  * {@link JsonEventSerializer#standard()}, the decoded values must also equal the originals.
  */
-public final class EventCodec {
+public final class EventCodec implements MarkedTypes {
   private static final String CONSTRUCTOR_ADVICE =
       ". Make that class a record (in Kotlin, add @JvmRecord), or give it a @JsonCreator (with Lombok, @Builder and @Jacksonized)";
 
@@ -90,6 +92,18 @@ public final class EventCodec {
   /** Returns the registered event types. */
   public EventTypes types() {
     return types;
+  }
+
+  /** Uses the property names of this codec's {@link JsonEventSerializer}, which it must have. */
+  @Override
+  public PersonalFields personalFields() {
+    for (EventSerializer serializer : serializers) {
+      if (serializer instanceof JsonEventSerializer json) {
+        return new JsonPersonalFields(this, json);
+      }
+    }
+    throw new IllegalArgumentException(
+        "this codec has no JsonEventSerializer, so the JSON of its fields is not known: erase them by their pointers");
   }
 
   /**

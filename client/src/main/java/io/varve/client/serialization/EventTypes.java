@@ -4,7 +4,10 @@ import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.Index;
+import io.varve.client.MarkedTypes;
+import io.varve.client.PersonalFields;
 import io.varve.client.commands.EventType;
+import io.varve.client.commands.Personal;
 import io.varve.client.internal.util.EventClasses;
 import io.varve.client.text.WarningPerClass;
 import java.lang.reflect.Modifier;
@@ -33,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each generation of an event type has its own class with the same type name. Older events are
  * upcast to the newest generation when read, one generation at a time.
  */
-public final class EventTypes {
+public final class EventTypes implements MarkedTypes {
 
   private static final WarningPerClass OMITS_TAGS =
       new WarningPerClass(
@@ -68,6 +71,7 @@ public final class EventTypes {
           if (renamed.containsKey(id.name())) {
             throw stillInUse(id.name());
           }
+          boolean unused = DeclaredMarks.check(type);
           return id;
         }
       };
@@ -191,6 +195,12 @@ public final class EventTypes {
   /** Returns the names of the tags that a class declares with {@code @EventTag}. */
   public Set<String> tagNames(Class<?> type) {
     return DeclaredTags.names(type);
+  }
+
+  /** Uses the property names of {@link JsonEventSerializer#standard()}. */
+  @Override
+  public PersonalFields personalFields() {
+    return EventCodec.json(this).personalFields();
   }
 
   /**
@@ -570,7 +580,8 @@ public final class EventTypes {
      * Builds the registry.
      *
      * @throws IllegalArgumentException if an older generation lacks an upcaster, a class has a
-     *     former name as its name, or a custom reader does not produce the newest generation
+     *     former name as its name, a custom reader does not produce the newest generation, or a
+     *     {@link Personal} mark is invalid or missing in a generation
      */
     public EventTypes build() {
       EventTypes types = new EventTypes(this);
@@ -597,9 +608,33 @@ public final class EventTypes {
       }
       upcasters.forEach(
           (id, upcaster) -> checkTags(Objects.requireNonNull(classes.get(id)), upcaster.to));
+      checkMarks();
       requireNewest(types, newer, "newer");
       requireNewest(types, others, "other");
       return types;
+    }
+
+    /** An erasure would silently skip a generation whose marks were forgotten. */
+    private void checkMarks() {
+      Map<String, Class<?>> marked = new HashMap<>();
+      Map<String, Class<?>> undeclared = new HashMap<>();
+      classes.forEach(
+          (id, type) -> {
+            if (DeclaredMarks.check(type)) {
+              marked.put(id.name(), type);
+            } else if (!type.isAnnotationPresent(Personal.None.class)) {
+              undeclared.put(id.name(), type);
+            }
+          });
+      undeclared.forEach(
+          (name, type) -> {
+            Class<?> other = marked.get(name);
+            if (other != null) {
+              throw new IllegalArgumentException(
+                  "%s has no @Personal field, but %s of the same event type has: mark its personal fields, or annotate it with @Personal.None"
+                      .formatted(type.getName(), other.getName()));
+            }
+          });
     }
 
     private static void checkTags(Class<?> previous, Class<?> next) {
