@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.AmbiguousLogException;
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.LogMovedException;
@@ -31,11 +32,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** {@code /v1/erasures}: erases events and reports purge status. Administrators only. */
+/** {@code /v1/erasures}: erases events or fields, and reports purge status. Administrators only. */
 final class ErasureEndpoint {
   static final String[] PARAMETERS = {"dryRun"};
 
   private static final List<String> SELECTIONS = List.of("source", "prefix", "filter", "positions");
+  private static final List<String> FIELD_KINDS = List.of("data", "metadata", "tagNames");
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -61,6 +63,22 @@ final class ErasureEndpoint {
               JsonNode body = parse(text);
               Erasures.Selection selection = selection(body);
               String reason = dryRun ? "" : text(body, "reason");
+              if (body.has("fields")) {
+                ErasedFields fields = fields(body.get("fields"));
+                return answer(
+                    exchange,
+                    erasures -> {
+                      try {
+                        Erasures.FieldReport report =
+                            dryRun
+                                ? erasures.previewFields(selection, fields)
+                                : erasures.eraseFields(selection, fields, reason, by);
+                        return out -> ErasureJson.writeFields(out, report, dryRun);
+                      } catch (FailedPreconditionException e) {
+                        throw Problems.exposePrecondition(e);
+                      }
+                    });
+              }
               return answer(
                   exchange,
                   erasures -> {
@@ -139,10 +157,11 @@ final class ErasureEndpoint {
     body.fieldNames()
         .forEachRemaining(
             name -> {
-              if (!SELECTIONS.contains(name) && !name.equals("reason")) {
+              if (!SELECTIONS.contains(name) && !name.equals("reason") && !name.equals("fields")) {
                 throw ProblemException.invalid(
                     Query.shortened(name),
-                    "unknown field; expected one of reason, " + String.join(", ", SELECTIONS));
+                    "unknown field; expected one of reason, fields, "
+                        + String.join(", ", SELECTIONS));
               }
             });
     List<String> named = SELECTIONS.stream().filter(body::has).toList();
@@ -157,6 +176,30 @@ final class ErasureEndpoint {
           new Erasures.Selection.Matching(FilterJson.readFilter(body.get("filter").toString()));
       default -> new Erasures.Selection.Positions(positions(body.get("positions")));
     };
+  }
+
+  private static ErasedFields fields(JsonNode fields) {
+    if (!fields.isObject()
+        || !fields.properties().stream().allMatch(one -> FIELD_KINDS.contains(one.getKey()))) {
+      throw ProblemException.invalid(
+          "fields", "'fields' must be an object with any of " + String.join(", ", FIELD_KINDS));
+    }
+    try {
+      return new ErasedFields(
+          texts(fields, "data"), texts(fields, "metadata"), texts(fields, "tagNames"));
+    } catch (IllegalArgumentException e) {
+      throw ProblemException.invalid("fields", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static List<String> texts(JsonNode fields, String kind) {
+    JsonNode array = fields.path(kind);
+    if (!array.isMissingNode()
+        && !(array.isArray() && array.valueStream().allMatch(JsonNode::isTextual))) {
+      throw ProblemException.invalid(
+          "fields." + kind, "'fields." + kind + "' must be an array of strings");
+    }
+    return array.valueStream().map(JsonNode::asText).toList();
   }
 
   private static List<Long> positions(JsonNode array) {

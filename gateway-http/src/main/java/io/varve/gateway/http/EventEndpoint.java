@@ -50,14 +50,7 @@ final class EventEndpoint {
               byte[] body =
                   HttpResponses.withIdentity(found.identity(), EventJson.write(found.event()))
                       .getBytes(StandardCharsets.UTF_8);
-              String tag =
-                  "\""
-                      + found.identity()
-                      + "-"
-                      + found.event().position()
-                      + (found.event().isErased() ? "-erased" : "")
-                      + "\"";
-              return answer(exchange, found, tag, MediaType.JSON, body, headers -> {});
+              return answer(exchange, found, MediaType.JSON, body, headers -> {});
             });
   }
 
@@ -69,7 +62,6 @@ final class EventEndpoint {
               return answer(
                   exchange,
                   found,
-                  EntityTags.strong(body),
                   HttpResponses.payloadType(found.event().contentType()),
                   body,
                   headers ->
@@ -82,10 +74,11 @@ final class EventEndpoint {
   private static HttpResponse answer(
       Exchange exchange,
       Found found,
-      String tag,
       MediaType type,
       byte[] body,
       Consumer<ResponseHeadersBuilder> further) {
+    // From the content, because an erasure changes the event at a position.
+    String tag = EntityTags.strong(body);
     Consumer<ResponseHeadersBuilder> all =
         headers -> {
           headers

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.Answer;
 import io.varve.client.AppendRequest;
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.Filter;
@@ -277,6 +278,7 @@ class ConsolePageTest {
       there.open("/event/" + erased, "Event " + erased).awaitText("#view .notice", "was erased");
       assertThat(there.text("#view")).doesNotContain("live write", "no payload");
       eraseUnderAFilteredTail(there, log);
+      eraseFields(there, log);
     }
   }
 
@@ -334,6 +336,26 @@ class ConsolePageTest {
       there.click(".shares button", "Withdraw");
       there.awaitText(".shares .notice", "keeps more access");
     }
+  }
+
+  private static void eraseFields(ConsolePage there, VarveClient log) {
+    log.append(NewEvent.builder("paid", "T").data("{\"name\":\"secret\",\"n\":\"kept\"}").build());
+    there.awaitText(".events", "secret");
+    log.erasures()
+        .eraseFields(new Erasures.Selection.Source("paid"), ErasedFields.data("/name"), "asked");
+    browser.await(
+        () -> "the tail without the name", () -> !there.text(".events").contains("secret"));
+
+    there.open("/erase?source=paid", "Erase");
+    there.type("Only these fields", "/name, /n");
+    there.type("Reason", "asked");
+    there.click("#view button", "Show what would be erased");
+    there.awaitText(".erasure", "This would erase fields in 1 event of paid");
+    assertThat(there.texts(".erasure li")).containsExactly("field /name: 0", "field /n: 1");
+    there.click(".erasure button", "Erase for good");
+    there.awaitText(".erasure", "Erased fields in 1 event");
+    there.open("/source?source=paid", "paid").awaitText("#view .events", "null");
+    assertThat(there.text("#view")).doesNotContain("kept", "_varve/Erased");
   }
 
   private static void eraseUnderAFilteredTail(ConsolePage there, VarveClient log) {

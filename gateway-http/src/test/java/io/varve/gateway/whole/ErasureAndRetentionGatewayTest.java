@@ -14,12 +14,15 @@ import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
+import io.varve.testing.Manual;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +97,62 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
     Eventually.value(
         () -> asOperator.post("/v1/erasures/purge", "").json(),
         status -> status.path("gone").asBoolean());
+  }
+
+  @Test
+  void erasingFieldsKeepsTheEventAndChangesItsEtag() {
+    String source = fresh("canvas/");
+    NewEvent signed =
+        NewEvent.builder(source, "Signed")
+            .data("{\"n\":1,\"name\":\"Ada\"}")
+            .tag("email:a")
+            .build();
+    String event = "/v1/events/" + log.append(signed).orThrow().firstPosition();
+    String body =
+        Manual.snippet("http-erase-fields")
+            .replace("account/1", source)
+            .replace("payeeName", "name");
+    String tag = asAlice.get(event).header("etag");
+
+    assertThat(
+            nothingIsAppended(() -> asOperator.post("/v1/erasures?dryRun=true", body))
+                .json()
+                .path("matches"))
+        .hasToString("{\"data\":{\"/name\":1},\"metadata\":{},\"tagNames\":{\"email\":1}}");
+    assertThat(asOperator.post("/v1/erasures", body).json().path("events").asInt()).isOne();
+
+    Http.Answer revalidated =
+        Eventually.value(
+            () -> asAlice.get(event, "If-None-Match", tag), now -> now.status() == 200);
+    assertThat(revalidated.json().path("data")).hasToString("{\"n\":1,\"name\":null}");
+  }
+
+  @Test
+  void refusedFieldErasureIsAPreciseProblemAndErasesNothing() {
+    String source = fresh("canvas/");
+    long position =
+        log.append(NewEvent.builder(source, "Noted").data("name=Ada").build())
+            .orThrow()
+            .firstPosition();
+    Function<String, Supplier<Http.Answer>> erasing =
+        fields ->
+            () ->
+                asOperator.post(
+                    "/v1/erasures",
+                    "{'source':'%s','reason':'r','fields':%s}"
+                        .formatted(source, fields)
+                        .replace('\'', '"'));
+
+    assertThat(
+            refused("409 FAILED_PRECONDITION", "", erasing.apply("{'data':['/name']}"))
+                .json()
+                .path("detail")
+                .asText())
+        .contains("JSON", Long.toString(position));
+    refused("400 INVALID_ARGUMENT", "fields", erasing.apply("null"));
+    refused("400 INVALID_ARGUMENT", "fields", erasing.apply("{}"));
+    refused("400 INVALID_ARGUMENT", "fields", erasing.apply("{'tags':['email']}"));
+    refused("400 INVALID_ARGUMENT", "fields.data", erasing.apply("{'data':'/name'}"));
   }
 
   @Test

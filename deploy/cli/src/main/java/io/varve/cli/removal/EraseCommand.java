@@ -8,6 +8,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.text.Counts;
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.VarveClient;
 import io.varve.client.json.ErasureJson;
@@ -15,6 +16,7 @@ import io.varve.client.text.Printable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +30,8 @@ import picocli.CommandLine.Option;
       "Erase the content of events permanently. Positions, versions, times and sources"
           + " remain.",
       "Erasing a key's newest event also erases its older ones. Without --yes, only"
-          + " shows what would be erased."
+          + " shows what would be erased.",
+      "With --field, --metadata-field or --drop-tag, the events stay and lose only those parts."
     },
     footer = {
       "",
@@ -36,6 +39,7 @@ import picocli.CommandLine.Option;
       "  varve erase --source customer-7 --reason 'request 2026-114' --yes",
       "  varve erase --filter '{\"anyOf\":[{\"tags\":[\"user:7\"]}]}'",
       "  varve erase --where email=ada@example.com",
+      "  varve erase --where payee=person/7 --field /payeeName --drop-tag email",
       "  varve erase status --wait"
     })
 public final class EraseCommand extends EventsCommand {
@@ -49,6 +53,26 @@ public final class EraseCommand extends EventsCommand {
       split = ",",
       description = "The events at these positions. May be repeated.")
   private List<Long> positions = new ArrayList<>();
+
+  @Option(
+      names = "--field",
+      paramLabel = "POINTER",
+      description =
+          "Set this JSON pointer of the data to null, and keep the events. * stands for every"
+              + " element. May be repeated.")
+  private List<String> dataFields = new ArrayList<>();
+
+  @Option(
+      names = "--metadata-field",
+      paramLabel = "POINTER",
+      description = "Like --field, in the metadata.")
+  private List<String> metadataFields = new ArrayList<>();
+
+  @Option(
+      names = "--drop-tag",
+      paramLabel = "NAME",
+      description = "Remove the tags NAME:VALUE, and keep the events. May be repeated.")
+  private List<String> tagNames = new ArrayList<>();
 
   @Option(
       names = "--reason",
@@ -75,8 +99,18 @@ public final class EraseCommand extends EventsCommand {
       throw new UsageException(
           "--position: the first position is 1: " + Collections.min(positions));
     }
+    requirePointers("--field", dataFields);
+    requirePointers("--metadata-field", metadataFields);
     if (yes && reason.isBlank()) {
       throw new UsageException("--reason is missing: the log records why the events were erased");
+    }
+  }
+
+  private static void requirePointers(String flag, List<String> pointers) {
+    for (String pointer : pointers) {
+      if (!pointer.startsWith("/")) {
+        throw new UsageException(flag + " must be a JSON pointer, such as /name: " + pointer);
+      }
     }
   }
 
@@ -84,27 +118,70 @@ public final class EraseCommand extends EventsCommand {
   protected ExitCode run(VarveClient client, Output output) {
     Erasures.Selection selection =
         events.toErase().orElseGet(() -> new Erasures.Selection.Positions(positions));
-    Erasures.Report report =
-        yes ? client.erasures().erase(selection, reason) : client.erasures().preview(selection);
-    output.result(out -> ErasureJson.writeFields(out, report, !yes), text(report));
+    Erasures erasures = client.erasures();
+    if (dataFields.isEmpty() && metadataFields.isEmpty() && tagNames.isEmpty()) {
+      Erasures.Report report =
+          yes ? erasures.erase(selection, reason) : erasures.preview(selection);
+      output.result(out -> ErasureJson.writeFields(out, report, !yes), text(report));
+    } else {
+      ErasedFields fields = new ErasedFields(dataFields, metadataFields, tagNames);
+      Erasures.FieldReport report =
+          yes
+              ? erasures.eraseFields(selection, fields, reason)
+              : erasures.previewFields(selection, fields);
+      output.result(out -> ErasureJson.writeFields(out, report, !yes), text(report));
+    }
     return ExitCode.DONE;
   }
 
   private String text(Erasures.Report report) {
-    if (report.events() == 0
-        && report.expired() == Erasures.Expired.NONE
-        && report.unindexable() == 0) {
-      return "there is no such event, or all are gone already";
+    return foundNothing(report)
+        ? "there is no such event, or all are gone already"
+        : (yes ? "erased " : "would erase ") + affected(report) + remarks(report);
+  }
+
+  private String text(Erasures.FieldReport report) {
+    if (foundNothing(report.summary()) && report.timerRecords() == 0) {
+      return "no selected event has these fields or tags, or all are erased already";
     }
-    StringBuilder text =
-        new StringBuilder(yes ? "erased " : "would erase ")
-            .append(Counts.of(report.events(), "event"))
-            .append(" of ")
-            .append(Counts.of(report.sources(), "source"))
-            .append(report.sources() > 0 ? ": " : "")
-            .append(
-                report.examples().stream().map(Printable::line).collect(Collectors.joining(", ")))
-            .append(report.sources() > report.examples().size() ? ", …" : "");
+    return (yes ? "erased" : "would erase")
+        + " fields in "
+        + affected(report.summary())
+        + matches("field", report.dataMatches())
+        + matches("metadata field", report.metadataMatches())
+        + matches("tag", report.tagMatches())
+        + (report.timerRecords() > 0
+            ? "\nRecords of finished timers, which are erased whole: " + report.timerRecords() + "."
+            : "")
+        + remarks(report.summary());
+  }
+
+  private static boolean foundNothing(Erasures.Report report) {
+    return report.events() == 0
+        && report.expired() == Erasures.Expired.NONE
+        && report.unindexable() == 0;
+  }
+
+  private static String affected(Erasures.Report report) {
+    return Counts.of(report.events(), "event")
+        + " of "
+        + Counts.of(report.sources(), "source")
+        + (report.sources() > 0 ? ": " : "")
+        + report.examples().stream().map(Printable::line).collect(Collectors.joining(", "))
+        + (report.sources() > report.examples().size() ? ", …" : "");
+  }
+
+  private static String matches(String kind, Map<String, Long> counts) {
+    StringBuilder text = new StringBuilder();
+    counts.forEach(
+        (name, events) ->
+            text.append("\n  " + kind + " " + Printable.line(name) + ": ")
+                .append(Counts.of(events, "event")));
+    return text.toString();
+  }
+
+  private String remarks(Erasures.Report report) {
+    StringBuilder text = new StringBuilder();
     if (report.unprovable() > 0) {
       text.append("\nFrom before format level 4: ")
           .append(report.unprovable())

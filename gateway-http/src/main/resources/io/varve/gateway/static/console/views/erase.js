@@ -1,12 +1,12 @@
 // @ts-check
-// Erases events after showing which, and says whether their bytes have left the disks. For administrators.
+// Erases events or their fields after showing which, and says whether their bytes have left the disks. For administrators.
 import { field, grouped, h, label, replace, time } from '../dom.js';
 import { parseFilter } from '../json.js';
 
 const EVERY_MS = 3000;
 const ERASING_MS = 600_000;
 
-/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[], relatedLogs?: string[], unindexable?: number, expired?: string}} Report */
+/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[], blockedGroups?: string[], relatedLogs?: string[], unindexable?: number, expired?: string, matches?: Record<string, Record<string, number>>, timerRecords?: number}} Report */
 /** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean, formerClusters?: {clusterId: string}[], copies?: string[]}} Status */
 
 /** @type {Record<string, [string, (text: string) => unknown]>} */
@@ -17,6 +17,13 @@ const SELECTIONS = {
   filter: ['A filter, as JSON', parseFilter],
 };
 
+/** What an erasure of fields can name: its input's label and hint, and its word in a report. @type {Record<string, [string, string, string]>} */
+const PARTS = {
+  data: ['Only these fields', 'JSON pointers, such as /name or /lines/*/note. They become null, and the events stay.', 'field'],
+  metadata: ['Only these metadata fields', 'JSON pointers into the metadata.', 'metadata field'],
+  tagNames: ['Only these tags', 'Names, such as email for email:ada@example.com. If all three are empty, whole events are erased.', 'tag'],
+};
+
 /**
  * @param {string} text
  * @param {() => unknown} onclick
@@ -24,14 +31,16 @@ const SELECTIONS = {
 const button = (text, onclick) => h('button', { type: 'button', class: 'button', onclick }, text);
 
 /** @param {Report} report */
-function inWords({ outcome, events, unprovable, sources, examples, blockedGroups, relatedLogs, unindexable, expired }) {
+function inWords({ outcome, events, unprovable, sources, examples, blockedGroups, relatedLogs, unindexable, expired, matches, timerRecords }) {
   const notCovered = [
     unindexable && h('p', {}, `Not covered: events and timers that could not be indexed, up to ${grouped(unindexable)}. See `, h('a', { href: '#/indexes' }, 'Indexes'), '.'),
     expired && expired !== 'covered' && h('p', {}, 'Not covered: expired events may match too, and older backups and projections may still hold them.'),
   ];
-  if (events === 0 && !blockedGroups) return [h('p', {}, 'There is no such event, or all are gone already.'), notCovered];
+  if (events === 0 && !blockedGroups && !timerRecords) return [h('p', {}, matches ? 'No selected event has these fields or tags, or all are erased already.' : 'There is no such event, or all are gone already.'), notCovered];
   return [
-    h('p', {}, `${outcome === 'erased' ? 'Erased' : 'This would erase'} ${grouped(events)} ${events === 1 ? 'event' : 'events'} of `, label(examples.join(', ')), sources > examples.length && ` and ${grouped(sources - examples.length)} more sources`, '.'),
+    h('p', {}, `${outcome === 'erased' ? 'Erased' : 'This would erase'} ${matches ? 'fields in ' : ''}${grouped(events)} ${events === 1 ? 'event' : 'events'} of `, label(examples.join(', ')), sources > examples.length && ` and ${grouped(sources - examples.length)} more sources`, '.'),
+    matches && h('ul', {}, Object.entries(PARTS).flatMap(([part, [, , word]]) => Object.entries(matches[part]).map(([name, count]) => h('li', {}, label(`${word} ${name}: ${grouped(count)}`))))),
+    timerRecords && h('p', {}, `Records of finished timers, which are erased whole: ${grouped(timerRecords)}.`),
     notCovered,
     unprovable > 0 && h('p', {}, `From before format level 4: ${grouped(unprovable)}. The chain hash proves nothing across them afterwards.`),
     blockedGroups && h('p', {}, 'The notice waits behind a parked event in these groups: ', label(blockedGroups.join(', ')), '. Their consumers keep their copies until it is resumed or skipped.'),
@@ -58,6 +67,7 @@ export function show({ api, query, signal, fail }) {
   const given = Object.keys(SELECTIONS).find((name) => query.has(name)) ?? 'source';
   const kind = h('select', {}, Object.entries(SELECTIONS).map(([name, [words]]) => h('option', { value: name, selected: name === given }, words)));
   const which = h('input', { type: 'text', name: 'which', value: query.get(given) ?? '', spellcheck: 'false', autocomplete: 'off' });
+  const parts = Object.keys(PARTS).map((name) => h('input', { type: 'text', name, spellcheck: 'false', autocomplete: 'off', placeholder: 'with commas between' }));
   const reason = h('input', { type: 'text', name: 'reason', autocomplete: 'off' });
   const result = h('div', { class: 'erasure', role: 'status' });
   const state = h('div', { class: 'erasure-state' });
@@ -66,12 +76,14 @@ export function show({ api, query, signal, fail }) {
   /** @param {boolean} dryRun */
   async function erase(dryRun) {
     try {
-      const body = JSON.stringify({ [kind.value]: SELECTIONS[kind.value][1](which.value), reason: reason.value });
+      const named = parts.filter(({ value }) => value !== '').map(({ name, value }) => [name, value.split(',').map((/** @type {string} */ one) => one.trim())]);
+      const fields = named.length > 0 ? Object.fromEntries(named) : undefined;
+      const body = JSON.stringify({ [kind.value]: SELECTIONS[kind.value][1](which.value), fields, reason: reason.value });
       /** @type {{body: Report}} */
       const { body: report } = await api.exchange('POST', 'erasures', { query: { dryRun }, body, signal, timeoutMs: ERASING_MS });
       // The status on screen predates this erasure, and may say that all is gone.
       if (!dryRun && !state.querySelector('.problem')) replace(state, h('p', {}, 'Checking …'));
-      replace(result, inWords(report), dryRun && report.events > 0 && button('Erase for good', () => erase(false)));
+      replace(result, inWords(report), dryRun && (report.events > 0 || Boolean(report.timerRecords)) && button('Erase for good', () => erase(false)));
     } catch (error) {
       if (!signal.aborted) replace(result, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message)));
     }
@@ -90,13 +102,14 @@ export function show({ api, query, signal, fail }) {
   }
 
   // What was shown is not what another selection would erase.
-  for (const input of [kind, which]) input.addEventListener('input', () => replace(result));
+  for (const input of [kind, which, ...parts]) input.addEventListener('input', () => replace(result));
   purge.hidden = true;
   look();
   return {
     title: 'Erase',
     element: h('div', { class: 'client-list' },
       h('div', { class: 'card pad' }, field('Select by', kind).element, field('Which', which).element,
+        parts.map((input) => field(PARTS[input.name][0], input, PARTS[input.name][1]).element),
         field('Reason', reason, 'It stays in the log, so it must not be personal.').element, button('Show what would be erased', () => erase(true)), result),
       h('h2', {}, 'On the disks'), h('div', { class: 'card pad' }, state, purge)),
   };

@@ -69,8 +69,8 @@ export function show({ api, query, signal, go, fail }) {
     });
   }
 
-  function forget({ source, data: { positions, upToVersion = 0 } }) {
-    const listed = new Set(positions);
+  function forget({ source, data: { positions, upToVersion = 0, redacted = [] } }) {
+    const listed = new Set([...positions, ...redacted.map(({ position }) => position)]);
     const isErased = (event) => event?.source === source && (listed.has(event.position) || event.version <= upToVersion);
     waiting = waiting.filter((event) => !isErased(event));
     for (const row of [...list.children]) if (isErased(eventOfRow.get(row))) row.remove();
