@@ -3,6 +3,7 @@ package io.varve.testkit.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
@@ -13,10 +14,13 @@ import io.varve.client.commands.Commands;
 import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
+import io.varve.client.commands.Personal;
+import io.varve.client.serialization.EventTypes;
 import io.varve.testing.SnippetPage;
 import io.varve.testkit.VarveTest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +80,28 @@ class PersonalDataDocTest {
     }
   }
 
+  // snippet: personal-mark
+  @EventType("MoneySent")
+  record MoneySent(long amount, String payee, @Personal(of = "payee") Optional<String> payeeName) {}
+
+  // end
+
+  record Statement(long spent, String lastPayee) {
+    static final Aggregate<Statement> FOLD =
+        Aggregate.of(
+            MoneySent.class,
+            () -> new Statement(0, ""),
+            (was, sent) ->
+                new Statement(was.spent + sent.amount, sent.payeeName.orElse("(erased)")));
+  }
+
+  @Command
+  record SendMoney(EventSourceId account, long amount, String payee, String name) {
+    Effect handle() {
+      return Effect.append(account, new MoneySent(amount, payee, Optional.of(name)));
+    }
+  }
+
   private final EventSourceId account = EventSourceId.of("account/7");
 
   @Test
@@ -92,6 +118,35 @@ class PersonalDataDocTest {
     assertThat(commands.load(Owner.FOLD, owner).name()).isEqualTo("(erased)");
     assertThat(commands.load(Account.FOLD, account).balance()).isEqualTo(100);
     // end
+  }
+
+  @Test
+  void paymentKeepsItsAmountAfterThePayeeIsErased(VarveClient client) {
+    Commands commands = Commands.of(client);
+    commands.run(new SendMoney(account, 30, "person/7", "Ada"));
+    assertThat(commands.load(Statement.FOLD, account)).isEqualTo(new Statement(30, "Ada"));
+
+    // snippet: personal-erase-fields
+    EventTypes types = EventTypes.of(MoneySent.class);
+    Erasures.FieldReport report = client.erasures().eraseFields(types, "person/7", "request-114");
+    // end
+
+    assertThat(report.events()).isOne();
+    assertThat(commands.load(Statement.FOLD, account)).isEqualTo(new Statement(30, "(erased)"));
+  }
+
+  @Test
+  void fieldsCanBeErasedByTheirPointers(VarveClient client) {
+    Commands commands = Commands.of(client);
+    commands.run(new SendMoney(account, 30, "person/7", "Ada"));
+
+    // snippet: personal-erase-pointers
+    var selection = new Erasures.Selection.Source("account/7");
+    var fields = ErasedFields.data("/payeeName").withMetadata("/ip").withTags("email");
+    client.erasures().eraseFields(selection, fields, "request-114");
+    // end
+
+    assertThat(commands.load(Statement.FOLD, account)).isEqualTo(new Statement(30, "(erased)"));
   }
 
   @Test
