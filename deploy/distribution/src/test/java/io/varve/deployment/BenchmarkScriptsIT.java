@@ -110,6 +110,7 @@ class BenchmarkScriptsIT {
           recovery saturation --seconds 2                  | new terms:
           letting-go size --events 100 --kept 1000         | events that stay:
           letting-go steady --seconds 1 --watch 3          | at 100 %:
+          letting-go fields --events 1000 --rounds 1       | with an index, s:
           move --events 1000 --rounds 1 --nodes 1          | pause ÷ import:
           timers --pending 1000 --due 500 --logs 4 --rounds 1 | fired ÷ plain appends:
           indexes --events 20000 --rounds 1                | append_beside_build payee ÷ append plain:
