@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
 import io.varve.cli.PageCommands;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,19 +19,27 @@ class EraseFieldsTest {
   private Cli cli = new Cli();
 
   private Cli.Result run(String words) {
-    return cli.run((words.replace('\'', '"') + " --deadline=60").split(" ", -1));
+    return cli.run((words + " --deadline=60").split(" ", -1));
+  }
+
+  private static NewEvent.Builder payment(String payee, String name) {
+    return NewEvent.builder("account/1", "MoneySent")
+        .data("{\"amount\":30,\"payee\":\"%s\",\"payeeName\":\"%s\"}".formatted(payee, name));
   }
 
   @Test
   void erasesFieldsOfAnImportedHistory() {
     try (TestCluster node = TestCluster.whole(directory.resolve("data"), 1).start().awaitReady()) {
       cli = cli.with("VARVE_TARGET", node.target());
-      String append = "append --json --source account/1 --type MoneySent ";
-      run(append
-              + "--data {'amount':30,'payee':'person/7','payeeName':'Ada'} --tag email:ada@example.com"
-              + " --metadata {'ip':'192.0.2.1'}")
-          .done();
-      run(append + "--data {'amount':5,'payee':'person/8','payeeName':'Bob'}").done();
+      try (VarveClient client =
+          VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build()) {
+        client.append(
+            payment("person/7", "Ada")
+                .tag("email:ada@example.com")
+                .metadata("{\"ip\":\"192.0.2.1\"}")
+                .build());
+        client.append(payment("person/8", "Bob").build());
+      }
 
       List<String> printed = new PageCommands(directory).run(cli, snippet("erasure-fields"));
 
