@@ -117,7 +117,9 @@ class PersonalMarksTest {
 
   record Strict(@Personal Optional<String> name) {
     Strict {
-      name.orElseThrow();
+      if (name.isEmpty()) {
+        throw new IllegalArgumentException("a name is required");
+      }
     }
   }
 
