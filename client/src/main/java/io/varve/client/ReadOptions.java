@@ -172,7 +172,10 @@ public record ReadOptions(
       return this;
     }
 
-    /** Also delivers the {@link ErasureNotice}s of all sources that the filter can match. */
+    /**
+     * Also delivers the {@link ErasureNotice}s and {@link FieldErasureNotice}s of all sources that
+     * the filter can match.
+     */
     public Builder tellErasures() {
       this.tellErasures = true;
       return this;

@@ -24,6 +24,16 @@ public interface SubscriptionListener {
   }
 
   /**
+   * Called in the place of a {@link FieldErasureNotice}, with each event whose fields were erased,
+   * as it is now; remove those fields from any data you hold. It gets the events that the filter
+   * matches when tags are ignored, even if they were never delivered, and may get one again.
+   *
+   * <p>A listener that overrides only {@link #onErased} gets a warning instead. One that overrides
+   * neither method treats both kinds of notices as ordinary events.
+   */
+  default void onFieldsErased(Event changed) {}
+
+  /**
    * Called with a {@linkplain Event#isMissing gap marker} in place of expired events. Unless this
    * method is overridden or {@code tellMissing} is set, a gap ends the subscription with {@link
    * EventsGoneException}.

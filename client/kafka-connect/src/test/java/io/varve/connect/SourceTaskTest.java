@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
@@ -245,6 +246,21 @@ class SourceTaskTest {
     assertThat(notice.key()).isEqualTo("person");
     assertThat(notice.topic()).isEqualTo("varve." + name);
     assertThat((byte[]) notice.value()).asString(UTF_8).contains("\"versions\":[1]");
+  }
+
+  @Test
+  void noticeOfAFieldErasureIsForwardedWithoutATombstone() {
+    append(NewEvent.builder("person", "Named").key("name").data("{\"name\":\"Ada\"}"));
+    start("varve.mode=keyed", "varve.topic=people").await(1);
+
+    log.erasures()
+        .eraseFields(new Erasures.Selection.Source("person"), ErasedFields.data("/name"), "asked");
+
+    SourceRecord notice = connector.await(2).get(1);
+    assertThat(notice.topic()).isEqualTo("people.notices");
+    assertThat((byte[]) notice.value())
+        .asString(UTF_8)
+        .contains("\"versions\":[]", "\"redacted\":[{\"version\":1,");
   }
 
   @Test

@@ -141,8 +141,8 @@ public final class Aggregates<S> {
 
   /**
    * Evicts a source's cached state and deletes its snapshot. Loading does this automatically when
-   * it finds an erasure; call this from {@code onErased} for sources that may never be loaded
-   * again.
+   * it finds an erasure; call this from {@code onErased} and {@code onFieldErasureNotice} for
+   * sources that may never be loaded again.
    */
   public void forget(String source) {
     states.forget(source);

@@ -3,7 +3,7 @@ package io.varve.client.aggregates;
 import static io.varve.client.internal.JdbcStatements.query;
 import static io.varve.client.internal.JdbcStatements.update;
 
-import io.varve.client.ErasureNotice;
+import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
@@ -162,8 +162,9 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
   }
 
   /**
-   * Returns a projection that deletes the snapshots of a log's erased sources. It is named {@code
-   * snapshots.AGGREGATE.LOG}, and suits {@link io.varve.client.projections.LogsRunner} too.
+   * Returns a projection that deletes the snapshots of a log's sources whose events or fields were
+   * erased. It is named {@code snapshots.AGGREGATE.LOG}, and suits {@link
+   * io.varve.client.projections.LogsRunner} too.
    *
    * @param checkpoints a store in this database
    */
@@ -171,7 +172,8 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
     return Projection.builder("snapshots." + aggregate + "." + log, checkpoints)
         .filter(Filter.types(SystemType.NOTICE.type()))
         .handler(event -> {})
-        .onErased((notice, connection) -> erase(connection, log, notice))
+        .onErased((notice, connection) -> erase(connection, log, notice.event()))
+        .onFieldErasureNotice((notice, connection) -> erase(connection, log, notice.event()))
         .onMissing(
             gap ->
                 LoggerFactory.getLogger(JdbcSnapshotStore.class)
@@ -185,13 +187,13 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
    * The notice's version stays in the row, so that a save that was under way cannot restore the
    * data.
    */
-  private void erase(Connection connection, String log, ErasureNotice notice) throws SQLException {
+  private void erase(Connection connection, String log, Event notice) throws SQLException {
     String id = id(log, notice.source());
     insertIfMissing(connection, id);
     update(
         connection,
         "UPDATE varve_snapshot SET log_identity = '', version = ?, state = NULL WHERE id = ?",
-        notice.event().version(),
+        notice.version(),
         id);
   }
 

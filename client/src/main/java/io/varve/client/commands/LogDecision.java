@@ -5,6 +5,7 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsGoneException;
 import io.varve.client.ExpectedVersion;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
@@ -127,6 +128,12 @@ final class LogDecision extends ActiveDecision implements Decision {
   public Decision includingGone() {
     requireActive();
     return new LogDecision(this);
+  }
+
+  /** The events before a field erasure's notice are read with their nulls, so it says nothing. */
+  private <S> S foldOne(
+      S state, Event event, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
+    return FieldErasureNotice.of(event).isPresent() ? state : step.apply(state, decode(event));
   }
 
   private DecodedEvent decode(Event event) {
@@ -309,7 +316,7 @@ final class LogDecision extends ActiveDecision implements Decision {
           break;
         }
         version = event.version();
-        state = step.apply(state, decode(event));
+        state = foldOne(state, event, step);
       }
     }
     unit.states().countRead();
@@ -338,7 +345,7 @@ final class LogDecision extends ActiveDecision implements Decision {
         if (StateLoader.isAfter(event, unit.states().position())) {
           break;
         }
-        state = step.apply(state, decode(event));
+        state = foldOne(state, event, step);
         matched = true;
       }
       head = Math.min(events.head(), unit.states().position());

@@ -35,6 +35,9 @@ public final class Delivered {
   /** The identities of the logs in which the handler has reacted. */
   private final List<Optional<UUID>> reactedIn = new ArrayList<>(0);
 
+  /** Whether the event stands in the place of a field erasure's notice. */
+  private boolean isChanged;
+
   Delivered(
       VarveClient client,
       Delivery delivery,
@@ -48,6 +51,14 @@ public final class Delivered {
     this.delivery = delivery;
     this.event = event;
     this.moreTime = moreTime;
+  }
+
+  /** Returns the context of an event that this delivered notice lists. */
+  Delivered ofChanged(Event changed) {
+    Delivered context =
+        new Delivered(client, delivery, changed, moreTime, cancelled, checkTargetLog);
+    context.isChanged = true;
+    return context;
   }
 
   /** The raw event. */
@@ -184,6 +195,11 @@ public final class Delivered {
   }
 
   private Reaction firstReactionIn(VarveClient log) {
+    if (isChanged) {
+      throw new IllegalStateException(
+          "cannot react in onFieldsErased, because the reaction would count as the changed event's"
+              + " own: append with client(), or react in onFieldErasureNotice");
+    }
     if (reactedIn.contains(log.logIdentity())) {
       throw new IllegalStateException(
           "an event can have only one reaction in each log, and a second would be dropped as a"

@@ -5,6 +5,7 @@ import io.varve.client.ClientClosedException;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.DeliveryStream;
 import io.varve.client.ErasureNotice;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.Group;
 import io.varve.client.GroupNotFoundException;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
@@ -108,6 +110,7 @@ public final class GroupConsumer implements AutoCloseable {
   private final GroupStart start;
   private final Optional<GroupSettings> declared;
   private final DeferredTypes deferred;
+  private final AtomicReference<Optional<Filter>> filter;
   private final Thread reader;
   private final Thread parkedCheck;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -126,7 +129,9 @@ public final class GroupConsumer implements AutoCloseable {
   /** The deadline for running handlers to finish after closing. */
   private OptionalLong drainsUntil = OptionalLong.empty();
 
-  private GroupConsumer(Builder builder, RawHandler handler) {
+  private GroupConsumer(
+      Builder builder, RawHandler handler, AtomicReference<Optional<Filter>> filter) {
+    this.filter = filter;
     VarveClient client = builder.client;
     boolean ofPrefix = builder.groups.isPresent();
     this.groups = builder.groups.orElseGet(client::groups);
@@ -310,6 +315,7 @@ public final class GroupConsumer implements AutoCloseable {
     // Do not recreate a group that an operator deletes.
     toCreate = Optional.empty();
     answerNanos = definition.settings().timeToAnswer().toNanos();
+    filter.set(definition.settings().filter());
     if (!lastJoined.equals(Optional.of(definition))) {
       declared.ifPresent(own -> warnIfNarrower(definition.settings(), own));
     }
@@ -358,7 +364,11 @@ public final class GroupConsumer implements AutoCloseable {
     private final VarveClient client;
     private final String group;
     private final List<Consumer<TypedHandlers.Builder<Delivered>>> typed = new ArrayList<>();
+    private final List<Consumer<TypedHandlers.Builder<Delivered>>> typedChanges = new ArrayList<>();
 
+    private Optional<RawHandler> rawChanges = Optional.empty();
+    private Optional<Handler<FieldErasureNotice>> onFieldErasureNotice = Optional.empty();
+    private boolean hasOtherwise;
     private EventCodec codec = EventCodec.json(EventTypes.none());
     private Optional<Groups> groups = Optional.empty();
     private Optional<RawHandler> onMissing = Optional.empty();
@@ -405,11 +415,15 @@ public final class GroupConsumer implements AutoCloseable {
      * specific one. Events of these types that cannot be decoded are refused.
      */
     public <E> Builder on(Class<E> type, Handler<? super E> handler) {
-      Objects.requireNonNull(handler, "handler");
-      typed.add(
-          handlers ->
-              handlers.on(type, (event, recorded, delivered) -> handler.handle(event, delivered)));
+      typed.add(registration(type, handler));
       return this;
+    }
+
+    private static <E> Consumer<TypedHandlers.Builder<Delivered>> registration(
+        Class<E> type, Handler<? super E> handler) {
+      Objects.requireNonNull(handler, "handler");
+      return handlers ->
+          handlers.on(type, (event, recorded, delivered) -> handler.handle(event, delivered));
     }
 
     /**
@@ -417,6 +431,7 @@ public final class GroupConsumer implements AutoCloseable {
      */
     public Builder otherwise(RawHandler handler) {
       Objects.requireNonNull(handler, "handler");
+      hasOtherwise = true;
       typed.add(handlers -> handlers.otherwise((event, delivered) -> handler.handle(delivered)));
       return this;
     }
@@ -443,6 +458,41 @@ public final class GroupConsumer implements AutoCloseable {
      */
     public Builder onErased(Handler<ErasureNotice> handler) {
       this.onErased = Optional.of(handler);
+      return this;
+    }
+
+    /**
+     * Registers the handler that removes erased fields from the copies of an event class, or of a
+     * sealed type. In the place of a {@link FieldErasureNotice}, it gets each changed event as it
+     * is now, if the group's filter matches it when tags are ignored. Reading those events requires
+     * the right {@code read}.
+     *
+     * <p>It must be idempotent, and tolerate an event that the group never got. If it throws, the
+     * notice is refused. It cannot react with {@link Delivered#append} or {@link
+     * Delivered#execute}. Neither {@link #onErased} nor {@link #otherwise} gets these notices. By
+     * default they are acknowledged, with a warning if a changed event has a handler.
+     */
+    public <E> Builder onFieldsErased(Class<E> type, Handler<? super E> handler) {
+      typedChanges.add(registration(type, handler));
+      return this;
+    }
+
+    /**
+     * Like {@link #onFieldsErased(Class, Handler)}, for all other changed events whose type reaches
+     * {@link #on} or {@link #otherwise}.
+     */
+    public Builder onFieldsErased(RawHandler handler) {
+      this.rawChanges = Optional.of(handler);
+      return this;
+    }
+
+    /**
+     * Registers the handler of each {@link FieldErasureNotice} itself, for a consumer that forwards
+     * notices or reacts to them. It runs before any {@code onFieldsErased}. Without that, no event
+     * is read, and no warning is logged.
+     */
+    public Builder onFieldErasureNotice(Handler<FieldErasureNotice> handler) {
+      this.onFieldErasureNotice = Optional.of(handler);
       return this;
     }
 
@@ -524,7 +574,11 @@ public final class GroupConsumer implements AutoCloseable {
      *     unknown to the codec
      */
     public GroupConsumer start() {
-      if (typed.isEmpty() && onErased.isEmpty()) {
+      if (typed.isEmpty()
+          && onErased.isEmpty()
+          && typedChanges.isEmpty()
+          && rawChanges.isEmpty()
+          && onFieldErasureNotice.isEmpty()) {
         throw new IllegalArgumentException(
             "a consumer without a handler would acknowledge all events unseen");
       }
@@ -536,11 +590,32 @@ public final class GroupConsumer implements AutoCloseable {
         handlers.deferUnknownTypes();
         unreported.addAll(forIntents.skippedTypes());
       }
+      TypedHandlers.Builder<Delivered> changes = TypedHandlers.builder(codec);
+      typedChanges.forEach(one -> one.accept(changes));
+      AtomicReference<Optional<Filter>> filter = new AtomicReference<>(Optional.empty());
+      FieldErasureHandlers fieldErasures =
+          new FieldErasureHandlers(
+              group,
+              filter::get,
+              codec,
+              defers,
+              forIntents,
+              hasOtherwise,
+              typedChanges.isEmpty() ? Optional.empty() : Optional.of(changes.build()),
+              rawChanges,
+              onFieldErasureNotice);
       GroupConsumer consumer =
           new GroupConsumer(
               this,
               new HandlerDispatch(
-                  group, unreported, handlers.build(), forIntents, onMissing, onErased));
+                  group,
+                  unreported,
+                  handlers.build(),
+                  forIntents,
+                  onMissing,
+                  onErased,
+                  fieldErasures),
+              filter);
       consumer.startHandlers(concurrency);
       consumer.reader.start();
       checkFilter(forIntents, consumer.done);

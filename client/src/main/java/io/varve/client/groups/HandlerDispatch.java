@@ -2,6 +2,7 @@ package io.varve.client.groups;
 
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.projections.TypedHandlers;
 import io.varve.client.text.Warnings;
 import io.varve.sources.Intents;
@@ -23,7 +24,8 @@ record HandlerDispatch(
     TypedHandlers<Delivered> typed,
     TypedHandlers<Delivered> forIntents,
     Optional<GroupConsumer.RawHandler> onMissing,
-    Optional<GroupConsumer.Handler<ErasureNotice>> onErased)
+    Optional<GroupConsumer.Handler<ErasureNotice>> onErased,
+    FieldErasureHandlers fieldErasures)
     implements GroupConsumer.RawHandler {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
 
@@ -31,7 +33,10 @@ record HandlerDispatch(
   public void handle(Delivered delivered) throws Exception {
     Event event = delivered.event();
     Optional<ErasureNotice> notice = onErased.flatMap(any -> ErasureNotice.of(event));
-    if (notice.isPresent()) {
+    Optional<FieldErasureNotice> ofFields = FieldErasureNotice.of(event);
+    if (ofFields.isPresent()) {
+      fieldErasures.handle(ofFields.get(), delivered);
+    } else if (notice.isPresent()) {
       onErased.orElseThrow().handle(notice.get(), delivered);
     } else if (event.isMissing() && onMissing.isPresent()) {
       onMissing.get().handle(delivered);

@@ -258,6 +258,7 @@ final class DefaultGroups implements Groups {
         .setGroup(named(name))
         .setConsumer(consumer)
         .setBatchEvents(batchEvents)
+        .setKnowsFieldErasures(true)
         .build();
   }
 

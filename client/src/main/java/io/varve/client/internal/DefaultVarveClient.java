@@ -514,8 +514,7 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   @Override
   public Subscription subscribe(SubscribeOptions options, SubscriptionListener listener) {
     Objects.requireNonNull(listener, "listener");
-    return ListenerSubscription.start(
-        follow(ListenerSubscription.optionsFor(options, listener)), listener);
+    return ListenerSubscription.start(this, options, listener);
   }
 
   @Override

@@ -209,7 +209,9 @@ final class BatchApplier<T> {
     return null;
   }
 
-  /** Returns true once the event is applied or parked, false if it is gone or the worker stops. */
+  /**
+   * Returns true once the event is applied or parked, false if it is outdated or the worker stops.
+   */
   private boolean retryOrPark(List<Event> events, int index, HandlerFailure first)
       throws Exception {
     Event event = events.get(index);
@@ -253,7 +255,7 @@ final class BatchApplier<T> {
       }
       stop.pause(hurry ? Duration.ZERO : backoff.nextSpaced());
       if (stop.isRequested()
-          || (isStale && StoredEvents.isGone(client, projection.filter(), event.position()))) {
+          || (isStale && StoredEvents.isOutdated(client, projection.filter(), event))) {
         return false;
       }
       counters.retried.increment();

@@ -2,10 +2,12 @@ package io.varve.client.projections;
 
 import io.varve.client.Event;
 import io.varve.client.Tracing;
+import io.varve.client.VarveClient;
 import io.varve.client.internal.projections.failures.Causes;
 import io.varve.client.internal.projections.failures.HandlerFailure;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.internal.projections.time.StopSignal;
+import io.varve.client.internal.read.ChangedEvents;
 import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.serialization.NewerEventException;
 import java.time.Duration;
@@ -26,6 +28,7 @@ final class HandlerCalls<T> {
   private final OwnedPartition<T> partition;
   private final StopSignal stop;
   private final Clock clock;
+  private final VarveClient client;
   private final Tracing tracing;
   private final UnusedConnection unusedConnection;
   private final SkippedTypes skippedTypes;
@@ -50,7 +53,8 @@ final class HandlerCalls<T> {
     this.projection = context.projection();
     this.partition = partition;
     this.stop = stop;
-    this.tracing = context.client().tracing();
+    this.client = context.client();
+    this.tracing = client.tracing();
     this.unusedConnection = context.supervisor().unusedConnection;
   }
 
@@ -99,7 +103,7 @@ final class HandlerCalls<T> {
           .project(projection.name(), event)
           .run(
               () -> {
-                projection.apply(event, transaction);
+                projection.apply(client, event, transaction);
                 GuardedConnection.flush(transaction);
               });
       unusedConnection.record(projection, event, transaction);
@@ -108,6 +112,10 @@ final class HandlerCalls<T> {
       failure = thrown;
     }
     boolean interrupted = end();
+    if (failure instanceof ChangedEvents.UnreadableException ofLog && !interrupted) {
+      // An outage of the log must not park the source.
+      throw ofLog.failure();
+    }
     if (failure != null) {
       throw new HandlerFailure(index, interrupted ? overdue("was interrupted", failure) : failure);
     }

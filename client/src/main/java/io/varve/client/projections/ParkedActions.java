@@ -230,13 +230,16 @@ final class ParkedActions<T> {
       noticed.values().removeIf(position -> position <= partition.position());
       for (ParkedSource source : partition.verify()) {
         long from = Math.max(partition.position(), noticed.getOrDefault(source.source(), 0L)) + 1;
+        ParkedSource updated = source;
         for (Event notice :
             ParkedEvents.read(client, NOTICES, source.source(), from, partition.position())) {
           try {
             if (notice.isErasureNotice()) {
+              // A later notice must not bring back an error that an earlier one has replaced.
+              updated = updated.after(notice);
               handler.commit(
                   partition.position(),
-                  List.of(new Park(source.after(notice), ParkedAction.NONE)),
+                  List.of(new Park(updated, ParkedAction.NONE)),
                   List.of(notice),
                   List.of(0));
             }

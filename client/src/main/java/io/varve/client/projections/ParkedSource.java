@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.serialization.NewerEventException;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,16 +66,21 @@ public record ParkedSource(
         source, partition, firstPosition, event.position(), events + 1, newError, action);
   }
 
-  /** If a notice erases the failed event, the source resumes; the error may quote that event. */
+  /**
+   * If a notice erases the failed event or its fields, the source resumes; the error may quote that
+   * event.
+   */
   ParkedSource after(Event event) {
+    ParkedAction resumed = action == ParkedAction.NONE ? ParkedAction.RESUME : action;
+    if (FieldErasureNotice.of(event)
+        .filter(of -> of.positions().contains(firstPosition))
+        .isPresent()) {
+      return from(firstPosition, events, "fields of the failed event were erased", resumed);
+    }
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
     boolean erased = notice.filter(of -> of.positions().contains(firstPosition)).isPresent();
     return erased || notice.filter(of -> of.upToVersion() > 0).isPresent()
-        ? from(
-            firstPosition,
-            events,
-            "the failed event was erased",
-            erased && action == ParkedAction.NONE ? ParkedAction.RESUME : action)
+        ? from(firstPosition, events, "the failed event was erased", erased ? resumed : action)
         : this;
   }
 

@@ -4,11 +4,13 @@ import com.codahale.metrics.MetricRegistry;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
 import io.varve.client.internal.projections.selection.Bookkeeping;
+import io.varve.client.internal.read.FieldErasureDispatch;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.client.text.WarningPerClass;
 import io.varve.client.text.Warnings;
@@ -57,6 +59,11 @@ public final class Projection<T> {
           LoggerFactory.getLogger(Projection.class),
           "The onErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onErased again");
 
+  private static final WarningPerClass INHERITED_FIELD_ERASURE =
+      new WarningPerClass(
+          LoggerFactory.getLogger(Projection.class),
+          "The onFieldsErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onFieldsErased again");
+
   /** A private copy, which never changes. */
   private final Builder<T> settings;
 
@@ -83,12 +90,13 @@ public final class Projection<T> {
 
   /**
    * Returns a builder with this projection's settings, for example to change the generation.
-   * Another generation has other tables, so building it warns unless {@link Builder#onErased} is
-   * set again.
+   * Another generation has other tables, so building it warns unless {@link Builder#onErased} and
+   * {@link Builder#onFieldsErased} are set again.
    */
   public Builder<T> toBuilder() {
     Builder<T> builder = settings.copy();
     builder.inheritedFrom = OptionalInt.of(generation());
+    builder.fieldsInheritedFrom = builder.inheritedFrom;
     return builder;
   }
 
@@ -163,10 +171,13 @@ public final class Projection<T> {
             && Bookkeeping.isUnrequested(source, filter.orElse(ALL_BUT_TIMERS)));
   }
 
-  /** Dispatches an event or erasure notice to its handler; skips erased events. */
-  void apply(Event event, T transaction) throws Exception {
+  /** Dispatches an event or erasure notice of a log to its handler; skips erased events. */
+  void apply(VarveClient log, Event event, T transaction) throws Exception {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
-    if (notice.isPresent()) {
+    Optional<FieldErasureNotice> ofFields = FieldErasureNotice.of(event);
+    if (ofFields.isPresent()) {
+      eraseFields(log, ofFields.get(), transaction);
+    } else if (notice.isPresent()) {
       if (settings.onErased.isPresent()) {
         settings.onErased.get().onErased(notice.get(), transaction);
       } else {
@@ -179,6 +190,36 @@ public final class Projection<T> {
     } else if (!event.isErased()) {
       handler.handle(event, transaction);
     }
+  }
+
+  private void eraseFields(VarveClient log, FieldErasureNotice notice, T transaction)
+      throws Exception {
+    if (settings.onFieldErasureNotice.isPresent()) {
+      settings.onFieldErasureNotice.get().onNotice(notice, transaction);
+      if (settings.onFieldsErased.isEmpty()) {
+        return;
+      }
+    }
+    new FieldErasureDispatch(
+            "projection " + name(),
+            filter,
+            event -> deferringHandlers().ifPresent(typed -> typed.requireNotDeferred(event)),
+            event -> takes(handler, event),
+            settings.onFieldsErased.map(
+                callback ->
+                    event -> takes(callback instanceof TypedHandlers ? callback : handler, event)))
+        .run(
+            log,
+            notice,
+            changed -> {
+              settings.onFieldsErased.orElseThrow().handle(changed, transaction);
+              GuardedConnection.flush(transaction);
+            });
+  }
+
+  private static boolean takes(TransactionalHandler<?> handler, Event event) {
+    return !(handler instanceof TypedHandlers<?> typed)
+        || (typed.handles(event.type()) && !typed.ignoredTypes().contains(event.type()));
   }
 
   /** Reports expired events to {@code onMissing}; throws if that is not set. */
@@ -305,10 +346,15 @@ public final class Projection<T> {
     private Optional<MetricRegistry> metrics = Optional.empty();
     private boolean idempotent;
     private Optional<ErasureHandler<? super T>> onErased = Optional.empty();
+    private Optional<TransactionalHandler<? super T>> onFieldsErased = Optional.empty();
+    private Optional<FieldErasureHandler<? super T>> onFieldErasureNotice = Optional.empty();
     private Optional<Consumer<Event>> onMissing = Optional.empty();
 
     /** The generation that {@code onErased} was copied from, until it is set again. */
     private OptionalInt inheritedFrom = OptionalInt.empty();
+
+    /** The same for {@code onFieldsErased}. */
+    private OptionalInt fieldsInheritedFrom = OptionalInt.empty();
 
     private Builder(String name, CheckpointStore<T> store) {
       this.name = name;
@@ -334,6 +380,8 @@ public final class Projection<T> {
       builder.metrics = metrics;
       builder.idempotent = idempotent;
       builder.onErased = onErased;
+      builder.onFieldsErased = onFieldsErased;
+      builder.onFieldErasureNotice = onFieldErasureNotice;
       builder.onMissing = onMissing;
       return builder;
     }
@@ -396,6 +444,32 @@ public final class Projection<T> {
     public Builder<T> onErased(ErasureHandler<? super T> onErased) {
       this.onErased = Optional.of(Objects.requireNonNull(onErased, "onErased"));
       this.inheritedFrom = OptionalInt.empty();
+      return this;
+    }
+
+    /**
+     * Sets the callback that removes erased fields from the projection's copies. In the place and
+     * transaction of a {@link FieldErasureNotice}, it receives each changed event as it is now, if
+     * the filter matches it when tags are ignored, and the handler takes its type. Pass {@link
+     * TypedHandlers} to receive the decoded events of their classes instead.
+     *
+     * <p>It also runs in a rebuild and for parked events, so it must be idempotent, and must
+     * tolerate an event that was never applied. It fails as {@link #onErased} does, which is not
+     * called for these notices. Default: log a warning if the handler takes a changed event.
+     */
+    public Builder<T> onFieldsErased(TransactionalHandler<? super T> onFieldsErased) {
+      this.onFieldsErased = Optional.of(Objects.requireNonNull(onFieldsErased, "onFieldsErased"));
+      this.fieldsInheritedFrom = OptionalInt.empty();
+      return this;
+    }
+
+    /**
+     * Sets a callback for each {@link FieldErasureNotice} itself, for a projection that forwards
+     * notices or drops a source's whole copy. It is delivered as to {@link #onErased}, and before
+     * any {@link #onFieldsErased}. Without that, no event is read, and no warning is logged.
+     */
+    public Builder<T> onFieldErasureNotice(FieldErasureHandler<? super T> onNotice) {
+      this.onFieldErasureNotice = Optional.of(Objects.requireNonNull(onNotice, "onNotice"));
       return this;
     }
 
@@ -555,6 +629,12 @@ public final class Projection<T> {
       if (onErased.isPresent() && inheritedFrom.orElse(generation) != generation) {
         INHERITED_ERASURE.warn(
             onErased.get().getClass(), name + "/" + generation, inheritedFrom.getAsInt());
+      }
+      if (onFieldsErased.isPresent() && fieldsInheritedFrom.orElse(generation) != generation) {
+        INHERITED_FIELD_ERASURE.warn(
+            onFieldsErased.get().getClass(),
+            name + "/" + generation,
+            fieldsInheritedFrom.getAsInt());
       }
       return new Projection<>(
           copy(),

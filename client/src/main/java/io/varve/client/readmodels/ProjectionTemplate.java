@@ -16,7 +16,8 @@ record ProjectionTemplate(
     List<Consumer<Projection.Builder<Connection>>> settings,
     EventCodec codec,
     List<Handler<?>> handlers,
-    Optional<ErasureInLog> onErased) {
+    Optional<ErasureInLog> onErased,
+    List<Handler<?>> onFieldsErased) {
 
   record Handler<E>(Class<E> type, HandlerInLog<? super E> handler) {
     void addTo(TypedHandlers.Builder<Connection> typed, String log) {
@@ -31,6 +32,11 @@ record ProjectionTemplate(
     handlers.forEach(handler -> handler.addTo(typed, log));
     onErased.ifPresent(
         handler -> projection.onErased((notice, sql) -> handler.onErased(notice, log, sql)));
+    if (!onFieldsErased.isEmpty()) {
+      var changes = TypedHandlers.<Connection>builder(codec);
+      onFieldsErased.forEach(handler -> handler.addTo(changes, log));
+      projection.onFieldsErased(changes.build());
+    }
     return projection.handler(typed.build()).build();
   }
 }

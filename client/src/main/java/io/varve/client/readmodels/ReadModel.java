@@ -155,6 +155,7 @@ public final class ReadModel {
     private final List<Class<?>> classes = new ArrayList<>();
     private final List<String> ignored = new ArrayList<>();
     private final List<ProjectionTemplate.Handler<?>> handlers = new ArrayList<>();
+    private final List<ProjectionTemplate.Handler<?>> onFieldsErased = new ArrayList<>();
     private Optional<String> prefix = Optional.empty();
     private boolean anyHandlerTakesLog;
     private boolean anyHandlerLacksLog;
@@ -215,7 +216,8 @@ public final class ReadModel {
         Class<E> type, TypedHandlers.InTransaction<? super E, ? super Connection> handler) {
       Objects.requireNonNull(handler, "handler");
       anyHandlerLacksLog = true;
-      return add(type, (event, recorded, log, sql) -> handler.handle(event, recorded, sql));
+      return add(
+          handlers, type, (event, recorded, log, sql) -> handler.handle(event, recorded, sql));
     }
 
     /**
@@ -223,11 +225,12 @@ public final class ReadModel {
      */
     public <E> Builder on(Class<E> type, HandlerInLog<? super E> handler) {
       anyHandlerTakesLog = true;
-      return add(type, Objects.requireNonNull(handler, "handler"));
+      return add(handlers, type, Objects.requireNonNull(handler, "handler"));
     }
 
-    private <E> Builder add(Class<E> type, HandlerInLog<? super E> handler) {
-      handlers.add(new ProjectionTemplate.Handler<>(type, handler));
+    private <E> Builder add(
+        List<ProjectionTemplate.Handler<?>> to, Class<E> type, HandlerInLog<? super E> handler) {
+      to.add(new ProjectionTemplate.Handler<>(type, handler));
       return events(type);
     }
 
@@ -264,6 +267,31 @@ public final class ReadModel {
       anyHandlerTakesLog = true;
       this.onErased = Optional.of(handler);
       return this;
+    }
+
+    /**
+     * Adds the handler that removes erased fields from the copies of an event class, or of a sealed
+     * type. It gets each changed event as it is now, in the place of the erasure's notice. It also
+     * runs in a rebuild and for parked events, so it must be idempotent, and should only update
+     * rows that exist. Default: a warning, if the event has a handler.
+     */
+    public <E> Builder onFieldsErased(
+        Class<E> type, TypedHandlers.InTransaction<? super E, ? super Connection> handler) {
+      Objects.requireNonNull(handler, "handler");
+      anyHandlerLacksLog = true;
+      return add(
+          onFieldsErased,
+          type,
+          (event, recorded, log, sql) -> handler.handle(event, recorded, sql));
+    }
+
+    /**
+     * Like {@link #onFieldsErased(Class, TypedHandlers.InTransaction)}, over {@linkplain #logs
+     * several logs}.
+     */
+    public <E> Builder onFieldsErased(Class<E> type, HandlerInLog<? super E> handler) {
+      anyHandlerTakesLog = true;
+      return add(onFieldsErased, type, Objects.requireNonNull(handler, "handler"));
     }
 
     /**
@@ -406,7 +434,12 @@ public final class ReadModel {
       ReadModel built =
           new ReadModel(
               this,
-              new ProjectionTemplate(allSettings(), fullCodec(), List.copyOf(handlers), onErased));
+              new ProjectionTemplate(
+                  allSettings(),
+                  fullCodec(),
+                  List.copyOf(handlers),
+                  onErased,
+                  List.copyOf(onFieldsErased)));
       require(
           ownTablesSince <= built.projection.generation(),
           "has an onSwitchOver for a later generation than its own: raise that too");

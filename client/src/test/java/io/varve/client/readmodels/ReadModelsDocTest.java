@@ -3,7 +3,9 @@ package io.varve.client.readmodels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
+import io.varve.client.NewEvent;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -19,6 +21,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Runs the snippets of {@code docs/read-models.md} and compares them with the page. */
@@ -35,6 +39,15 @@ class ReadModelsDocTest extends ReadModelTestBase {
       prepared.executeUpdate();
     }
   }
+
+  // end
+
+  // snippet: read-model-students
+  @EventType("Registered")
+  record Registered(Optional<String> name) {}
+
+  @EventType("Enrolled")
+  record Enrolled(String student) {}
 
   // end
 
@@ -146,5 +159,71 @@ class ReadModelsDocTest extends ReadModelTestBase {
 
     client.erasures().erase(new Erasures.Selection.Source("account/ada"), "request");
     Eventually.holds("the erasure", () -> number("SELECT COUNT(*) FROM booking") == 0);
+  }
+
+  private ReadModel.Builder seats() {
+    // snippet: read-model-seats
+    ReadModel.Builder seats =
+        ReadModel.builder("seats", dataSource)
+            .sources("student/", "course/")
+            .park(false)
+            .on(
+                Registered.class,
+                (student, event, sql) ->
+                    update(
+                        sql,
+                        "INSERT INTO student VALUES (?, ?)",
+                        event.source(),
+                        student.name().orElse(null)))
+            .on(
+                Enrolled.class,
+                (seat, event, sql) ->
+                    update(sql, "INSERT INTO seat VALUES (?, ?)", event.source(), seat.student()))
+            .onFieldsErased(
+                Registered.class,
+                (student, event, sql) ->
+                    update(
+                        sql,
+                        "UPDATE student SET name = ? WHERE id = ?",
+                        student.name().orElse(null),
+                        event.source()))
+            .onReset(
+                sql -> {
+                  update(sql, "DELETE FROM seat");
+                  update(sql, "DELETE FROM student");
+                });
+    // end
+    return seats;
+  }
+
+  @Test
+  void erasedStudentKeepsHerSeatThroughARebuild() {
+    execute("CREATE TABLE student (id VARCHAR(100) PRIMARY KEY, name VARCHAR(100))");
+    execute("CREATE TABLE seat (course VARCHAR(100), student VARCHAR(100) REFERENCES student)");
+    for (String student : List.of("student/1", "student/2", "student/3")) {
+      client.append(NewEvent.builder(student, "Registered").data("{\"name\":\"Ada\"}").build());
+      String seat = "{\"student\":\"%s\"}".formatted(student);
+      client.append(NewEvent.builder("course/math", "Enrolled").data(seat).build());
+    }
+    try (ReadModelRunner first = ReadModelRunner.start(client, seats().build())) {
+      assertThat(number("SELECT COUNT(name) FROM student")).isEqualTo(3);
+
+      // snippet: read-model-erase-fields
+      var student = new Erasures.Selection.Source("student/1");
+      client.erasures().eraseFields(student, ErasedFields.data("/name"), "request-114");
+      // end
+
+      first.await(client.head().position());
+      assertSeatsWithoutHerName();
+    }
+
+    closeLater(ReadModelRunner.start(client, seats().generation(2).build()));
+    assertSeatsWithoutHerName();
+  }
+
+  private void assertSeatsWithoutHerName() {
+    assertThat(number("SELECT COUNT(*) FROM seat")).isEqualTo(3);
+    assertThat(number("SELECT COUNT(name) FROM student WHERE id = 'student/1'")).isZero();
+    assertThat(number("SELECT COUNT(name) FROM student")).isEqualTo(2);
   }
 }

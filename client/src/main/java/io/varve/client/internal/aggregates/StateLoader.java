@@ -193,6 +193,10 @@ public final class StateLoader<S> {
         if (!event.isMissing() && isLater.test(event)) {
           break;
         }
+        if (start.version() > 0 && isErasure(event)) {
+          // The snapshot could not be deleted, or was saved again by a slower instance.
+          return loadUntil(source, isLater);
+        }
         loaded =
             new AggregateState<>(
                 source, fold.apply(loaded.state(), event), event.version(), event.position());

@@ -83,6 +83,7 @@ abstract class ConsumerCommand extends OneGroupCommand {
               .among(groups)
               .concurrency(concurrency)
               .batchEvents(1)
+              .onFieldErasureNotice((notice, delivered) -> handle(delivered, handler, output))
               .otherwise(delivered -> handle(delivered, handler, output));
       if (untilIdle) {
         builder.untilIdle().giveUpAfter(globals.deadline());

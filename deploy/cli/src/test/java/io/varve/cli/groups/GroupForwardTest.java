@@ -14,7 +14,10 @@ import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.cli.command.GatewayHttp;
 import io.varve.cli.groups.WebhookReceiver.Request;
+import io.varve.client.ErasedFields;
+import io.varve.client.Erasures;
 import io.varve.client.TlsOptions;
+import io.varve.client.VarveClient;
 import io.varve.sources.SystemType;
 import io.varve.testing.Eventually;
 import io.varve.testing.SelfSigned;
@@ -135,6 +138,23 @@ class GroupForwardTest {
       }
       assertThatThrownBy(() -> first.verify("whsec_" + "c".repeat(32)))
           .isInstanceOf(WebhookVerificationException.class);
+    }
+  }
+
+  @Test
+  void forwardsTheNoticeOfAFieldErasure() throws Exception {
+    groupWithOneEvent("--attempts=1");
+    try (VarveClient client = VarveClient.builder().target(cli.variable("VARVE_TARGET")).build();
+        WebhookReceiver receiver = new WebhookReceiver()) {
+      var source = new Erasures.Selection.Source("a");
+      client.log(log).erasures().eraseFields(source, ErasedFields.data("/name"), "asked");
+
+      run(forward(receiver.url()));
+
+      assertThat(receiver.requests).hasSize(2);
+      assertThat(receiver.requests.get(0).body()).contains("\"data\":{\"name\":null}");
+      assertThat(receiver.requests.get(1).body())
+          .contains("_varve/ErasureNotice", "\"versions\":[]", "\"redacted\":[{\"version\":1,");
     }
   }
 

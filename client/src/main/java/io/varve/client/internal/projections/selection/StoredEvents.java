@@ -1,5 +1,6 @@
 package io.varve.client.internal.projections.selection;
 
+import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.Filter;
 import io.varve.client.ReadConsistency;
@@ -15,7 +16,16 @@ public final class StoredEvents {
   private StoredEvents() {}
 
   /** Whether the event at a position, which the filter selected, was erased or has expired. */
-  public static boolean isGone(VarveClient client, Optional<Filter> filter, long position) {
+  private static boolean isGone(VarveClient client, Optional<Filter> filter, long position) {
+    return read(client, filter, position).isEmpty();
+  }
+
+  /** Whether an event that the filter selected is gone, or has lost fields since it was read. */
+  public static boolean isOutdated(VarveClient client, Optional<Filter> filter, Event event) {
+    return !read(client, filter, event.position()).equals(Optional.of(event));
+  }
+
+  private static Optional<Event> read(VarveClient client, Optional<Filter> filter, long position) {
     ReadOptions.Builder options =
         ReadOptions.builder()
             .fromPosition(position)
@@ -26,8 +36,8 @@ public final class StoredEvents {
     filter.ifPresent(options::filter);
     try (EventStream events = client.read(options.build())) {
       return events.stream()
-          .noneMatch(
-              event -> event.position() == position && !event.isErased() && !event.isMissing());
+          .filter(event -> event.position() == position && !event.isErased() && !event.isMissing())
+          .findFirst();
     }
   }
 
