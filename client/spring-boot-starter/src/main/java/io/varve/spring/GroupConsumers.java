@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.ErasureNotice;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.GroupSettings;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
@@ -10,6 +11,7 @@ import io.varve.client.projections.TypedHandlers;
 import io.varve.client.retry.BackgroundRunner;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,17 +130,7 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
               + group
               + " has a @GroupHandler, and there are several VarveClient beans: make one @Primary");
     }
-    for (Class<?> only : List.of(Delivered.class, ErasureNotice.class)) {
-      if (methods.stream().filter(handler -> handler.target().firstParameter() == only).count()
-          > 1) {
-        throw new IllegalStateException(
-            "the group "
-                + group
-                + " has several @GroupHandler methods for "
-                + only.getSimpleName()
-                + ", and only one would be called");
-      }
-    }
+    byRole(methods).forEach(some -> requireSoleRawHandlers(group, some));
     if (options.log() != null && options.logPrefix() != null) {
       throw new IllegalStateException(
           "varve.groups." + group + " has both log and log-prefix: set only one");
@@ -150,6 +142,25 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
             ? Stream.of(log.groups())
             : client.clusters().stream().map(cluster -> cluster.groups().ofPrefix(prefix));
     return groups.map(among -> consumer(group, methods, options, log, among));
+  }
+
+  /** Separates the handlers of changed events, which take the same classes as the others. */
+  private static Collection<List<HandlerMethod>> byRole(List<HandlerMethod> methods) {
+    return methods.stream().collect(Collectors.groupingBy(HandlerMethod::takesChanges)).values();
+  }
+
+  private static void requireSoleRawHandlers(String group, List<HandlerMethod> methods) {
+    for (Class<?> only : List.of(Delivered.class, ErasureNotice.class, FieldErasureNotice.class)) {
+      if (methods.stream().filter(handler -> handler.target().firstParameter() == only).count()
+          > 1) {
+        throw new IllegalStateException(
+            "the group "
+                + group
+                + " has several @GroupHandler methods for "
+                + only.getSimpleName()
+                + ", and only one would be called");
+      }
+    }
   }
 
   private Consume consumer(
@@ -181,10 +192,13 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     GroupMetrics counted = metrics.computeIfAbsent(group, any -> new GroupMetrics());
     methods.forEach(method -> method.addTo(builder, counted));
     // The consumer would refuse two handlers for one class only as it starts.
-    TypedHandlers.Builder<Delivered> typed = TypedHandlers.builder(codec);
-    methods.forEach(
-        method -> method.eventClass().ifPresent(type -> typed.on(type, (event, delivered) -> {})));
-    var unused = typed.build();
+    for (List<HandlerMethod> some : byRole(methods)) {
+      TypedHandlers.Builder<Delivered> typed = TypedHandlers.builder(codec);
+      some.forEach(
+          method ->
+              method.eventClass().ifPresent(type -> typed.on(type, (event, delivered) -> {})));
+      var unused = typed.build();
+    }
     return new Consume(group, options, groups, settings, builder);
   }
 
@@ -199,6 +213,7 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
             : EventTypes.of(
                 methods.stream()
                     .flatMap(method -> method.eventClass().stream())
+                    .distinct()
                     .toArray(Class<?>[]::new)));
   }
 

@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
  * events without another handler. It must return {@code void}: returning acknowledges the event,
  * throwing refuses it. Startup fails if Spring would defer or skip the call, as with
  * {@code @Async}, or if the bean is not a singleton.
+ *
+ * <p>With {@link OnFieldsErased}, the method gets the events whose fields were erased instead. One
+ * that takes a {@link io.varve.client.FieldErasureNotice} gets the notices of those erasures.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

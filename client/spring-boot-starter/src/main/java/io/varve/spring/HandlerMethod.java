@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.ErasureNotice;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import java.lang.reflect.Method;
@@ -12,8 +13,12 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
-/** A method with {@link GroupHandler}, and its bean. */
-record HandlerMethod(String group, BeanMethod target) {
+/**
+ * A method with {@link GroupHandler}, and its bean.
+ *
+ * @param takesChanges whether it also has {@link OnFieldsErased}
+ */
+record HandlerMethod(String group, BeanMethod target, boolean takesChanges) {
 
   /** Prototypes are checked whenever one is created. */
   private static final Map<Class<?>, Map<Method, String>> DECLARED =
@@ -22,6 +27,10 @@ record HandlerMethod(String group, BeanMethod target) {
   /** Returns a class's handler methods, each with its group. */
   static Map<Method, String> declaredBy(Class<?> type) {
     return DECLARED.computeIfAbsent(type, HandlerMethod::find);
+  }
+
+  static boolean isHandler(Class<?> type, Method method) {
+    return declaredBy(type).containsKey(method);
   }
 
   private static Map<Method, String> find(Class<?> type) {
@@ -47,8 +56,17 @@ record HandlerMethod(String group, BeanMethod target) {
       throw refused(
           method, "a group name must be 1 to 128 characters of A-Za-z0-9._-, not '" + group + "'");
     }
+    boolean takesChanges = AnnotatedElementUtils.hasAnnotation(method, OnFieldsErased.class);
+    if (takesChanges && isNotice(method.getParameterTypes()[0])) {
+      throw refused(method, "with @OnFieldsErased, it gets the changed events, and no notice");
+    }
     String remedy = "Set varve.groups.NAME.concurrency instead";
-    return new HandlerMethod(group, BeanMethod.of(bean, method, GroupHandler.class, remedy, beans));
+    return new HandlerMethod(
+        group, BeanMethod.of(bean, method, GroupHandler.class, remedy, beans), takesChanges);
+  }
+
+  private static boolean isNotice(Class<?> type) {
+    return type == ErasureNotice.class || type == FieldErasureNotice.class;
   }
 
   private static IllegalStateException refused(Method method, String why) {
@@ -69,15 +87,19 @@ record HandlerMethod(String group, BeanMethod target) {
   /** The event class that the method takes; empty for raw and erasure handlers. */
   Optional<Class<?>> eventClass() {
     Class<?> first = target.firstParameter();
-    return first == Delivered.class || first == ErasureNotice.class
-        ? Optional.empty()
-        : Optional.of(first);
+    return first == Delivered.class || isNotice(first) ? Optional.empty() : Optional.of(first);
   }
 
   void addTo(GroupConsumer.Builder consumer, GroupMetrics metrics) {
     Class<?> first = target.firstParameter();
     GroupConsumer.Handler<Object> handler = metrics.counting(target::call);
-    if (first == Delivered.class) {
+    if (takesChanges && first == Delivered.class) {
+      consumer.onFieldsErased(delivered -> handler.handle(delivered, delivered));
+    } else if (takesChanges) {
+      consumer.onFieldsErased(first, handler);
+    } else if (first == FieldErasureNotice.class) {
+      consumer.onFieldErasureNotice(handler::handle);
+    } else if (first == Delivered.class) {
       consumer.otherwise(delivered -> handler.handle(delivered, delivered));
     } else if (first == ErasureNotice.class) {
       consumer.onErased(handler::handle);

@@ -36,6 +36,7 @@ final class ReadModelBean {
   private final ConfigurableListableBeanFactory beans;
   private final List<BeanMethod> handlers = new ArrayList<>();
   private final Optional<BeanMethod> onErased;
+  private final List<BeanMethod> onFieldsErased;
   private final Optional<BeanMethod> onReset;
   private final Optional<BeanMethod> onSwitchOver;
 
@@ -55,6 +56,7 @@ final class ReadModelBean {
       throw refused("has no @On method for an event");
     }
     this.onErased = sole(ofErasures, "@On methods for ErasureNotice");
+    this.onFieldsErased = methods(OnFieldsErased.class);
     this.onReset = sole(methods(OnReset.class), "@OnReset methods");
     this.onSwitchOver = sole(methods(OnSwitchOver.class), "@OnSwitchOver methods");
     if (switchOver().filter(own -> own.generation() > declared.generation()).isPresent()) {
@@ -85,6 +87,7 @@ final class ReadModelBean {
 
   private List<BeanMethod> methods(Class<? extends Annotation> role) {
     return BeanMethod.annotated(type, role).stream()
+        .filter(method -> role != OnFieldsErased.class || !HandlerMethod.isHandler(type, method))
         .map(
             method -> {
               checkSignature(method, role);
@@ -101,7 +104,8 @@ final class ReadModelBean {
 
   private void checkSignature(Method method, Class<? extends Annotation> role) {
     Class<?>[] takes = method.getParameterTypes();
-    if (hasPrefix() && role == On.class) {
+    boolean takesEvent = role == On.class || role == OnFieldsErased.class;
+    if (hasPrefix() && takesEvent) {
       if (takes.length == 0 || takes[takes.length - 1] != String.class) {
         throw BeanMethod.refused(
             method,
@@ -111,18 +115,21 @@ final class ReadModelBean {
       takes = Arrays.copyOf(takes, takes.length - 1);
     }
     boolean fits =
-        role == On.class
+        takesEvent
             ? (takes.length == 1 || (takes.length == 2 && takes[1] == Event.class))
                 && takes[0] != Event.class
+                && (role == On.class || takes[0] != ErasureNotice.class)
             : takes.length == 0;
     if (!fits || method.getReturnType() != void.class) {
+      String first =
+          role == On.class
+              ? "an event's class, a sealed type or ErasureNotice"
+              : "an event's class or a sealed type";
       throw BeanMethod.refused(
           method,
           role,
           "it must return void and take "
-              + (role == On.class
-                  ? "an event's class, a sealed type or ErasureNotice, optionally followed by Event"
-                  : "nothing"));
+              + (takesEvent ? first + ", optionally followed by Event" : "nothing"));
     }
   }
 
@@ -211,12 +218,21 @@ final class ReadModelBean {
       builder.on(
           handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
     }
+    for (BeanMethod handler : onFieldsErased) {
+      builder.onFieldsErased(
+          handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
+    }
     builder.onErased((notice, unused) -> erase(notice, ""));
   }
 
   private void addMethodsOfLogs(io.varve.client.readmodels.ReadModel.Builder builder) {
     for (BeanMethod handler : handlers) {
       builder.on(
+          handler.firstParameter(),
+          (event, recorded, log, unused) -> call(handler, event, recorded, log));
+    }
+    for (BeanMethod handler : onFieldsErased) {
+      builder.onFieldsErased(
           handler.firstParameter(),
           (event, recorded, log, unused) -> call(handler, event, recorded, log));
     }

@@ -130,6 +130,11 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
         throw new IllegalStateException(
             type.getName()
                 + " has @On methods, which would never be called: annotate it with @ReadModel");
+      } else if (BeanMethod.annotated(type, OnFieldsErased.class).stream()
+          .anyMatch(method -> !HandlerMethod.isHandler(type, method))) {
+        throw new IllegalStateException(
+            type.getName()
+                + " has an @OnFieldsErased method, which would never be called: add @GroupHandler to it, or @ReadModel to the class");
       }
     }
     return declared;
