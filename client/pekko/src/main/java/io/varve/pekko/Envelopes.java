@@ -3,10 +3,12 @@ package io.varve.pekko;
 import com.typesafe.config.Config;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.FieldErasureNotice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -17,42 +19,64 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Turns the log's events into what queries deliver, through the journal's event adapters. */
 final class Envelopes {
+  static final String NOTICES = "erasure-notices";
+  static final String FIELD_NOTICES = "field-erasure-notices";
+
   private final ActorSystem system;
   private final String pluginId;
   private final JournalEvents mapping;
   private final EventAdapters adapters;
   private final boolean deliversNotices;
-  private final AtomicBoolean warned = new AtomicBoolean();
+  private final boolean deliversFieldNotices;
+
+  /** The settings that a warning has named. */
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   Envelopes(ActorSystem system, Config config, String pluginId, JournalEvents mapping) {
     this.system = system;
     this.pluginId = pluginId;
     this.mapping = mapping;
     adapters = Persistence.get(system).adaptersFor(Settings.journalOf(pluginId));
-    deliversNotices = config.getBoolean("erasure-notices");
+    deliversNotices = config.getBoolean(NOTICES);
+    // An application may have written its block without the defaults.
+    deliversFieldNotices = config.hasPath(FIELD_NOTICES) && config.getBoolean(FIELD_NOTICES);
   }
 
   /** Returns an event's envelopes, without those that the query's first offset covers. */
   List<EventEnvelope> of(Event event, VarveOffset start) {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
-    if (notice.isPresent() && deliversNotices) {
-      return wrap(event, start, List.of(notice.get()), Option.empty());
+    if (notice.isPresent()) {
+      return deliversNotices
+          ? wrap(event, start, List.of(notice.get()), Option.empty())
+          : skip(event, "Events", NOTICES);
     }
-    if (notice.isPresent() && !warned.getAndSet(true)) {
-      system
-          .log()
-          .warning(
-              "Events of '{}' were erased, and read models may still have their data. Turn on {}.erasure-notices to handle this and further erasures",
-              event.source(),
-              pluginId);
+    Optional<FieldErasureNotice> ofFields = FieldErasureNotice.of(event);
+    if (ofFields.isPresent()) {
+      return deliversFieldNotices
+          ? wrap(event, start, List.of(ofFields.get()), Option.empty())
+          : skip(event, "Fields", FIELD_NOTICES);
     }
-    if (notice.isPresent() || event.isErased() || JournalEvents.isPlaceholder(event)) {
+    if (event.isErased() || JournalEvents.isPlaceholder(event)) {
       return List.of();
     }
     PersistentRepr repr = mapping.decode(event);
     var adapted =
         adapters.get(repr.payload().getClass()).fromJournal(repr.payload(), repr.manifest());
     return wrap(event, start, CollectionConverters.asJava(adapted.events()), repr.metadata());
+  }
+
+  private List<EventEnvelope> skip(Event notice, String what, String setting) {
+    if (warned.add(setting)) {
+      system
+          .log()
+          .warning(
+              "{} of '{}' were erased, and read models may still have their data. Turn on {}.{} to handle this and further erasures",
+              what,
+              notice.source(),
+              pluginId,
+              setting);
+    }
+    return List.of();
   }
 
   private static List<EventEnvelope> wrap(

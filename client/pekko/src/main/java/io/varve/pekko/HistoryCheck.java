@@ -2,6 +2,7 @@ package io.varve.pekko;
 
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.FieldErasureNotice;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class HistoryCheck {
       "it replays erased events, and no erasure of the whole entity follows them";
 
   private final String persistenceId;
+  private final boolean afterSnapshot;
   private boolean hasState;
 
   /** The newest version that has expired, until a notice covers it. */
@@ -27,6 +29,7 @@ final class HistoryCheck {
    */
   HistoryCheck(String persistenceId, boolean afterSnapshot) {
     this.persistenceId = persistenceId;
+    this.afterSnapshot = afterSnapshot;
     this.hasState = afterSnapshot;
   }
 
@@ -36,6 +39,8 @@ final class HistoryCheck {
     if (event.isMissing()) {
       expired = event.version();
       problem = "events that it needs have expired, " + event.data().toUtf8();
+    } else if (FieldErasureNotice.of(event).isPresent()) {
+      requireNoSnapshot();
     } else if (notice.isPresent() && !hasState && coversExpired(notice.get())) {
       expired = 0;
       problem = null;
@@ -50,6 +55,16 @@ final class HistoryCheck {
       finish();
     }
     return false;
+  }
+
+  /** Replayed events have their nulls already, but a snapshot may have the erased values. */
+  private void requireNoSnapshot() {
+    if (afterSnapshot) {
+      throw new IncompleteHistoryException(
+          persistenceId,
+          "its snapshot predates an erasure of fields",
+          "Restart the entity. If the snapshot is in another snapshot store, delete it there first; the state then lacks the events that Pekko has deleted");
+    }
   }
 
   private boolean coversExpired(ErasureNotice notice) {

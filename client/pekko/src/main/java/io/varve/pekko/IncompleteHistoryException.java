@@ -12,4 +12,8 @@ public final class IncompleteHistoryException extends RuntimeException {
         "'%s' cannot recover: %s. Restore the log, or erase the whole source '%s' so that the entity starts empty"
             .formatted(persistenceId, problem, persistenceId));
   }
+
+  IncompleteHistoryException(String persistenceId, String problem, String remedy) {
+    super("'%s' cannot recover: %s. %s".formatted(persistenceId, problem, remedy));
+  }
 }

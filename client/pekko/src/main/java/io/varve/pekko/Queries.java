@@ -44,7 +44,9 @@ final class Queries {
 
   Queries(ActorSystem system, Config config, String pluginId) {
     Settings.requireKnown(
-        config, pluginId, Set.of("class", "skip-gaps", "erasure-notices")::contains);
+        config,
+        pluginId,
+        Set.of("class", "skip-gaps", Envelopes.NOTICES, Envelopes.FIELD_NOTICES)::contains);
     this.system = system;
     this.pluginId = pluginId;
     mapping = new JournalEvents(system);

@@ -3,9 +3,11 @@ package io.varve.pekko;
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import java.util.List;
@@ -72,33 +74,77 @@ final class Store {
   }
 
   private CompletableFuture<Optional<SelectedSnapshot>> unlessOutdated(Event snapshot) {
-    return isOutdated(snapshot, deletedEvents(snapshot.source()))
+    String persistenceId = snapshot.source();
+    long sequenceNr = Snapshots.sequenceNr(snapshot);
+    CompletableFuture<DeletedEvents> deletions = deletedEvents(persistenceId);
+    return notices(persistenceId)
         .thenCompose(
-            outdated -> outdated ? none() : snapshots.decode(snapshot).thenApply(Optional::of));
+            notices ->
+                deletions.thenCompose(
+                    deleted -> {
+                      if (notices.ofEvents() > sequenceNr || deleted.outdates(sequenceNr)) {
+                        return none();
+                      }
+                      return notices.ofFields() > sequenceNr
+                          ? requireReplayable(persistenceId, notices, deleted)
+                              .thenCompose(done -> none())
+                          : snapshots.decode(snapshot).thenApply(Optional::of);
+                    }));
   }
 
   private static <T> CompletableFuture<Optional<T>> none() {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
-  /** Returns whether an erasure follows a snapshot. It reads only the entity's notices. */
-  private CompletableFuture<Boolean> isOutdated(
-      Event snapshot, CompletableFuture<DeletedEvents> deleted) {
-    long sequenceNr = Snapshots.sequenceNr(snapshot);
+  /** Fails unless a replay gives the state of a snapshot that a field erasure has outdated. */
+  private CompletableFuture<Void> requireReplayable(
+      String persistenceId, Notices notices, DeletedEvents deleted) {
+    return log.sourceAsync(persistenceId, ReadConsistency.linearizable())
+        .thenAccept(
+            source -> {
+              if (source.expiredUpToVersion() > Math.max(notices.ofEvents(), deleted.discarded())) {
+                throw new IncompleteHistoryException(
+                    persistenceId,
+                    "its snapshot predates an erasure of fields, and events that it replaces have expired",
+                    "Erase the whole source, so that the entity starts empty");
+              }
+              if (deleted.discarded() > notices.ofEvents()) {
+                throw new IncompleteHistoryException(
+                    persistenceId,
+                    "its snapshot predates an erasure of fields, and may include the events up to %d, which Pekko had deleted before"
+                        .formatted(deleted.discarded()),
+                    "To recover without those events, erase its source in the snapshots' log");
+              }
+            });
+  }
+
+  /**
+   * The versions of an entity's newest notices; 0 = none.
+   *
+   * @param ofEvents that of an erasure of whole events
+   * @param ofFields that of a later erasure of fields
+   */
+  private record Notices(long ofEvents, long ofFields) {}
+
+  /** Reads only the entity's notices. */
+  private CompletableFuture<Notices> notices(String persistenceId) {
     Filter notices =
-        new Filter(List.of(FilterItem.builder().source(snapshot.source()).types(NOTICE).build()));
-    AtomicLong newestNotice = new AtomicLong();
+        new Filter(List.of(FilterItem.builder().source(persistenceId).types(NOTICE).build()));
+    AtomicLong ofEvents = new AtomicLong();
+    AtomicLong ofFields = new AtomicLong();
     return scans
         .events(
             log,
             scans.page(log, Pages.first(ReadOptions.builder().filter(notices).backward())),
             event -> {
-              newestNotice.set(event.isErasureNotice() ? event.version() : 0);
-              return !event.isErasureNotice();
+              if (FieldErasureNotice.of(event).isPresent()) {
+                ofFields.accumulateAndGet(event.version(), Math::max);
+              } else if (event.isErasureNotice()) {
+                ofEvents.set(event.version());
+              }
+              return ofEvents.get() == 0;
             })
-        .thenCombine(
-            deleted,
-            (done, events) -> newestNotice.get() > sequenceNr || events.outdates(sequenceNr));
+        .thenApply(done -> new Notices(ofEvents.get(), ofFields.get()));
   }
 
   /** Deletes events up to a version that the entity has reached. */
@@ -172,7 +218,8 @@ final class Store {
 
   /**
    * Returns the sequence number of the newest snapshot, or 0. If that covers the deleted events, so
-   * does any erasure that outdates it, which therefore needs no check.
+   * does any erasure that outdates it, which therefore needs no check. A snapshot from before a
+   * field erasure still counts, so that the events which it replaces stay available for the replay.
    */
   private CompletableFuture<Long> validSnapshot(
       String persistenceId, DeletedEvents old, long deleted) {
@@ -183,8 +230,12 @@ final class Store {
               long sequenceNr = found.map(Snapshots::sequenceNr).orElse(0L);
               return found.isEmpty() || sequenceNr >= deleted
                   ? CompletableFuture.completedFuture(sequenceNr)
-                  : isOutdated(found.get(), CompletableFuture.completedFuture(old))
-                      .thenApply(outdated -> outdated ? 0 : sequenceNr);
+                  : notices(persistenceId)
+                      .thenApply(
+                          notices ->
+                              notices.ofEvents() > sequenceNr || old.outdates(sequenceNr)
+                                  ? 0
+                                  : sequenceNr);
             });
   }
 }

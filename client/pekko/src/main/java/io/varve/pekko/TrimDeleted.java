@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.Paged;
 import io.varve.client.ReadOptions;
@@ -93,9 +94,17 @@ public final class TrimDeleted {
         log,
         Store.NOTICE,
         Instant.MAX,
-        notice ->
-            upTo.computeIfPresent(
-                notice.source(), (entity, version) -> version < notice.version() ? 0 : version));
+        notice -> {
+          DeletedEvents deleted = deletions.get(notice.source());
+          // After a field erasure, only a later snapshot replaces the events.
+          boolean isNeeded =
+              deleted != null
+                  && deleted.replaced() < notice.version()
+                  && FieldErasureNotice.of(notice).isPresent();
+          upTo.computeIfPresent(
+              notice.source(),
+              (entity, version) -> isNeeded || version < notice.version() ? 0 : version);
+        });
     long events = 0;
     List<String> withoutSnapshot = new ArrayList<>();
     for (String source : untrimmed(log, upTo)) {
