@@ -59,6 +59,7 @@ final class Fleet implements AutoCloseable {
   void checkTables(Instance instance) {
     try {
       log.oracle.check(database.rows(instance.release.name()));
+      log.oracle.checkBuyers(database.buyers(instance.release.name()));
     } catch (AssertionError wrong) {
       throw new AssertionError(instance + " claims to be current. " + wrong.getMessage(), wrong);
     }

@@ -24,6 +24,7 @@ final class History {
     ABORTED_REBUILD,
     SLOW_REBUILD,
     ERASURE,
+    FIELD_ERASURE,
     EXPIRY,
     RESTORE,
     LOST_CONNECTION,
@@ -94,6 +95,7 @@ final class History {
       case ABORTED_REBUILD -> abortedRebuild();
       case SLOW_REBUILD -> slowRebuild();
       case ERASURE -> log.eraseSource();
+      case FIELD_ERASURE -> fieldErasure();
       case EXPIRY -> expiry();
       case RESTORE -> restore();
       case LOST_CONNECTION -> lostConnection();
@@ -269,6 +271,25 @@ final class History {
 
   // ---- the log and the machines ----
 
+  /** Erases a name that was applied, and then two around an event that blocks the read model. */
+  private void fieldErasure() {
+    if (!client.keepsBuyers()) {
+      return;
+    }
+    long first = log.appendNamedOrder(1);
+    long second = log.appendNamedOrder(2);
+    settle();
+    log.eraseBuyer(first);
+    settle();
+
+    database.breakHandlers(ShopLog.RARE_AMOUNT);
+    long failing = log.appendNamedOrder(ShopLog.RARE_AMOUNT);
+    fleet.awaitFailure(fleet.instances(), ShopDatabase.HANDLER_ERROR);
+    log.eraseBuyer(failing);
+    log.eraseBuyer(second);
+    database.fixHandlers();
+  }
+
   /** Only events that the running release has applied expire. */
   private void expiry() {
     log.expireSource(() -> fleet.instances().forEach(fleet::awaitCurrent));
@@ -277,9 +298,15 @@ final class History {
 
   /** Two instances start together, while those from before the restore are still running. */
   private void restore() {
+    // A seeded leak would hide the seeded bug of the rebuild.
+    long named = client.keepsBuyers() && !release.seededBug() ? log.appendNamedOrder(1) : 0;
     log.restoreAfter(
         () -> {
           settle();
+          if (named > 0) {
+            log.eraseBuyer(named);
+            settle();
+          }
           if (release.refunds() == Refunds.UNKNOWN && random.nextBoolean()) {
             // Instances that wait for a newer release must notice the restore too.
             log.appendRefund();

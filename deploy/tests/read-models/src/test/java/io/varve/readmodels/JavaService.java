@@ -26,9 +26,16 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
         apply(sql, event, "Priced", "", priced.amount());
       } else if (data instanceof Ordered order) {
         apply(sql, event, "Ordered", order.product(), order.amount());
+        if (order.buyer() != null) {
+          keepBuyer(sql, event, order);
+        }
       } else {
         apply(sql, event, "Refunded", "", ((Refunded) data).amount());
       }
+    }
+
+    void keepBuyer(Connection sql, Event event, Ordered order) throws SQLException {
+      call(sql, "CALL keep_buyer(?, ?, ?)", tables, event.position(), order.buyer());
     }
 
     void erase(Connection sql, ErasureNotice notice) throws SQLException {
@@ -87,9 +94,12 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
       handled.forEach(
           type -> model.on(type, (data, event, log, sql) -> shop.apply(sql, event, data)));
       model.logs(prefix.get()).onErased((notice, log, sql) -> shop.erase(sql, notice));
+      model.onFieldsErased(
+          Ordered.class, (order, event, log, sql) -> shop.keepBuyer(sql, event, order));
     } else {
       handled.forEach(type -> model.on(type, (data, event, sql) -> shop.apply(sql, event, data)));
       model.onErased((notice, sql) -> shop.erase(sql, notice));
+      model.onFieldsErased(Ordered.class, (order, event, sql) -> shop.keepBuyer(sql, event, order));
     }
     if (release.switchOverAt() > 0) {
       model

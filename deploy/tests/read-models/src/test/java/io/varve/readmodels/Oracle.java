@@ -24,6 +24,25 @@ final class Oracle {
   /** The positions that were erased or have expired, before or after they were applied. */
   private final Set<Long> removed = new HashSet<>();
 
+  /** By position, the buyers' names that were not erased. Their events are never removed. */
+  private final SortedMap<Long, String> buyers = new TreeMap<>();
+
+  void addBuyer(long position, String name) {
+    buyers.put(position, name);
+  }
+
+  void eraseBuyer(long position) {
+    buyers.remove(position);
+  }
+
+  /** Throws unless a current read model has exactly these names, by position. */
+  void checkBuyers(List<Map.Entry<Long, String>> kept) {
+    assertThat(kept).as("wrong tables: erased values").allMatch(buyers.entrySet()::contains);
+    assertThat(kept)
+        .as("wrong tables: buyers")
+        .containsExactlyInAnyOrderElementsOf(buyers.entrySet());
+  }
+
   void add(Entry entry) {
     log.put(entry.position, entry);
   }
@@ -36,6 +55,7 @@ final class Oracle {
 
   void cutAfter(long position) {
     log.tailMap(position + 1).clear();
+    buyers.tailMap(position + 1).clear();
   }
 
   long lastPosition() {

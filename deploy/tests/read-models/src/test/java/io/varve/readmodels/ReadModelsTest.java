@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,12 @@ class ReadModelsTest {
   @MethodSource("clients")
   void shortHistoryKeepsTablesRight(Client client) throws Exception {
     play(client, false, 1, List.of(Step.FAILING_HANDLER, Step.ERASURE, Step.ROLLBACK));
+  }
+
+  @Test
+  void seededLeakIsDetected() {
+    assertThatThrownBy(() -> play(Client.JAVA, true, 1, List.of(Step.FIELD_ERASURE)))
+        .hasMessageContaining("wrong tables: erased values");
   }
 
   @ParameterizedTest

@@ -37,7 +37,7 @@ final class ReleasedClients {
   }
 
   /** This class path, with the release's jars instead of this build's product. */
-  private String classPath() {
+  String classPath() {
     Stream<String> kept =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(

@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Throwables;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.read.ChangedEvents;
 import io.varve.client.readmodels.ReadModel;
 import io.varve.client.serialization.EventTypes;
 import java.io.BufferedReader;
@@ -19,6 +20,7 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.StubMethod;
 import net.bytebuddy.pool.TypePool;
+import org.jspecify.annotations.Nullable;
 
 /** What the two Java services share: the events, and the protocol of {@link Instance}. */
 interface Service extends AutoCloseable {
@@ -26,7 +28,7 @@ interface Service extends AutoCloseable {
   record Priced(String product, long amount) {}
 
   @EventType("Ordered")
-  record Ordered(String product, long amount) {}
+  record Ordered(String product, long amount, @Nullable String buyer) {}
 
   @EventType("Refunded")
   record Refunded(String product, long amount) {}
@@ -83,20 +85,29 @@ interface Service extends AutoCloseable {
     }
   }
 
-  /** Makes a rebuild keep its tables' rows. Must run before the client's class is loaded. */
+  /**
+   * Makes a rebuild keep its tables' rows, and a field erasure its values. Must run before the
+   * client's classes are loaded.
+   */
   private static void seedBug() throws IllegalAccessException {
+    stub(ReadModel.class, "Rebuilds", "empty");
+    stub(ChangedEvents.class, "FieldErasureDispatch", "run");
+  }
+
+  private static void stub(Class<?> neighbour, String type, String method)
+      throws IllegalAccessException {
     ClassLoader loader = Service.class.getClassLoader();
     new ByteBuddy()
         .redefine(
-            TypePool.Default.of(loader).describe("io.varve.client.readmodels.Rebuilds").resolve(),
+            TypePool.Default.of(loader).describe(neighbour.getPackageName() + "." + type).resolve(),
             ClassFileLocator.ForClassLoader.of(loader))
-        .method(named("empty"))
+        .method(named(method))
         .intercept(StubMethod.INSTANCE)
         .make()
         .load(
             loader,
             ClassLoadingStrategy.UsingLookup.of(
-                MethodHandles.privateLookupIn(ReadModel.class, MethodHandles.lookup())));
+                MethodHandles.privateLookupIn(neighbour, MethodHandles.lookup())));
   }
 
   private static String answer(Service service, String request) {

@@ -5,13 +5,15 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * The service's database. Every client's handlers call the same procedures, which keep each
- * product's price, each order's total at the prices of its time, and a row per applied event.
+ * product's price, each order's total at the prices of its time, a row per applied event, and one
+ * per buyer's name.
  */
 final class ShopDatabase implements AutoCloseable {
   static final String HANDLER_ERROR = "the handler has a bug";
@@ -41,6 +43,11 @@ final class ShopDatabase implements AutoCloseable {
           END IF;
         END IF;
       END $$ LANGUAGE plpgsql;
+
+      CREATE PROCEDURE keep_buyer(own int, at bigint, buyer text) AS $$
+        DELETE FROM shop WHERE tables = own AND kind = 'buyer' AND number = at;
+        INSERT INTO shop (tables, kind, source, number) SELECT own, 'buyer', buyer, at WHERE buyer IS NOT NULL;
+      $$ LANGUAGE sql;
 
       CREATE PROCEDURE empty(own int) AS 'DELETE FROM shop WHERE tables = own' LANGUAGE sql;
 
@@ -72,8 +79,17 @@ final class ShopDatabase implements AutoCloseable {
   /** What the readers of a read model see, in the order of insertion. */
   List<Row> rows(String name) {
     return sql.query(
-        "SELECT kind = 'applied', source, number FROM " + name + " ORDER BY id",
+        "SELECT kind = 'applied', source, number FROM "
+            + name
+            + " WHERE kind <> 'buyer' ORDER BY id",
         (row, index) -> new Row(row.getBoolean(1), row.getString(2), row.getLong(3)));
+  }
+
+  /** The buyers' names that those readers see, with the positions of their orders. */
+  List<Map.Entry<Long, String>> buyers(String name) {
+    return sql.query(
+        "SELECT number, source FROM " + name + " WHERE kind = 'buyer'",
+        (row, index) -> Map.entry(row.getLong(1), row.getString(2)));
   }
 
   /** Makes handlers fail for the events with this amount. */

@@ -1,6 +1,7 @@
 package io.varve.readmodels;
 
 import io.varve.client.AppendRequest;
+import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
@@ -26,6 +27,7 @@ final class ShopLog implements AutoCloseable {
   private final List<String> orders = new ArrayList<>();
   private VarveClient client;
   private int sources;
+  private int fieldErasures;
 
   ShopLog(Path directory, Random random) {
     this.random = random;
@@ -93,6 +95,36 @@ final class ShopLog implements AutoCloseable {
     }
   }
 
+  /** Appends two orders with a buyer's name to a new source, and returns the first's position. */
+  long appendNamedOrder(long amount) {
+    String source = "order/" + sources++;
+    long first = appendNamedOrder(source, amount);
+    appendNamedOrder(source, 1);
+    return first;
+  }
+
+  private long appendNamedOrder(String source, long amount) {
+    String product = pick(products);
+    String buyer = "buyer after " + oracle.lastPosition();
+    String data =
+        "{\"product\":\"%s\",\"amount\":%d,\"buyer\":\"%s\"}".formatted(product, amount, buyer);
+    NewEvent event =
+        NewEvent.builder(source, "Ordered").data(data).contentType("application/json").build();
+    long position = client.append(event).orThrow().firstPosition();
+    oracle.add(new Entry(position, source, "Ordered", product, amount));
+    oracle.addBuyer(position, buyer);
+    return position;
+  }
+
+  /** The notice changes no total, so the oracle needs a later event to wait for. */
+  void eraseBuyer(long position) {
+    var order = new Erasures.Selection.Positions(List.of(position));
+    client.erasures().eraseFields(order, ErasedFields.data("/buyer"), "request");
+    oracle.eraseBuyer(position);
+    fieldErasures++;
+    appendAtRandom(1);
+  }
+
   void eraseSource() {
     String source = retireSource();
     client.erasures().erase(new Erasures.Selection.Source(source), "request");
@@ -117,16 +149,23 @@ final class ShopLog implements AutoCloseable {
     return source;
   }
 
-  /** Takes a backup, runs an action that only appends, and restores the cluster from the backup. */
+  /**
+   * Takes a backup, runs an action that only appends or erases fields, and restores the cluster to
+   * the backup's end. The restore must replay those erasures.
+   */
   void restoreAfter(Runnable appends) {
     varve("backup", backups, "--target=" + target(), "--deadline=60");
     long kept = oracle.lastPosition();
+    int erasuresBefore = fieldErasures;
     appends.run();
+    if (fieldErasures > erasuresBefore) {
+      varve("backup", backups, "--target=" + target(), "--deadline=60");
+    }
     client.close();
     String node = cluster.ids().get(0);
     cluster.stop();
     cluster.wipe(node);
-    varve("restore", backups, "--config=" + cluster.configFile(node));
+    varve("restore", backups, "--config=" + cluster.configFile(node), "--until-position=" + kept);
     cluster.start().awaitReady();
     client = connect();
     oracle.cutAfter(kept);

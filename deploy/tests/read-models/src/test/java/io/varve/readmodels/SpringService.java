@@ -6,6 +6,7 @@ import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.serialization.EventTypes;
 import io.varve.spring.On;
+import io.varve.spring.OnFieldsErased;
 import io.varve.spring.OnReset;
 import io.varve.spring.OnSwitchOver;
 import io.varve.spring.ReadModel;
@@ -52,6 +53,14 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
     @On
     public void ordered(Ordered ordered, Event event) {
       apply(event, "Ordered", ordered.product(), ordered.amount());
+      if (ordered.buyer() != null) {
+        keepBuyer(ordered, event);
+      }
+    }
+
+    @OnFieldsErased
+    public void keepBuyer(Ordered ordered, Event event) {
+      sql.update("CALL keep_buyer(?, ?, ?)", release.tables(), event.position(), ordered.buyer());
     }
 
     public void refunded(Refunded refunded, Event event) {
