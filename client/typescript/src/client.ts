@@ -1,4 +1,5 @@
 import { invalid, text, uuid } from './checks.js';
+import type { FieldErasureHandler } from './events.js';
 import { Groups } from './groups/groups.js';
 import { Intents } from './intents.js';
 import { Log } from './log.js';
@@ -66,6 +67,10 @@ export class VarveClient extends Log {
    * @param name identifies its checkpoints: 1 to 100 characters of `A-Za-z0-9._-`
    * @deprecated Use {@link readModel}, under a new name.
    */
+  projection<T>(name: string, options: ProjectionOptions<T> & FieldErasureHandler<[T, string]>): Projection<T>;
+  /** @deprecated Use {@link readModel}, under a new name. */
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
+  projection<T>(name: string, options: ProjectionOptions<T>): Projection<T>;
   projection<T>(name: string, options: ProjectionOptions<T>): Projection<T> {
     return new Projection(this, this.router.clusters, new RawApplier(this, name, options));
   }

@@ -2,6 +2,7 @@ import { atMostOne, invalid, list, text } from './checks.js';
 import type * as pb from './generated/varve/v1/event.js';
 import { type JsonOptions, parseExactly } from './json-numbers.js';
 import { bytesToJson, integerToJson, toJson } from './json.js';
+import { parseObject } from './metadata.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { asBuffer, NO_BYTES, toDate, toMillis, toTimestamp } from './wire.js';
 
@@ -75,7 +76,10 @@ export interface RecordedEvent extends Readonly<EventFields> {
 export const OwnType = {
   /** What is left of an erased event: its position, version, recorded time and source. */
   ERASED: '_varve/Erased',
-  /** Follows an erasure in each source that it touched. Its payload is an `ErasureNoticeData`. */
+  /**
+   * Follows an erasure in each source that it touched. Its payload is an `ErasureNoticeData`, or a
+   * `FieldErasureNoticeData` if `isFieldErasureNotice` says so.
+   */
   ERASURE_NOTICE: '_varve/ErasureNotice',
   /** Stands for expired events. */
   MISSING: '_varve/Missing',
@@ -103,6 +107,29 @@ export interface ErasureNoticeData {
 
 /** An event of the type `OwnType.ERASURE_NOTICE`, with the fields of its payload. */
 export interface ErasureNotice extends RecordedEvent, ErasureNoticeData {}
+
+/** The payload of a field erasure's notice. Its events remain: replace your copies with them as they are now. */
+export interface FieldErasureNoticeData {
+  /** The changed events, ascending. */
+  readonly redacted: readonly { readonly version: number; readonly position: number }[];
+  readonly reason: string;
+  /** The name of the token that was used; may be empty. */
+  readonly by: string;
+}
+
+/** An option of untyped projections and consumers. `Arguments` follow the event, as in their handler. */
+export interface FieldErasureHandler<Arguments extends unknown[]> {
+  /**
+   * Replaces your copy of an event whose fields were erased. It gets the event as it is now, in the place of the erasure's
+   * notice, if the filter selects it apart from tags. It must be repeatable. Without it, the first such event is a warning.
+   */
+  onFieldsErased?: (event: RecordedEvent, ...rest: Arguments) => unknown;
+}
+
+/** Whether an event is the notice of a field erasure, which must not make a reader delete its copies. */
+export function isFieldErasureNotice(event: RecordedEvent): boolean {
+  return event.type === OwnType.ERASURE_NOTICE && 'redacted' in (parseObject(event.data) ?? {});
+}
 
 /** @internal */
 export function toErasureNotice(event: RecordedEvent): ErasureNotice {

@@ -1,4 +1,5 @@
 import { atMostOne, invalid, isRecord, list, text } from './checks.js';
+import type { EventFields } from './events.js';
 import type { Filter, FilterItem, Selection } from './filters.js';
 import type * as pb from './generated/varve/v1/event.js';
 import { checkShape, SHAPES } from './shapes.js';
@@ -11,6 +12,7 @@ export function toSelection(selection: Selection) {
     filter: selection.filter && toFilter('filter', selection.filter),
     tellMissing: selection.tellMissing,
     tellErasures: selection.tellErasures,
+    knowsFieldErasures: true,
   };
 }
 
@@ -126,4 +128,28 @@ export function fromFilter(filter: pb.Filter): Filter {
     exceptTypes: broad?.exceptTypes,
     sourcePrefixes: filter.prefixed?.sourcePrefixes,
   };
+}
+
+const LABELS = ['source', 'sourceType', 'streamType', 'streamId'] as const;
+
+/**
+ * Ignores the filter's `fields`, which only a node can match.
+ *
+ * @internal
+ */
+export function matchesLabels(
+  filter: Filter,
+  event: Pick<EventFields, (typeof LABELS)[number] | 'type' | 'tags'>,
+): boolean {
+  const { anyOf = [{}], exceptTypes = [], sourcePrefixes = [''] } = filter;
+  return (
+    !exceptTypes.includes(event.type) &&
+    sourcePrefixes.some((prefix) => event.source.startsWith(prefix)) &&
+    anyOf.some(
+      (item) =>
+        LABELS.every((label) => !item[label] || item[label] === event[label]) &&
+        (item.types?.includes(event.type) ?? true) &&
+        (item.tags ?? []).every((tag) => event.tags.includes(tag)),
+    )
+  );
 }

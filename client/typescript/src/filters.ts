@@ -31,6 +31,6 @@ export interface Selection {
   filter?: Filter;
   /** Whether an event of the type `OwnType.MISSING` may stand for expired events. Otherwise they are `EVENTS_GONE`. */
   tellMissing?: boolean;
-  /** Whether a filter also selects the notices of erasures. */
+  /** Whether a filter also selects the notices of erasures. Tell the two kinds apart with `isFieldErasureNotice`. */
   tellErasures?: boolean;
 }

@@ -1,10 +1,19 @@
 /** @module varve-client */
 
 export type { ErasureReport } from './admin/erasure-steps.js';
-export type { EraseOptions, Erasures, ErasureSelection, ErasureStatus } from './admin/erasures.js';
+export type {
+  ErasedFields,
+  EraseFieldsOptions,
+  EraseOptions,
+  Erasures,
+  ErasureSelection,
+  ErasureStatus,
+} from './admin/erasures.js';
+export type { FieldErasureReport } from './admin/field-erasure-steps.js';
 export type { Index, Indexes, IndexField, IndexStatus } from './admin/indexes.js';
 export type { Rule, Rules } from './admin/rules.js';
 export type { EventSchema, RegisteredSchema, SchemaCheck, SchemaMode, Schemas } from './admin/schemas.js';
+export type { FieldErasureProgress } from './admin/subject-search.js';
 export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';
 export { type ClusterClient, VarveClient } from './client.js';
 export { sequence } from './decisions/running-decision.js';
@@ -23,6 +32,9 @@ export {
   type ErasureNotice,
   type ErasureNoticeData,
   type EventFields,
+  type FieldErasureHandler,
+  type FieldErasureNoticeData,
+  isFieldErasureNotice,
   type NewEvent,
   OwnType,
   type RecordedEvent,
@@ -62,8 +74,9 @@ export {
   type TagValue,
 } from './model/event-type.js';
 export type { EventSelection } from './model/known-events.js';
+export type { PersonalFields } from './model/personal-fields.js';
 export { type Schema, typeOnly } from './model/schema.js';
-export type { TypedEvent, TypedHandlerOptions } from './model/typed-handlers.js';
+export type { TypedEvent, TypedEventOf, TypedHandlerOptions } from './model/typed-handlers.js';
 export type { CallOptions, DryRunOptions, FreshnessOptions } from './options.js';
 export { CHECKPOINT_DDL } from './projection/checkpoints.js';
 export type { Projection } from './projection/projection.js';

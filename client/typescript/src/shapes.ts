@@ -39,7 +39,7 @@ const OF_GROUP = { 'log logPrefix': 'name the group as { name, log } or { name, 
 const IN_FILTER = { [`source prefix ${LABELS} ${FILTER}`]: 'use filter' };
 const IN_LOOP = { 'limit maxCount to until toPosition toVersion key': 'select or break in the loop' };
 const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ackTimeoutMs: 'use timeToAnswerMs' };
-const TYPED = 'sources events ignore on onErased onMissing';
+const TYPED = 'sources events ignore on onErased onFieldsErased onMissing';
 const IN_SOURCES = {
   [`filter prefix ${LABELS} ${FILTER}`]: 'use sources',
   'handler handlers': 'use on',
@@ -109,9 +109,9 @@ export const SHAPES = {
     [STARTS]: 'use fromPosition or fromVersion',
     since: 'use fromPosition, with positionAt() for a time',
     'reverse direction descending': 'use backward',
-    'onErased onMissing': 'use tellErasures and tellMissing',
+    'onErased onFieldsErased onMissing': 'use tellErasures and tellMissing',
   }),
-  subscribe: call(`${SELECTION} afterPosition afterVersion onProgress onErased onMissing`, {
+  subscribe: call(`${SELECTION} afterPosition afterVersion onProgress onErased onFieldsErased onMissing`, {
     ...OF_LOG,
     ...IN_FILTER,
     ...IN_LOOP,
@@ -147,7 +147,7 @@ export const SHAPES = {
   describeGroup: call('parkedOffset', { ...OF_GROUP, offset: 'use parkedOffset' }),
   resume: call('source', { 'prefix sourcePrefix filter': 'use source', ...OF_GROUP }),
   skip: shape('source version', OF_GROUP),
-  consume: call('concurrency batchEvents consumer untilIdle onConfirmed onErased onMissing', {
+  consume: call('concurrency batchEvents consumer untilIdle onConfirmed onErased onFieldsErased onMissing', {
     ...OF_GROUP,
     [`source ${LABELS} ${FILTER}`]: 'pass a filter to groups.create',
     'batch batchSize': 'use batchEvents',
@@ -162,6 +162,17 @@ export const SHAPES = {
     ...OF_LOG,
   }),
   erase: call('reason by dryRun', { ...OF_LOG, ...IN_FILTER, 'dry preview simulate': 'use dryRun' }),
+  eraseMarkedFields: call('reason by dryRun onProgress', {
+    ...OF_LOG,
+    [`filter source prefix ${LABELS} ${FILTER}`]: 'the event types and subjects select the events',
+    'dry preview simulate': 'use dryRun',
+  }),
+  erasedFields: shape('data metadata tagNames', {
+    tags: 'use tagNames',
+    'fields pointers payload': 'use data',
+    'dryRun preview reason': 'pass it in the third argument',
+    'key id source': 'only data, metadata and tags can be erased',
+  }),
   erasureStatus: call('purge', { ...OF_LOG, 'force wait': 'use purge, and poll until gone' }),
   index: shape('name fields ignoreCase', {
     'data metadata eventId types eventTypes': 'set it in an entry of fields',
@@ -185,7 +196,7 @@ export const SHAPES = {
   }),
   schemaCall: call('', OF_SCHEMAS),
   checkSchemas: call('schema', { ...OF_SCHEMAS, 'type definition': 'use schema' }),
-  projection: shape('transaction handler onErased onMissing filter log logPrefix query idempotent', {
+  projection: shape('transaction handler onErased onFieldsErased onMissing filter log logPrefix query idempotent', {
     ...IN_FILTER,
     prefix: 'use logPrefix, or filter.sourcePrefixes',
     onErasure: 'use onErased',
@@ -203,8 +214,11 @@ export const SHAPES = {
     ...OF_GROUP,
     ...SETTING_SYNONYMS,
   }),
-  eventType: shape('tags formerly generation', { version: 'use generation', 'upcast upcaster': 'use next()' }),
-  nextGeneration: shape('tags formerly dropsTags', { 'generation version': 'it is one more than the previous one' }),
+  eventType: shape('tags personal formerly generation', { version: 'use generation', 'upcast upcaster': 'use next()' }),
+  nextGeneration: shape('tags personal formerly dropsTags', {
+    'generation version': 'it is one more than the previous one',
+  }),
+  personalField: shape('of', { 'subject owner by for': 'use of', tags: 'declared tags go with their field' }),
   eventExtras: shape('sourceType streamType streamId tags key tombstone occurred id metadata', {
     'conditions expectedVersion expectedRevision appendId': 'pass conditions and appendId to append()',
     'source type data json contentType': "the event type's declaration and arguments give it",

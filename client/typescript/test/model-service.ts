@@ -17,20 +17,30 @@ interface Applied {
   source: string;
   position: bigint;
   type: string;
-  data: { product: string; amount: number };
+  data: { product: string; amount: number; buyer?: string | null };
 }
 
 const release = JSON.parse(process.env.RELEASE ?? '') as Release;
-// A rebuild then keeps its checkpoint.
-if (release.seededBug) ReadModelTables.prototype.reset = () => Promise.resolve(false);
+if (release.seededBug) {
+  // A rebuild then keeps its checkpoint, and a field erasure its values. 0.8 lacks that module.
+  ReadModelTables.prototype.reset = () => Promise.resolve(false);
+  (await import('../src/read/field-notices.js')).FieldNotices.prototype.handle = () => Promise.resolve();
+}
 
 const client = new VarveClient({ targets: process.env.VARVE_TARGET ?? '', timeoutMs: 60_000 });
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 pool.on('error', console.warn);
 
 const declare = <N extends string>(name: N) => eventType(name, typeOnly<Applied['data']>());
-const apply = ({ source, position, type, data }: Applied, sql: pg.PoolClient) =>
-  sql.query('CALL apply($1, $2, $3, $4, $5, $6)', [release.tables, source, position, type, data.product, data.amount]);
+const keepBuyer = ({ position, data }: Applied, sql: pg.PoolClient) =>
+  sql.query('CALL keep_buyer($1, $2, $3)', [release.tables, position, data.buyer]);
+
+async function apply(event: Applied, sql: pg.PoolClient): Promise<void> {
+  const { source, position, type, data } = event;
+  const row = [release.tables, source, position, type, data.product, data.amount];
+  await sql.query('CALL apply($1, $2, $3, $4, $5, $6)', row);
+  if (data.buyer) await keepBuyer(event, sql);
+}
 
 const shop = client.readModel(release.name, {
   transaction: pgTransaction<pg.PoolClient>(pool),
@@ -41,6 +51,7 @@ const shop = client.readModel(release.name, {
   on: { Priced: apply, Ordered: apply, ...(release.refunds === 'HANDLED' && { Refunded: apply }) },
   onErased: ({ source, position }, sql) =>
     apply({ source, position, type: 'Erased', data: { product: '', amount: 0 } }, sql),
+  onFieldsErased: keepBuyer,
   onReset: (sql) => sql.query('CALL empty($1)', [release.tables]),
   ...(release.skipExpired && { onMissing: () => undefined }),
 });

@@ -1,7 +1,7 @@
 import { invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
-import { type EventFields, OwnType, type RecordedEvent } from '../events.js';
-import { indexNames, toFields } from '../filter-messages.js';
+import { OwnType, type RecordedEvent } from '../events.js';
+import { indexNames, matchesLabels, toFields } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import { NewEvent } from '../generated/varve/v1/event.js';
 import type { CallOptions } from '../options.js';
@@ -9,7 +9,8 @@ import type { ReadOptions } from '../read/read.js';
 import type { ErasureSteps } from './erasure-steps.js';
 import type { Indexes } from './indexes.js';
 
-const TIMERS = '_varve/timers/';
+export const TIMERS = '_varve/timers/';
+export const TIMER_SET = '_varve/TimerSet';
 const MAX_TIMER_OWNER_BYTES = 512 - TIMERS.length;
 /** A page costs one read of each source in which it has a key, so pages are large. */
 const PAGE_EVENTS = 32_768;
@@ -34,10 +35,12 @@ export class ErasureTargets {
   private readonly keys = new Map<string, Map<string, bigint>>();
   private earlierPagesEnd = 0n;
 
+  /** @param ofFields set for a field erasure, which adds only the selected events and timers, from a position on */
   constructor(
     private readonly log: ErasedLog,
     private readonly steps: ErasureSteps,
     private readonly options: CallOptions,
+    private readonly ofFields?: { fromPosition: bigint },
   ) {}
 
   async scanSource(source: string): Promise<void> {
@@ -54,7 +57,7 @@ export class ErasureTargets {
     const unindexableTimers = await this.scanTimers(filter);
     const names = indexNames(filter);
     const selected: Selected = (event) =>
-      names.length > 0 ? this.wasRead(filter, event.position) : matches(filter, event);
+      names.length > 0 ? this.wasRead(filter, event.position) : matchesLabels(filter, event);
     for await (const event of this.read({ filter }))
       if (!event.source.startsWith(TIMERS)) await this.select(event, selected);
     await this.finishPage(selected);
@@ -73,16 +76,23 @@ export class ErasureTargets {
       this.steps.mayMatchExpired();
       // A timer's records can outlive its expired event, and have a copy of it.
       for await (const record of position > 1n ? this.read({ fromPosition: position - 1n, limit: 1 }) : [])
-        if (record.type === '_varve/TimerFired') await this.steps.add(record.position, 0);
+        if (record.type === '_varve/TimerFired') await this.addFiredTimer(record);
     }
     await this.finishPage(selected);
+  }
+
+  /** A field erasure needs the record that has set the timer, because only that has fields. */
+  private async addFiredTimer({ source, key, position }: RecordedEvent): Promise<void> {
+    if (!this.ofFields) return this.steps.add(position, 0);
+    for await (const record of this.read({ source, fromPosition: position - 1n, backward: true }))
+      if (record.key === key) return this.steps.add(record.position, record.data.length);
   }
 
   /** No index lists the labels or fields of timers' events. Returns how many are unindexable. */
   private async scanTimers(filter: Filter): Promise<number> {
     const batch = [];
     let [bytes, unindexable] = [0, 0];
-    for await (const record of this.read({ filter: { anyOf: [{ types: ['_varve/TimerSet'] }] } })) {
+    for await (const record of this.read({ filter: { anyOf: [{ types: [TIMER_SET] }] } })) {
       if (!record.source.startsWith(TIMERS)) continue;
       bytes += record.data.length;
       if (batch.push(record) === BATCH_TIMERS || bytes >= BATCH_BYTES) {
@@ -101,7 +111,7 @@ export class ErasureTargets {
     });
     for (const item of filter.anyOf ?? [{}]) {
       const candidates = timers.filter(
-        ({ event, matching }) => !matching && matches({ ...filter, anyOf: [item] }, event),
+        ({ event, matching }) => !matching && matchesLabels({ ...filter, anyOf: [item] }, event),
       );
       if (candidates.length === 0) continue;
       const events = candidates.map(({ event }) => event);
@@ -138,15 +148,19 @@ export class ErasureTargets {
     if (hasSystemRecords(source)) throw invalid('source', 'is a system source, which cannot be erased');
     let gaps = 0;
     for await (const event of this.read({ source }, () => gaps++))
-      await this.steps.add(event.position, event.data.length);
+      if (!this.ofFields || !source.startsWith(TIMERS) || event.type === TIMER_SET)
+        await this.steps.add(event.position, event.data.length);
+    if (gaps === 0) return;
+    if (this.ofFields) this.steps.mayMatchExpired();
     // Last, because its notice declares everything up to the expired events erased.
-    if (gaps > 0) await this.steps.addWholeSource(source);
+    else await this.steps.addWholeSource(source);
   }
 
   private async select(event: RecordedEvent, selected: Selected): Promise<void> {
     const { source, key, position } = event;
     this.page.set(position, event.data.length);
-    if (key) this.keys.set(source, (this.keys.get(source) ?? new Map<string, bigint>()).set(key, position));
+    if (key && !this.ofFields)
+      this.keys.set(source, (this.keys.get(source) ?? new Map<string, bigint>()).set(key, position));
     if (this.page.size === PAGE_EVENTS) {
       await this.finishPage(selected);
       this.earlierPagesEnd = position;
@@ -176,7 +190,7 @@ export class ErasureTargets {
 
   /** Yields the erasable events. */
   private async *read(options: ReadOptions, onExpired: () => unknown = () => this.steps.mayMatchExpired()) {
-    for await (const event of this.log.read({ ...this.options, ...options, tellMissing: true })) {
+    for await (const event of this.log.read({ ...this.options, ...this.ofFields, ...options, tellMissing: true })) {
       if (event.type === OwnType.MISSING) onExpired();
       else if (
         event.type !== OwnType.ERASED &&
@@ -190,26 +204,14 @@ export class ErasureTargets {
 
 /** Timers come first, so that they fire no further events. */
 function withTimers(name: string): string[] {
-  return Buffer.byteLength(name) <= MAX_TIMER_OWNER_BYTES ? [TIMERS + name, name] : [name];
+  return [...timerSources(name), name];
+}
+
+/** The source of a source's timer records, unless its name would be too long. */
+export function timerSources(name: string): string[] {
+  return Buffer.byteLength(name) <= MAX_TIMER_OWNER_BYTES ? [TIMERS + name] : [];
 }
 
 function hasSystemRecords(source: string): boolean {
   return /^_varve\/(?!(intents|verdicts|timers|shares)\/)/.test(source);
-}
-
-const LABELS = ['source', 'sourceType', 'streamType', 'streamId'] as const;
-
-/** Ignores fields. */
-function matches(filter: Filter, event: Pick<EventFields, (typeof LABELS)[number] | 'type' | 'tags'>): boolean {
-  const { anyOf = [{}], exceptTypes = [], sourcePrefixes = [''] } = filter;
-  return (
-    !exceptTypes.includes(event.type) &&
-    sourcePrefixes.some((prefix) => event.source.startsWith(prefix)) &&
-    anyOf.some(
-      (item) =>
-        LABELS.every((label) => !item[label] || item[label] === event[label]) &&
-        (item.types?.includes(event.type) ?? true) &&
-        (item.tags ?? []).every((tag) => event.tags.includes(tag)),
-    )
-  );
 }

@@ -12,13 +12,13 @@ import { isRetriable } from '../transport/failure.js';
 import { Backoff, Bell, onAbort, throwIfAborted } from '../waiting.js';
 import { toMillis } from '../wire.js';
 import { ConsumeStream } from './consume-stream.js';
-import { HandlerDispatch } from './handler-dispatch.js';
+import { type DispatchOptions, HandlerDispatch } from './handler-dispatch.js';
 import { HandlerPool, MAX_DELAY_MS, TIME_SLICE_MS } from './handler-pool.js';
-import { unappliedSettings } from './messages.js';
+import { fromGroup, unappliedSettings } from './messages.js';
 import { OpenDeliveries } from './open-deliveries.js';
 import type { OpenDelivery } from './open-delivery.js';
 import { warnOfParkedSources } from './parked-check.js';
-import type { ConsumeOptions, Handler } from './types.js';
+import type { Handler } from './types.js';
 
 /** How long the leader holds the deliveries of a disconnected consumer. */
 const GRACE_MS = 5_000;
@@ -54,7 +54,7 @@ export class Consumer {
     private readonly route: Route,
     private readonly group: GroupName,
     handler: Handler,
-    private readonly options: ConsumeOptions,
+    private readonly options: DispatchOptions,
   ) {
     if (typeof handler !== 'function') throw invalid('handler', 'must be a function');
     this.dispatch = new HandlerDispatch(client, group.name, handler, options);
@@ -68,6 +68,7 @@ export class Consumer {
       consumer: text('consumer', options.consumer ?? `${hostname().slice(0, 100)}:${process.pid}`),
       batchEvents: integer('batchEvents', options.batchEvents ?? 1, 1, 1000),
       resumable: true,
+      knowsFieldErasures: true,
     };
   }
 
@@ -167,6 +168,7 @@ export class Consumer {
   private receive({ group, kept, deliveries, confirmed, late, cancelled, idle }: ConsumeResponse): void {
     if (group) {
       this.timeoutMs = toMillis(group.timeToAnswer);
+      this.dispatch.filter = fromGroup(group).filter;
       this.graceDeadline = Infinity;
       this.parkedCheck ??= warnOfParkedSources(this.route, this.group, this.over.signal);
       this.deliveries.rejoined(new Set(kept));

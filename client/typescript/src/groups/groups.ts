@@ -1,6 +1,7 @@
 import { integer, invalid, MAX_UINT32, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
+import type { FieldErasureHandler } from '../events.js';
 import { ClusterServiceService } from '../generated/varve/v1/cluster_service.js';
 import { type GroupName as WireName, GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { ReadableEventType } from '../model/event-type.js';
@@ -24,6 +25,7 @@ import type {
   GroupStart,
   HandleOptions,
   Handler,
+  HandlerContext,
   UpdateGroupOptions,
 } from './types.js';
 
@@ -68,6 +70,14 @@ export class Groups {
    *
    * @deprecated Use {@link handle}.
    */
+  consume(
+    group: GroupName,
+    handler: Handler,
+    options?: ConsumeOptions & FieldErasureHandler<[HandlerContext]>,
+  ): Promise<void>;
+  /** @deprecated Use {@link handle}. */
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
+  consume(group: GroupName, handler: Handler, options?: ConsumeOptions): Promise<void>;
   async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
     const name = this.named(group, options, SHAPES.consume);
     await new Consumer(this.client, this.route(name), name, handler, options).run();

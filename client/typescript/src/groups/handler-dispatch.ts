@@ -2,24 +2,41 @@ import { types } from 'node:util';
 import { deferralIn, withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
 import { Rejection, VarveError } from '../errors.js';
-import { OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
+import {
+  type FieldErasureHandler,
+  isFieldErasureNotice,
+  OwnType,
+  type RecordedEvent,
+  toErasureNotice,
+} from '../events.js';
+import type { Filter } from '../filters.js';
+import { type Copies, FieldNotices } from '../read/field-notices.js';
+import { Read } from '../read/read.js';
 import { EventContext } from './event-context.js';
 import type { OpenDelivery } from './open-delivery.js';
-import type { ConsumeOptions, Handler } from './types.js';
+import type { ConsumeOptions, Handler, HandlerContext } from './types.js';
 
 /** Nodes keep 400 bytes of an error. */
 const MAX_ERROR_LENGTH = 400;
 
+/** @internal */
+export type DispatchOptions = ConsumeOptions & FieldErasureHandler<[HandlerContext]> & Pick<Copies, 'handles'>;
+
 /** Passes each event to the application's handler for it, and reports failures. */
 export class HandlerDispatch {
+  /** The group's filter, as the leader has last named it. */
+  filter: Filter | undefined;
   private readonly warnedOptions = new Set<string>();
+  private readonly fieldNotices: FieldNotices;
 
   constructor(
     private readonly client: ClientContext,
     private readonly group: string,
     private readonly handler: Handler,
-    private readonly options: ConsumeOptions,
-  ) {}
+    private readonly options: DispatchOptions,
+  ) {
+    this.fieldNotices = new FieldNotices(client.cluster, `a consumer of the group ${group}`);
+  }
 
   /** Handles a delivery's current event. Counts it as handled or refuses it, unless the handler was cancelled. */
   async handle(delivery: OpenDelivery, event: RecordedEvent): Promise<void> {
@@ -28,12 +45,7 @@ export class HandlerDispatch {
     try {
       await this.client.cluster.tracing.process(this.group, event, context, async () => {
         try {
-          // Calling a generator function runs none of its code, which must not count as success.
-          if (types.isGeneratorObject(await this.call(event, context)))
-            throw new TypeError('a handler must not be a generator');
-        } catch (error) {
-          // A retry would only be rejected again.
-          if (!(error instanceof Rejection)) throw error;
+          await invoke(() => this.call(event, context));
         } finally {
           await context.finish();
         }
@@ -69,6 +81,7 @@ export class HandlerDispatch {
   }
 
   private call(event: RecordedEvent, context: EventContext): unknown {
+    if (isFieldErasureNotice(event)) return this.replaceCopies(event, context);
     if (event.type === OwnType.ERASURE_NOTICE) {
       if (this.options.onErased) return this.options.onErased(toErasureNotice(event), context);
       this.warnOnce('onErased', event);
@@ -77,6 +90,23 @@ export class HandlerDispatch {
       this.warnOnce('onMissing', event);
     }
     return this.handler(event, context);
+  }
+
+  private replaceCopies(notice: RecordedEvent, context: EventContext): Promise<void> {
+    const { onFieldsErased, handles } = this.options;
+    const { route, state } = this.client.log(context.log);
+    const replace = (event: RecordedEvent) => {
+      context.signal.throwIfAborted();
+      // Each changed event has an ack timeout of its own.
+      context.moreTime();
+      return invoke(() => onFieldsErased?.(event, context));
+    };
+    return this.fieldNotices.handle(notice, {
+      read: (options) => new Read(route, state, { ...options, signal: context.signal }).events(),
+      filter: this.filter,
+      handles,
+      replace: onFieldsErased && replace,
+    });
   }
 
   private warnOnce(option: string, { type }: RecordedEvent): void {
@@ -89,5 +119,15 @@ export class HandlerDispatch {
   private describe({ message: { events, log }, handled }: OpenDelivery): string {
     const { source = '', version = 0n } = events[handled] ?? {};
     return `the handler of the group ${this.group} for version ${version} of ${source} in the log ${log || 'default'}`;
+  }
+}
+
+async function invoke(handler: () => unknown): Promise<void> {
+  try {
+    // Calling a generator function runs none of its code, which must not count as success.
+    if (types.isGeneratorObject(await handler())) throw new TypeError('a handler must not be a generator');
+  } catch (error) {
+    // A retry would only be rejected again.
+    if (!(error instanceof Rejection)) throw error;
   }
 }

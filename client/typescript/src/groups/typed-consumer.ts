@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { invalid } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
-import { OwnType, SYSTEM_SOURCE } from '../events.js';
+import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
 import type { Filter } from '../filters.js';
 import { isDeclaredEvent, type ReadableEventType } from '../model/event-type.js';
 import { TypedHandlers } from '../model/typed-handlers.js';
-import type { CommandContext, ConsumeOptions, Group, HandleOptions, Handler } from './types.js';
+import type { DispatchOptions } from './handler-dispatch.js';
+import type { CommandContext, ConsumeOptions, Group, HandleOptions, Handler, HandlerContext } from './types.js';
 
 /** By client, the group and the handled types of each typed consumer that is running. */
 const runningIn = new WeakMap<ClientContext, Set<{ group: object; types: string[] }>>();
@@ -23,9 +24,14 @@ export class TypedConsumer<E extends ReadableEventType> {
     this.handlers = new TypedHandlers(options);
   }
 
-  readonly handle: Handler = async (event, context) => {
+  readonly handle = async (
+    event: RecordedEvent,
+    context: HandlerContext,
+    instead?: HandleOptions<E>['onFieldsErased'],
+  ): Promise<void> => {
     if (event.type === OwnType.ERASED || SYSTEM_SOURCE.test(event.source)) return;
-    const [result] = [await this.handlers.callFor(event, this.client.cluster)?.(context as CommandContext)].flat();
+    const call = this.handlers.callFor(event, this.client.cluster, instead);
+    const [result] = [await call?.(context as CommandContext)].flat();
     if (typeof result === 'function' || isDeclaredEvent(result))
       throw new TypeError("a handler's events or command must go to its context's append or decide, not be returned");
   };
@@ -43,13 +49,20 @@ export class TypedConsumer<E extends ReadableEventType> {
   }
 
   /** The options of the raw consumer, whose contexts take commands too. */
-  consumeOptions(): ConsumeOptions {
+  consumeOptions(): DispatchOptions {
     const onMissing: Handler = ({ position }, { log }) => {
       const message = `events up to position ${position} of the log ${log} expired before the group ${this.group} handled them`;
       this.client.cluster.warn(new VarveError('EVENTS_GONE', message));
     };
     const own = this.options as ConsumeOptions;
-    return { ...own, onErased: own.onErased ?? (() => undefined), onMissing: own.onMissing ?? onMissing };
+    const { onFieldsErased } = this.options;
+    return {
+      ...own,
+      onErased: own.onErased ?? (() => undefined),
+      onMissing: own.onMissing ?? onMissing,
+      onFieldsErased: onFieldsErased && ((event, context) => this.handle(event, context, onFieldsErased)),
+      handles: (event) => this.handlers.handles(event),
+    };
   }
 
   /** Refuses an existing group that would not deliver all events of the handlers. */

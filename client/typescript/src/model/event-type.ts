@@ -8,6 +8,7 @@ import { toJson } from '../json.js';
 import { checkShape, SHAPES } from '../shapes.js';
 import { type Payload, readPayload } from './payload-reader.js';
 import { PayloadWriter } from './payload-writer.js';
+import { type Marks, type PersonalFields, toMarks } from './personal-fields.js';
 import { type Reader, ReadWarnings } from './read-warnings.js';
 import { type Schema, typeOnly, type Uninferred, validate } from './schema.js';
 
@@ -22,6 +23,11 @@ export type TagDeclarations<Data> = Readonly<
 export interface EventTypeOptions<Data, Tags> {
   /** `{ voucher: (data) => data.code }` gives each event a tag such as `voucher:spring`. Default: none. */
   tags?: Tags & TagDeclarations<Data>;
+  /**
+   * The fields that `eraseFields` sets to null, such as `{ payeeName: { of: 'payee' } }`. If one generation has any,
+   * all must set this; `{}` says that one has none.
+   */
+  personal?: PersonalFields<Uninferred<Data>>;
   /** Other names under which such events are stored, as before a rename. Default: none. */
   formerly?: readonly string[];
   /** For `next`: the tags of the previous generation that this one omits on purpose. Default: none. */
@@ -61,6 +67,12 @@ export interface ReadableEventType<Name extends string = string, Data = unknown,
    * @internal
    */
   readonly decodeFor?: (reader: Reader, event: RecordedEvent) => Data;
+  /**
+   * Undefined if the declaration does not say.
+   *
+   * @internal
+   */
+  readonly personal?: Marks;
 }
 
 /** Without a client, there is no `onWarning`. */
@@ -131,7 +143,7 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
   type: Name,
   generation: number,
   schema: Schema<Input, Data>,
-  { tags = {} as Tags, formerly = [] }: EventTypeOptions<Data, Tags>,
+  { tags = {} as Tags, personal, formerly = [] }: EventTypeOptions<Data, Tags>,
   older?: { type: ReadableEventType; upcast: (old: never) => unknown },
 ): EventType<Name, Input, Data, Tags> {
   if (!('~standard' in Object(schema))) throw invalid('schema', 'must be a Standard Schema, or typeOnly()');
@@ -141,6 +153,8 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
   const declaredTags = [...record('tags', tags)];
   for (const [name, values] of declaredTags)
     if (typeof values !== 'function') throw invalid(`tags.${name}`, "must be a function of the event's data");
+  const marks = personal && toMarks(schema, personal, declaredTags);
+  checkAllMarked(type, { generation, personal: marks, previous: older?.type });
 
   const writer = new PayloadWriter(schema);
   const warnings = new ReadWarnings(type, schema);
@@ -211,6 +225,7 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     generation,
     names,
     tags,
+    personal: marks,
     previous: older?.type,
     is: (event: Pick<RecordedEvent, 'type'>) => names.includes(event.type),
     decode: (event: RecordedEvent) => decode(PROCESS, event),
@@ -218,6 +233,16 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
     next: next as EventType<Name, Input, Data, Tags>['next'],
   });
   return declared;
+}
+
+/** An erasure would silently miss the events of a generation whose marks were forgotten. */
+function checkAllMarked(type: string, newest: Pick<ReadableEventType, 'generation' | 'personal' | 'previous'>): void {
+  const all = [];
+  for (let one: typeof newest | undefined = newest; one; one = one.previous) all.push(one);
+  const [marked, unmarked] = [all.find(({ personal }) => personal?.size), all.find(({ personal }) => !personal)];
+  if (!marked || !unmarked) return;
+  const problem = `generation ${marked.generation} of '${type}' has personal fields, but generation ${unmarked.generation} marks none`;
+  throw invalid('personal', `${problem}: mark them there too, or set personal: {} if it has none`);
 }
 
 /**

@@ -8,6 +8,7 @@ import { sleep } from '../waiting.js';
 import { checkGeneration, decodeFor, type ReadableEventType } from './event-type.js';
 import { type EventSelection, KnownEvents } from './known-events.js';
 import type { Reader } from './read-warnings.js';
+import type { Uninferred } from './schema.js';
 
 const MAX_FILTER_TYPES = 64;
 const MAX_CHECK_INTERVAL_MS = 60_000;
@@ -20,6 +21,9 @@ export interface TypedEvent<Name extends string = string, Data = unknown> extend
   readonly type: Name;
   readonly data: Data;
 }
+
+/** A {@link TypedEvent} of any of these types. Testing `type` narrows `data`. */
+export type TypedEventOf<E> = E extends ReadableEventType<infer Name, infer Data> ? TypedEvent<Name, Data> : never;
 
 /** What a consumer or a read model gets, and does with it. `Arguments` follow the event in each call of a handler. */
 export interface TypedHandlerOptions<
@@ -35,6 +39,11 @@ export interface TypedHandlerOptions<
       ...rest: Arguments
     ) => unknown;
   };
+  /**
+   * Replaces your copy of a handled event whose fields were erased. It gets the event as it is now, in the place of the
+   * erasure's notice, and must be repeatable. Without it, the first such event is a warning.
+   */
+  onFieldsErased?: (event: TypedEventOf<Uninferred<E>>, ...rest: Arguments) => unknown;
 }
 
 type AnyHandler<Arguments extends unknown[]> = (event: TypedEvent, ...rest: Arguments) => unknown;
@@ -75,8 +84,20 @@ export class TypedHandlers<Arguments extends unknown[]> {
     return [...this.known.byName].filter(([, { type }]) => this.handlers.has(type) === handled).map(([name]) => name);
   }
 
-  /** Returns the call of the event's handler, if it has one. Throws `NewerEventError` for an unknown event. */
-  callFor(event: RecordedEvent, reader: Reader): ((...rest: Arguments) => unknown) | undefined {
+  handles({ type }: RecordedEvent): boolean {
+    return this.handlers.has(this.known.byName.get(type)?.type ?? '');
+  }
+
+  /**
+   * Returns the call of the event's handler, if it has one. Throws `NewerEventError` for an unknown event.
+   *
+   * @param instead is called in place of that handler
+   */
+  callFor(
+    event: RecordedEvent,
+    reader: Reader,
+    instead?: (event: never, ...rest: Arguments) => unknown,
+  ): ((...rest: Arguments) => unknown) | undefined {
     const type = this.known.typeOf(event);
     if (!type) return undefined;
     const handler = this.handlers.get(type.type);
@@ -84,7 +105,7 @@ export class TypedHandlers<Arguments extends unknown[]> {
     if (!handler) return void checkGeneration(event, type.generation);
     const data = decodeFor({ warn: (warning) => reader.warn(warning), isHandler: true }, type, event);
     const typed = withToJSON({ ...event, type: type.type, data, json: undefined });
-    return (...rest) => handler(typed, ...rest);
+    return (...rest) => (instead ?? handler)(typed as never, ...rest);
   }
 
   /** Warns if the sources have no events, although others have the handled types. Ends silently at any error. */

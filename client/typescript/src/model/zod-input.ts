@@ -54,6 +54,19 @@ export function withStoredDigits(schema: Schema, stored: unknown, digitsAt: (pat
   return rewrite(schema, stored, [], { digitsAt });
 }
 
+/**
+ * Returns the properties of each kind of object that a schema takes, or undefined if it does not show them all.
+ *
+ * @internal
+ */
+export function storedProperties(schema: Schema): Record<string, Schema>[] | undefined {
+  const { shape, options, left, right, innerType, getter, in: input } = definitionOf(schema);
+  if (shape) return [shape];
+  const parts = options ?? [left, right, innerType, input, getter?.()].flatMap((part) => part ?? []);
+  const shapes = parts.map(storedProperties);
+  return parts.length > 0 && !shapes.includes(undefined) ? shapes.flatMap((some) => some ?? []) : undefined;
+}
+
 /** Copies what it changes, and leaves invalid values for the schema to refuse. */
 function rewrite(schema: Schema | null | undefined, value: unknown, path: Path, changes: Changes): unknown {
   if (!schema || !mayChange(schema, changes.addsDefaults ?? false)) return value;

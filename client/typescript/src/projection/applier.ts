@@ -3,8 +3,9 @@ import { atMostOne, invalid } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { nextTurn } from '../clock.js';
 import { VarveError } from '../errors.js';
-import { OwnType, type RecordedEvent, SYSTEM_SOURCE, toErasureNotice } from '../events.js';
+import { isFieldErasureNotice, OwnType, type RecordedEvent, SYSTEM_SOURCE, toErasureNotice } from '../events.js';
 import type { Filter } from '../filters.js';
+import { FieldNotices } from '../read/field-notices.js';
 import type { Read, ReadOptions } from '../read/read.js';
 import { type Checkpoint, Checkpoints } from './checkpoints.js';
 import { ENDS_ITS_TRANSACTION, guardConnection } from './connection-guard.js';
@@ -41,6 +42,16 @@ export interface Batch {
   readonly to: bigint;
 }
 
+/** @internal */
+export type Call<T> = (connection: T, log: string) => unknown;
+
+/**
+ * `onFieldsErased`, typed or not.
+ *
+ * @internal
+ */
+export type Replace<T> = (event: never, connection: T, log: string) => unknown;
+
 /** Runs work, and reports it as stuck if it takes too long. */
 export type Watched = <R>(work: () => Promise<R>) => Promise<R>;
 
@@ -58,11 +69,12 @@ export abstract class Applier<T> {
   readonly checkpoints: Checkpoints<T>;
   /** For how many more events the handler may write nothing; 0 once that is no longer checked. */
   private unwrittenLeft: number;
+  private fieldNotices?: FieldNotices;
 
   constructor(
     protected readonly client: ClientContext,
     readonly name: string,
-    readonly options: Omit<ProjectionOptions<T>, 'handler' | 'filter'>,
+    readonly options: Omit<ProjectionOptions<T>, 'handler' | 'filter'> & { onFieldsErased?: Replace<T> },
     protected readonly filter: Filter | undefined,
   ) {
     atMostOne(options, 'log', 'logPrefix');
@@ -112,8 +124,10 @@ export abstract class Applier<T> {
   /** Does one piece of work besides batches, and returns whether any was due. */
   retry?(logs: (name: string) => ProjectedLog | undefined, signal: AbortSignal): Promise<boolean>;
 
-  /** Returns the call of an ordinary event's handler, if it has one. */
-  protected abstract callFor(event: RecordedEvent): ((connection: T, log: string) => unknown) | undefined;
+  /** Returns the call of an ordinary event's handler, or of another function `instead`, if it has a handler. */
+  protected abstract callFor(event: RecordedEvent, instead?: Replace<T>): Call<T> | undefined;
+
+  protected abstract handles(event: RecordedEvent): boolean;
 
   /** Reacts to a handler that misuses its connection. */
   protected abstract misuse(what: string): void;
@@ -122,12 +136,19 @@ export abstract class Applier<T> {
     this.client.cluster.warnOnce(new VarveError('HANDLER_FAILED', `a handler of ${this.description} ${problem}`));
   }
 
-  protected async handle(event: RecordedEvent, transaction: Transaction<T>, log: string): Promise<void> {
+  /** @param heldFrom the first version of the event's source that is not applied, if that is parked */
+  protected async handle(
+    event: RecordedEvent,
+    transaction: Transaction<T>,
+    log: ProjectedLog,
+    heldFrom?: bigint,
+  ): Promise<void> {
+    if (isFieldErasureNotice(event)) return this.replaceCopies(event, transaction, log, heldFrom);
     const call = this.anyCallFor(event);
     if (!call) return;
     const counts = this.unwrittenLeft > 0 && event.type !== OwnType.ERASURE_NOTICE && event.type !== OwnType.MISSING;
     const before = counts ? await this.transactions.countWrites(transaction) : 0;
-    await this.invoke(transaction, (connection) => call(connection, log));
+    await this.invoke(transaction, (connection) => call(connection, log.name));
     if (!counts) return;
     if ((await this.transactions.countWrites(transaction)) > before) this.unwrittenLeft = 0;
     else if (--this.unwrittenLeft === 0)
@@ -156,7 +177,29 @@ export abstract class Applier<T> {
     if (this.options.query && (await this.transactions.hasEnded(transaction))) this.warnOnce(ENDS_ITS_TRANSACTION);
   }
 
-  private anyCallFor(event: RecordedEvent): ((connection: T, log: string) => unknown) | undefined {
+  private async replaceCopies(
+    notice: RecordedEvent,
+    transaction: Transaction<T>,
+    log: ProjectedLog,
+    heldFrom: bigint | undefined,
+  ): Promise<void> {
+    if (!this.selects(notice.source)) return;
+    const { onFieldsErased } = this.options;
+    const replace = async (event: RecordedEvent) => {
+      const call = this.callFor(event, onFieldsErased);
+      if (call) await this.invoke(transaction, (connection) => call(connection, log.name));
+    };
+    this.fieldNotices ??= new FieldNotices(this.client.cluster, this.description);
+    await this.fieldNotices.handle(notice, {
+      read: (options) => log.read(options).events(),
+      filter: this.filter,
+      handles: (event) => this.handles(event),
+      heldFrom,
+      replace: onFieldsErased && replace,
+    });
+  }
+
+  private anyCallFor(event: RecordedEvent): Call<T> | undefined {
     const { onErased, onMissing } = this.options;
     const { cluster } = this.client;
     if (event.type === OwnType.MISSING) return onMissing && ((connection, log) => onMissing(event, connection, log));

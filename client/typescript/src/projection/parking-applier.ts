@@ -5,8 +5,9 @@ import { OwnType, type RecordedEvent } from '../events.js';
 import { newerEvent } from '../model/event-type.js';
 import { TypedHandlers } from '../model/typed-handlers.js';
 import { checkShape, SHAPES } from '../shapes.js';
+import { isRetriable } from '../transport/failure.js';
 import { sleep, throwIfAborted } from '../waiting.js';
-import { Applier, type Batch, type ProjectedLog, type Watched } from './applier.js';
+import { Applier, type Batch, type ProjectedLog, type Replace, type Watched } from './applier.js';
 import { type Attempt, Attempts } from './attempts.js';
 import type { Checkpoint } from './checkpoints.js';
 import { checkReplay, Generation } from './generation.js';
@@ -26,7 +27,7 @@ interface Step extends Omit<Attempt, 'track'> {
   readonly stored: bigint;
   /** The log's parked sources by name. Changes are stored. */
   readonly parked: Map<string, Parked>;
-  readonly handle: (event: RecordedEvent) => Promise<void>;
+  readonly handle: (event: RecordedEvent, heldFrom?: bigint) => Promise<void>;
   /** Adds or updates a parked source that has just failed. */
   readonly park: (row: Omit<Parked, 'error'>, cause: unknown) => void;
 }
@@ -125,7 +126,9 @@ export class ParkingApplier<T> extends Applier<T> {
   }
 
   apply(batch: Batch): Promise<bigint> {
-    const mayPark = ({ type }: RecordedEvent, cause: unknown) => type !== OwnType.MISSING && !deferralIn(cause);
+    // A notice's changed events cannot be read during an outage, which is no fault of its source.
+    const mayPark = ({ type }: RecordedEvent, cause: unknown) =>
+      type !== OwnType.MISSING && !deferralIn(cause) && !(type === OwnType.ERASURE_NOTICE && isRetriable(cause));
     return this.commitLeading(batch.log, batch.events, mayPark, (step) => this.inOrder(batch, step));
   }
 
@@ -139,7 +142,7 @@ export class ParkingApplier<T> extends Applier<T> {
       const isUrgent = event.type === OwnType.ERASURE_NOTICE || event.type === OwnType.MISSING;
       if (isUrgent) this.parked.retryNow(batch.log.name, source);
       if (parked.has(source) && (!isUrgent || failed.has(event))) continue;
-      if (!failed.has(event)) await handle(event);
+      if (!failed.has(event)) await handle(event, parked.get(source)?.version);
       else if (parked.size < MAX_PARKED) park({ log: batch.log.name, source, version, position }, failed.get(event));
       else if (position - 1n > stored) return position - 1n;
       else throw new Error(`${MAX_PARKED} sources are parked already`, { cause: failed.get(event) });
@@ -198,17 +201,19 @@ export class ParkingApplier<T> extends Applier<T> {
   }
 
   private async locked(
-    { name, identity }: ProjectedLog,
+    log: ProjectedLog,
     { events, failed, track }: Attempt,
     work: (step: Step) => Promise<bigint>,
   ): Promise<bigint> {
+    const { name, identity } = log;
     let [before, parked, causes] = [new Map<string, Parked>(), new Map<string, Parked>(), new Map<string, unknown>()];
     const withParked = async (transaction: Transaction<T>, stored: bigint) => {
       before = new Map((await this.sql.parked(transaction, name)).map((row) => [row.source, row]));
       // Otherwise an operator has deleted the checkpoint.
       parked = new Map([...before].filter(([, { position }]) => position <= stored));
       causes = new Map();
-      const handle: Step['handle'] = (event) => track(event, transaction, () => this.handle(event, transaction, name));
+      const handle: Step['handle'] = (event, heldFrom) =>
+        track(event, transaction, () => this.handle(event, transaction, log, heldFrom));
       const park: Step['park'] = (row, cause) => {
         parked.set(row.source, { ...row, error: describe(cause) });
         causes.set(row.source, cause);
@@ -235,8 +240,12 @@ export class ParkingApplier<T> extends Applier<T> {
     this.client.cluster.warn(Object.assign(warning, { detail: cause instanceof Error ? cause.stack : undefined }));
   }
 
-  protected callFor(event: RecordedEvent) {
-    const call = this.handlers.callFor(event, this.client.cluster);
+  protected handles(event: RecordedEvent): boolean {
+    return this.handlers.handles(event);
+  }
+
+  protected callFor(event: RecordedEvent, instead?: Replace<T>) {
+    const call = this.handlers.callFor(event, this.client.cluster, instead);
     if (call || !this.words.includes(`+${event.type}`)) return call;
     if (this.words.includes(`?${event.type}`))
       throw newerEvent(event, 1, 'has a handler in another release: run that one, or raise the generation');

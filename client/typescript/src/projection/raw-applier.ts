@@ -6,7 +6,7 @@ import type { RecordedEvent } from '../events.js';
 import { copyFilter, indexNames } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import { checkShape, SHAPES } from '../shapes.js';
-import { Applier, type Batch, type Watched } from './applier.js';
+import { Applier, type Batch, type Replace, type Watched } from './applier.js';
 import { FILTER_ROWS } from './checkpoints.js';
 import type { ProjectionOptions } from './types.js';
 
@@ -46,15 +46,18 @@ export class RawApplier<T> extends Applier<T> {
     return this.checkpoints.advance(log.name, log.identity, async (transaction, stored) => {
       // The database has lost transactions, or another instance is ahead.
       if (stored < after || stored >= to) return stored;
-      for (const event of events) if (event.position > stored) await this.handle(event, transaction, log.name);
+      for (const event of events) if (event.position > stored) await this.handle(event, transaction, log);
       await this.warnIfEnded(transaction);
       return to;
     });
   }
 
-  protected callFor(event: RecordedEvent) {
-    const { handler } = this;
-    return (connection: T, log: string) => handler(event, connection, log);
+  protected callFor(event: RecordedEvent, handler: Replace<T> = this.handler) {
+    return (connection: T, log: string) => handler(event as never, connection, log);
+  }
+
+  protected handles(): boolean {
+    return true;
   }
 
   protected misuse(what: string): void {

@@ -1,7 +1,14 @@
 import { atMostOne, optionalPosition } from '../checks.js';
 import { VarveError } from '../errors.js';
-import { type ErasureNotice, OwnType, type RecordedEvent, toErasureNotice, toRecordedEvent } from '../events.js';
-import { toSelection } from '../filter-messages.js';
+import {
+  type ErasureNotice,
+  isFieldErasureNotice,
+  OwnType,
+  type RecordedEvent,
+  toErasureNotice,
+  toRecordedEvent,
+} from '../events.js';
+import { copyFilter, toSelection } from '../filter-messages.js';
 import type { Selection } from '../filters.js';
 import { GetHeadRequest, LogServiceService, SubscribeRequest } from '../generated/varve/v1/log_service.js';
 import { callVia, locateOrPause, type Route } from '../routing/route.js';
@@ -9,6 +16,8 @@ import { checkShape, SHAPES } from '../shapes.js';
 import { isRetriable, unavailable } from '../transport/failure.js';
 import type { LogState } from '../transport/log-state.js';
 import { Backoff, sleep, throwIfAborted } from '../waiting.js';
+import { FieldNotices } from './field-notices.js';
+import { Read, type ReadOptions } from './read.js';
 import { answersOf, checkOrder, mayResume } from './resume.js';
 
 /** A node that is cut off sends nothing, like one with nothing to send. After so long, the head tells which it is. */
@@ -27,8 +36,13 @@ export interface SubscribeOptions extends Selection {
    * after. `caughtUp` says that it was the head. The subscription waits for a promise that this returns.
    */
   onProgress?: (progress: { position: bigint; caughtUp: boolean }) => unknown;
-  /** Gets erasure notices instead of the loop, and implies `tellErasures`. The subscription awaits its result. */
+  /** Gets the notices of erased events instead of the loop, and implies `tellErasures`. The subscription awaits its result. */
   onErased?: (notice: ErasureNotice) => unknown;
+  /**
+   * Gets each event whose fields were erased, as it is now, in place of their notice. It implies `tellErasures`, and
+   * ignores the filter's tags. The subscription awaits its result. With only `onErased`, the first such event is a warning.
+   */
+  onFieldsErased?: (event: RecordedEvent) => unknown;
   /** Gets gap markers instead of the loop, and implies `tellMissing`. The subscription awaits its result. */
   onMissing?: (marker: RecordedEvent) => unknown;
   /** Ends the subscription with `ABORTED`. */
@@ -49,7 +63,8 @@ export async function* subscribe(
   atMostOne(options, 'afterPosition', 'afterVersion');
   const selection = toSelection(options);
   route.home.warnIfUnrestricted(options);
-  if (options.onErased) selection.tellErasures = true;
+  const takesNotices = Boolean(options.onErased ?? options.onFieldsErased);
+  if (takesNotices) selection.tellErasures = true;
   if (options.onMissing) selection.tellMissing = true;
   let afterVersion = optionalPosition('afterVersion', options.afterVersion);
   let reached = optionalPosition('afterPosition', options.afterPosition) ?? 0n;
@@ -57,6 +72,26 @@ export async function* subscribe(
   const signals = route.home.signals(options);
   const what = `a subscription to the log ${log.name}`;
   const backoff = new Backoff();
+  const fieldNotices = new FieldNotices(route.home, what);
+  const copies = {
+    read: readThroughOutages,
+    filter: options.filter && copyFilter(options.filter),
+    replace: options.onFieldsErased,
+  };
+
+  async function* readThroughOutages(which: ReadOptions): AsyncGenerator<RecordedEvent> {
+    for (const retries = new Backoff(); ;) {
+      const events = [];
+      try {
+        for await (const event of new Read(route, log, { ...which, signal: options.signal }).events())
+          events.push(event);
+        return yield* events;
+      } catch (error) {
+        if (!isRetriable(error)) throw error;
+        await route.home.pauseEndless(what, retries, error as VarveError, signals);
+      }
+    }
+  }
 
   async function isStuck(heardAny: boolean): Promise<boolean> {
     if (!heardAny) return true;
@@ -113,7 +148,8 @@ export async function* subscribe(
             reached = event.position;
             if (options.source !== undefined) afterVersion = event.version;
             const recorded = toRecordedEvent(event);
-            if (options.onErased && event.type === OwnType.ERASURE_NOTICE)
+            if (takesNotices && isFieldErasureNotice(recorded)) await fieldNotices.handle(recorded, copies);
+            else if (options.onErased && event.type === OwnType.ERASURE_NOTICE)
               await options.onErased(toErasureNotice(recorded));
             else if (options.onMissing && event.type === OwnType.MISSING) await options.onMissing(recorded);
             else yield recorded;
