@@ -1,6 +1,7 @@
 """The service of the model in deploy/tests/read-models, whose Instance describes the protocol."""
 
 import contextlib
+import inspect
 import json
 import os
 import sys
@@ -10,6 +11,7 @@ from dataclasses import dataclass
 import psycopg
 
 from varve_client import Client, VarveError, event_type
+from varve_client._projection.applier import Applier
 from varve_client._projection.tables import Tables
 
 RELEASE = json.loads(os.environ["RELEASE"])
@@ -30,7 +32,7 @@ class Priced(Amount):
 @event_type("Ordered")
 @dataclass
 class Ordered(Amount):
-    pass
+    buyer: str | None = None
 
 
 @event_type("Refunded")
@@ -46,6 +48,12 @@ def apply(connection, recorded, type_, product="", amount=0):
 
 def trade(event: Priced | Ordered, recorded, connection):
     apply(connection, recorded, recorded.type, event.product, event.amount)
+    if isinstance(event, Ordered) and event.buyer:
+        keep_buyer(event, recorded, connection)
+
+
+def keep_buyer(event: Ordered, recorded, connection):
+    connection.execute("CALL keep_buyer(%s, %s, %s)", (RELEASE["tables"], recorded.position, event.buyer))
 
 
 def refund(event: Refunded, recorded, connection):
@@ -77,8 +85,14 @@ async def keep_checkpoint(tables, sql):
     return False
 
 
+async def keep_copies(*_):
+    pass
+
+
 if RELEASE["seededBug"]:
-    Tables.reset = keep_checkpoint
+    Tables.reset, Applier._replace_copies = keep_checkpoint, keep_copies
+# It also runs on 0.8.
+erases_fields = "on_fields_erased" in inspect.signature(Client.read_model).parameters
 
 with Client(os.environ["VARVE_TARGET"], timeout=60) as client:
     shop = client.read_model(
@@ -92,6 +106,7 @@ with Client(os.environ["VARVE_TARGET"], timeout=60) as client:
         on_erased=lambda notice, connection: apply(connection, notice, "Erased"),
         on_reset=lambda connection: connection.execute("CALL empty(%s)", [RELEASE["tables"]]),
         on_missing=(lambda marker, connection: None) if RELEASE["skipExpired"] else None,
+        **({"on_fields_erased": keep_buyer} if erases_fields else {}),
     )
     threading.Thread(target=run, args=[shop], daemon=True).start()
     print("> started", flush=True)

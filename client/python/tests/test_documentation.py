@@ -13,8 +13,9 @@ import varve_client
 ROOT = Path(__file__).parents[3]
 CLASSES = {name: kind for name, kind in vars(varve_client).items() if inspect.isclass(kind)}
 # Only the client constructs these, so their fields are not arguments.
-RESULTS = """Appended ErasureNotice ErasureReport Event FailedCondition FailedSource GroupStatus IndexStatus LogChanges
-    LogInfo ParkedSource PendingTimer SchemaViolation ShareCheck""".split()
+RESULTS = """Appended ErasureNotice ErasureReport Event FailedCondition FailedSource FieldErasureNotice
+    FieldErasureProgress FieldErasureReport GroupStatus IndexStatus LogChanges LogInfo ParkedSource PendingTimer
+    SchemaViolation ShareCheck""".split()
 
 
 def described(documented):

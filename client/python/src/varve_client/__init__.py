@@ -35,7 +35,9 @@ from ._errors import (
     VarveError,
 )
 from ._event_types import event_type
-from ._events import ErasureNotice, Event, NewEvent, PendingTimer, Timer
+from ._events import ErasureNotice, Event, FieldErasureNotice, NewEvent, PendingTimer, Timer
+from ._field_erasure.steps import FieldErasureReport
+from ._field_erasure.subject_search import FieldErasureProgress
 from ._filters import Filter
 from ._groups.consumer import AsyncConsumer
 from ._groups.context import AsyncContext, Refusal
@@ -45,6 +47,7 @@ from ._log import AsyncLog
 from ._logs import AsyncLogs, LogChanges, LogInfo
 from ._model.aggregate import Aggregate
 from ._model.tags import EventTag
+from ._personal import Personal
 from ._projection.checkpoints import CHECKPOINT_DDL
 from ._projection.projection import AsyncProjection
 from ._projection.read_model import AsyncReadModel
@@ -91,6 +94,9 @@ __all__ = [
     "FailedPreconditionError",
     "FailedSource",
     "FateUnknownError",
+    "FieldErasureNotice",
+    "FieldErasureProgress",
+    "FieldErasureReport",
     "Filter",
     "Group",
     "GroupNotFoundError",
@@ -115,6 +121,7 @@ __all__ = [
     "ParkedSource",
     "PendingTimer",
     "PermissionDeniedError",
+    "Personal",
     "Projection",
     "READ_MODEL_DDL",
     "ReadModel",

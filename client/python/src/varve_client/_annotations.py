@@ -18,12 +18,16 @@ def signature(function: Callable[..., object]) -> inspect.Signature:
     return inspect.signature(function)
 
 
-def parameter_types(field: str, function: Callable[..., object], index: int) -> list[Any]:
-    """Returns the class that a parameter is annotated with, or the members of its union."""
+def parameter_types(
+    field: str, function: Callable[..., object], index: int, default: list[Any] | None = None
+) -> list[Any]:
+    """Returns the class that a parameter is annotated with, or the members of its union, or else the default."""
     if not callable(function):
         raise invalid(field, f"must be a function, but is {type(function).__name__}")
     parameters = list(signature(function).parameters.values())
     if index >= len(parameters) or parameters[index].annotation is inspect.Parameter.empty:
+        if default is not None:
+            return default
         raise invalid(field, f"must annotate its parameter {index + 1} with an event class, or a union of them")
     code = getattr(function, "func", function)  # Of a partial
     names = getattr(inspect.unwrap(code if inspect.isroutine(code) else type(code).__call__), "__globals__", {})

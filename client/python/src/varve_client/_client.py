@@ -93,6 +93,7 @@ class AsyncClient(AsyncLog):
         handler: Callable[[Event, C, str], object],
         *,
         on_erased: Callable[[ErasureNotice, C, str], object] | None = None,
+        on_fields_erased: Callable[[Event, C, str], object] | None = None,
         on_missing: Callable[[Event, C, str], object] | None = None,
         filter: Filter | None = None,
         log: str | None = None,
@@ -103,14 +104,15 @@ class AsyncClient(AsyncLog):
         """Deprecated: use `read_model`. Returns a projection to `run`, which applies each event exactly once to SQL.
 
         The `handler` gets an event that matches `filter` (by default, any), the connection and the log's name.
-        `on_erased` and `on_missing` get erasure notices and gap markers in the same way. The checkpoint commits with
-        their writes, under the `name`, in the table of `CHECKPOINT_DDL`.
+        `on_erased` and `on_missing` get erasure notices and gap markers in the same way, and `on_fields_erased` each
+        event whose fields were erased, whatever its tags. The checkpoint commits with their writes, under the `name`,
+        in the table of `CHECKPOINT_DDL`.
 
         A failing event is retried until it succeeds, and holds up only its log; so do expired events without
         `on_missing`. `transaction`, `log`, `log_prefix`, `query` and `idempotent` are as in `read_model`.
         """
         options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
-        return self._projection(options, handler, filter, log, log_prefix)
+        return self._projection(options, handler, on_fields_erased, filter, log, log_prefix)
 
     def read_model(
         self,
@@ -125,6 +127,7 @@ class AsyncClient(AsyncLog):
         on_reset: Callable[[C], object] | None = None,
         park: bool = True,
         on_erased: Callable[..., object] | None = None,
+        on_fields_erased: Callable[..., object] | None = None,
         on_missing: Callable[..., object] | None = None,
         log: str | None = None,
         log_prefix: str | None = None,
@@ -139,6 +142,10 @@ class AsyncClient(AsyncLog):
         failing then holds up its log. Otherwise its source is parked, and other sources overtake it, which suits only
         tables whose sources are independent.
 
+        `on_fields_erased` replaces your copy of a handled event whose fields were erased. It takes the event as it is
+        now, like a handler, and must be repeatable. Without an annotation it takes all handled classes. The first
+        changed event that it does not take is a warning.
+
         `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
         names in `ignore`, are skipped. Any other event is left to a newer instance.
 
@@ -151,19 +158,20 @@ class AsyncClient(AsyncLog):
         connection. The events are those of the client's log, of another `log`, or of all with a `log_prefix`.
         """
         options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
-        typed = TypedHandlers(handlers, sources, events, ignore, "connection")
+        typed = TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased)
         return self._read_model(options, typed, generation, on_reset, park, log, log_prefix)
 
     def _projection(
         self,
         options: Options,
         handler: Callable[[Event, Any, str], object],
+        on_fields_erased: Callable[[Event, Any, str], object] | None,
         filter: Filter | None,
         log: str | None,
         log_prefix: str | None,
     ) -> AsyncProjection:
         at_most_one(log=log, log_prefix=log_prefix)
-        applier = RawApplier(self._cluster, options, filter, handler)
+        applier = RawApplier(self._cluster, options, filter, handler, on_fields_erased)
         self._cluster.warn_of_none(unset_restriction(filter))
         own = self if log is None else self.log(log)
         return AsyncProjection(self.log, own, log_prefix, applier, self._running_projections)

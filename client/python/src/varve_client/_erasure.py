@@ -14,10 +14,11 @@ from ._protocol import pb, rpc
 from ._values import at_most_one, integer, non_empty
 from ._waiting import resolve
 
-_TIMERS = "_varve/timers/"
-_APPLICATION_DATA = ("_varve/intents/", "_varve/verdicts/", "_varve/shares/", _TIMERS)
-_MAX_TIMER_OWNER_BYTES = 512 - len(_TIMERS)
-_MAX_PASSES = 10
+TIMERS = "_varve/timers/"
+TIMER_SET = "_varve/TimerSet"
+_APPLICATION_DATA = ("_varve/intents/", "_varve/verdicts/", "_varve/shares/", TIMERS)
+_MAX_TIMER_OWNER_BYTES = 512 - len(TIMERS)
+MAX_PASSES = 10
 # Every node reads and hashes a step's events, and applies nothing else meanwhile.
 _MAX_POSITIONS, _MAX_BYTES, _MAX_WHOLE_SOURCES = 4096, 128 << 20, 1000
 # A page costs one read of each source in which it has a key, so pages are large.
@@ -53,8 +54,27 @@ async def erase(
     positions: Iterable[int] | None,
     timeout: float | None,
 ) -> ErasureReport:
+    erasure = Erasure(log, template, timeout)
+    scan, listed = select(erasure, source, prefix, filter, positions)
+    await erasure.check(listed)
+    for _ in range(MAX_PASSES):
+        before = erasure.found
+        await scan()
+        await erasure.flush()
+        if template.dry_run or erasure.found == before:
+            return erasure.report()
+    raise keeps_growing(f"{erasure.report().events} events are erased")
+
+
+def keeps_growing(done: str) -> FailedPreconditionError:
+    return FailedPreconditionError(f"{done}, but more keep being appended: stop their writer, and erase again")
+
+
+def select(
+    erasure: "Erasure", source: str | None, prefix: str | None, filter: Filter | None, positions: Iterable[int] | None
+) -> tuple[Callable[[], Awaitable[None]], list[int]]:
+    """Returns the scan of a selection, and the positions that it lists."""
     at_most_one(source=source, prefix=prefix, filter=filter, positions=positions)
-    erasure = _Erasure(log, template, timeout)
     listed = [] if positions is None else copy_positions(positions)
     scan: Callable[[], Awaitable[None]]
     if source is not None:
@@ -69,16 +89,7 @@ async def erase(
         scan = partial(erasure.scan_positions, listed)
     else:
         raise invalid("source", "pass one of source, prefix, filter and positions")
-    await erasure.check(listed)
-    for _ in range(_MAX_PASSES):
-        before = erasure.found
-        await scan()
-        await erasure.flush()
-        if template.dry_run or erasure.found == before:
-            return erasure.report()
-    raise FailedPreconditionError(
-        f"{erasure.report().events} events are erased, but more keep being appended: stop their writer, and erase again"
-    )
+    return scan, listed
 
 
 def copy_positions(positions: Iterable[int]) -> list[int]:
@@ -87,11 +98,16 @@ def copy_positions(positions: Iterable[int]) -> list[int]:
     return sorted({integer("positions", position, 1) for position in collection("positions", positions, "int")})
 
 
+def timer_sources(name: str) -> list[str]:
+    """The source of a source's timer records, unless its name would be too long."""
+    return [TIMERS + name] if len(name.encode()) <= _MAX_TIMER_OWNER_BYTES else []
+
+
 def _has_system_records(source: str) -> bool:
     return source.startswith("_varve/") and not source.startswith(_APPLICATION_DATA)
 
 
-class _Erasure:
+class Erasure:
     def __init__(self, log: LogBase, template: pb.EraseRequest, timeout: float | None) -> None:
         self.found = 0
         self._log, self._template, self._timeout = log, template, timeout
@@ -113,9 +129,8 @@ class _Erasure:
 
     async def scan_with_timers(self, scan: Callable[[str], Awaitable[None]], name: str) -> None:
         """Timers come first, so that they fire no further events."""
-        if len(name.encode()) <= _MAX_TIMER_OWNER_BYTES:
-            await scan(_TIMERS + name)
-        await scan(name)
+        for one in [*timer_sources(name), name]:
+            await scan(one)
 
     async def scan_prefix(self, prefix: str) -> None:
         async for source in self._log.list_sources(prefix, timeout=self._timeout):
@@ -130,13 +145,16 @@ class _Erasure:
             if event.is_missing:
                 has_expired = True
             else:
-                await self._add(event.position, len(event.data))
+                await self.add(event.position, len(event.data))
         # Last, because its notice declares everything up to the expired events erased.
         if has_expired:
-            self._expired = "covered"
-            self._whole_sources.append(source)
-            if len(self._whole_sources) == _MAX_WHOLE_SOURCES:
-                await self.flush()
+            await self._add_whole_source(source)
+
+    async def _add_whole_source(self, source: str) -> None:
+        self._expired = "covered"
+        self._whole_sources.append(source)
+        if len(self._whole_sources) == _MAX_WHOLE_SOURCES:
+            await self.flush()
 
     async def scan_filter(self, filter: Filter) -> None:
         self._unindexable = 0
@@ -144,7 +162,7 @@ class _Erasure:
         matches = (
             event
             async for event in self._read(filter=filter)
-            if event.is_missing or not event.source.startswith(_TIMERS)
+            if event.is_missing or not event.source.startswith(TIMERS)
         )
         names = index_names(filter)
         await self._select(matches, partial(self._is_indexed, filter) if names else filter.matches)
@@ -163,10 +181,10 @@ class _Erasure:
     async def _scan_timers(self, filter: Filter) -> None:
         """No index lists the labels or fields of timers' events."""
         batch, size = [], 0
-        async for record in self._read(filter=Filter(types=["_varve/TimerSet"])):
+        async for record in self._read(filter=Filter(types=[TIMER_SET])):
             if record.is_missing:
-                self._note_expired()
-            elif record.source.startswith(_TIMERS):
+                self.note_expired()
+            elif record.source.startswith(TIMERS):
                 batch.append(record)
                 size += len(record.data)
                 if len(batch) == _BATCH_TIMERS or size >= _BATCH_BYTES:
@@ -192,7 +210,7 @@ class _Erasure:
                 matching.update(candidates[n] for n in response.matching)
                 unindexable.update(candidates[n] for n in response.unindexable)
         for n in sorted(matching):
-            await self._add(records[n].position, len(records[n].data))
+            await self.add(records[n].position, len(records[n].data))
         self._unindexable += len(unindexable - matching)
 
     async def scan_positions(self, positions: list[int]) -> None:
@@ -204,10 +222,13 @@ class _Erasure:
                         # A timer's records can outlive its expired event, and have a copy of it.
                         async for record in self._read(from_position=position - 1, limit=1):
                             if record.type == "_varve/TimerFired":
-                                await self._add(record.position, 0)
+                                await self._add_fired_timer(record)
 
         selected = set(positions)
         await self._select(events(), lambda event: event.position in selected)
+
+    async def _add_fired_timer(self, fired: Event) -> None:
+        await self.add(fired.position, 0)
 
     async def _select(self, events: AsyncIterator[Event], selected: Callable[[Event], Awaitable[bool] | bool]) -> None:
         page: dict[int, int] = {}
@@ -222,12 +243,12 @@ class _Erasure:
             while newest:
                 await self._add_older(*newest.popitem(), was_selected)
             for position, size in page.items():
-                await self._add(position, size)
+                await self.add(position, size)
             page.clear()
 
         async for event in events:
             if event.is_missing:
-                self._note_expired()
+                self.note_expired()
                 continue
             page[event.position] = len(event.data)
             if event.key:
@@ -245,13 +266,13 @@ class _Erasure:
         async for event in self._read(source=source, backward=True):
             if event.is_missing:
                 if passed_newest:
-                    self._note_expired()
+                    self.note_expired()
             elif event.position > newest.get(event.key, 0):
                 newest.pop(event.key, None)
             elif await selected(event):
                 passed_newest = True
             else:
-                await self._add(event.position, len(event.data))
+                await self.add(event.position, len(event.data))
 
     async def _read(self, **selection: Any) -> AsyncIterator[Event]:
         """Yields erasable events and gap markers."""
@@ -260,11 +281,11 @@ class _Erasure:
                 if event.is_missing or not (event.type in (ERASED, NOTICE) or _has_system_records(event.source)):
                     yield event
 
-    def _note_expired(self) -> None:
+    def note_expired(self) -> None:
         if self._expired == "none":
             self._expired, self._may_match_expired = "unidentified", True
 
-    async def _add(self, position: int, size: int) -> None:
+    async def add(self, position: int, size: int) -> None:
         if len(self._positions) == _MAX_POSITIONS or self._bytes + size > _MAX_BYTES:
             await self.flush()
         self._positions.append(position)

@@ -9,21 +9,21 @@ from dataclasses import MISSING, is_dataclass
 from decimal import Decimal
 from enum import Enum
 from functools import cached_property
-from types import GenericAlias
 from typing import Any, Protocol, TypeVar
 from uuid import UUID
 
 from ._annotations import field_metadata, parameter_types
 from ._collections import texts
 from ._errors import FailedPreconditionError, InvalidArgumentError, NewerEventError, invalid
-from ._json.classes import is_model
+from ._json.classes import has_fields
 from ._json.decode import convert
 from ._json.encode import to_bytes
 from ._json.generated_defaults import first_current_time, first_generated, generated_fields
 from ._json.ignored_fields import first_dropped
 from ._json.round_trip import difference
 from ._metadata import parse_object
-from ._values import integer, non_empty
+from ._personal import Mark, check_tags, find_marks
+from ._values import flag, integer, non_empty
 
 C = TypeVar("C", bound=type)
 
@@ -64,22 +64,34 @@ class TagName:
 
 
 def event_type(
-    name: str, *, generation: int = 1, formerly: Iterable[str] = (), drops_tags: Iterable[str] = ()
+    name: str,
+    *,
+    generation: int = 1,
+    formerly: Iterable[str] = (),
+    drops_tags: Iterable[str] = (),
+    no_personal_fields: bool = False,
 ) -> Callable[[C], C]:
     """Declares a dataclass or a pydantic model as the type of the events that are stored under a `name`.
 
     `formerly` has other names under which they are stored, as before a rename. From `generation` (schema version) 2
     on, a class method `upcast(cls, old: PreviousClass)` converts the events of the previous generation. A generation
-    that lacks one of the previous one's tags is warned of, unless `drops_tags` has the tag's name.
+    that lacks one of the previous one's tags is warned of, unless `drops_tags` has the tag's name. If one generation
+    has a `Personal` field, each other one must have one too, or say that it has `no_personal_fields`.
     """
     names = [non_empty("name", name), *texts("formerly", formerly)]
     integer("generation", generation, 1, MAX_GENERATION)
     dropped = texts("drops_tags", drops_tags)
+    flag("no_personal_fields", no_personal_fields)
 
     def declare(kind: C) -> C:
-        if not _has_fields(kind):
+        if not has_fields(kind):
             raise invalid(name, "must be a pydantic model, or have @dataclass below @event_type")
-        setattr(kind, _DECLARATION, EventType(kind, names, generation, dropped))
+        declared = EventType(kind, names, generation, dropped, no_personal_fields)
+        if getattr(kind, "__pydantic_complete__", True):
+            # Its annotations may refer to later classes. Its first use checks them then.
+            with contextlib.suppress(NameError, AttributeError, TypeError):
+                declared.check_marks()
+        setattr(kind, _DECLARATION, declared)
         return kind
 
     return declare
@@ -98,12 +110,15 @@ def require_declared(field: str, kind: object) -> "EventType":
 
 
 class EventType:
-    def __init__(self, kind: Any, names: list[str], generation: int, dropped_tags: list[str]) -> None:
+    def __init__(
+        self, kind: Any, names: list[str], generation: int, dropped_tags: list[str], no_personal_fields: bool
+    ) -> None:
         self.kind, self.name, self.generation = kind, names[0], generation
         self.previous = self._previous(names) if hasattr(kind, "upcast") else None
         #: Its name, then its former names.
         self.names: list[str] = list(dict.fromkeys([*names, *(self.previous.names if self.previous else ())]))
-        self._dropped_tags = dropped_tags
+        self._dropped_tags, self._no_personal_fields = dropped_tags, no_personal_fields
+        self._has_checked_marks = False
         self._warned: set[str] = set()
         #: The sets of properties with which a payload has been read twice.
         self._checked_shapes: set[frozenset[str]] = set()
@@ -122,13 +137,29 @@ class EventType:
         tags, classes = [], [self.kind]
         for kind in classes:
             for field, found in field_metadata(kind).items():
-                classes += [one for one in found if _has_fields(one) and one not in classes]
+                classes += [one for one in found if has_fields(one) and one not in classes]
                 for tag in (one for one in found if isinstance(one, TagName)):
                     if kind is not self.kind:
                         advice = f"give {self.kind.__name__} a field that lists these values"
                         raise invalid(f"{kind.__name__}.{field}", f"cannot declare a tag inside an event: {advice}")
                     tags.append((field, tag))
         return list(dict.fromkeys(tags))
+
+    @cached_property
+    def marks(self) -> list[Mark]:
+        if marks := find_marks(self.kind):
+            if self._no_personal_fields:
+                raise invalid("no_personal_fields", f"is set, but {self.kind.__name__}.{marks[0].field} is personal")
+            check_tags(self.kind, marks, ((field, tag.name) for field, tag in self.tags))
+        return marks
+
+    def check_marks(self) -> None:
+        """An erasure would silently miss the events of a generation whose marks were forgotten."""
+        marked = [one for one in self.generations() if one.marks]
+        for one in self.generations() if marked else ():
+            if not (one.marks or one._no_personal_fields):
+                remedy = "mark them there too, or pass no_personal_fields=True to its @event_type"
+                raise invalid(one.kind.__name__, f"has no personal field, but {marked[0].kind.__name__} has: {remedy}")
 
     @cached_property
     def _lost_tags(self) -> list[str]:
@@ -145,9 +176,13 @@ class EventType:
 
     def encode(self, value: object) -> tuple[bytes, list[str]]:
         """Returns the payload and the tags. Refuses a value that would not be read back as it is."""
+        if not self._has_checked_marks:
+            with contextlib.suppress(NameError):  # An older class need not be fit for writing.
+                self.check_marks()
+            self._has_checked_marks = True
         data = to_bytes("data", value)
         try:
-            changed = difference(value, read := convert(members := _parse(data), self.kind, "data"), "data")
+            changed = difference(value, read := convert(members := parse_payload(data), self.kind, "data"), "data")
         except (ValueError, TypeError) as error:
             raise invalid("data", f"cannot be read back as a {self.kind.__name__}: {_problem(error)}") from None
         if changed:
@@ -190,7 +225,7 @@ class EventType:
         if not _JSON_MEDIA_TYPE.match(event.content_type):
             raise _unreadable(event, f"its content type is {event.content_type}")
         try:
-            value = convert(members := _parse(event.data or b"{}"), self.kind, "data")
+            value = convert(members := parse_payload(event.data or b"{}"), self.kind, "data")
         except ValueError as error:
             raise _unreadable(event, _problem(error)) from None
         for field in generated_fields(value, members):
@@ -243,10 +278,6 @@ def newer_event(event: Stored, generation: int, problem: str) -> NewerEventError
     return error
 
 
-def _has_fields(kind: object) -> bool:
-    return isinstance(kind, type) and not isinstance(kind, GenericAlias) and (is_dataclass(kind) or is_model(kind))
-
-
 def _values(value: object) -> list[object]:
     """A mapping is left whole, and so refused: the tag could be meant for its keys or its values."""
     if isinstance(value, str | Mapping) or not isinstance(value, Collection):
@@ -255,7 +286,7 @@ def _values(value: object) -> list[object]:
     return sorted(value, key=str) if isinstance(value, set | frozenset) else list(value)
 
 
-def _parse(data: bytes) -> Any:
+def parse_payload(data: bytes) -> Any:
     return json.loads(data, parse_float=Decimal, object_pairs_hook=_to_object)
 
 

@@ -156,6 +156,21 @@ class ErasureNotice:
         return version <= self.up_to_version or version in self.versions
 
 
+@dataclass(frozen=True)
+class FieldErasureNotice:
+    """Follows a field erasure in each source that it touched. Replace your copies with the events as they are now."""
+
+    source: str
+    #: The notice's own position.
+    position: int
+    #: The changed events' versions, ascending.
+    versions: Sequence[int]
+    #: The positions of the same events.
+    positions: Sequence[int]
+    reason: str
+    by: str
+
+
 # Not frozen, which would triple the cost of reading an event.
 @dataclass(slots=True)
 class Event:
@@ -222,12 +237,19 @@ class Event:
 
     @property
     def erasure_notice(self) -> ErasureNotice | None:
-        """The notice, if this event is one."""
-        if self.type != NOTICE:
+        """The notice, if this event announces erased events."""
+        if self.type != NOTICE or "redacted" in (data := self.json()):
             return None
-        data = self.json()
         covered = data["versions"], data["positions"], data.get("upToVersion", 0)
         return ErasureNotice(self.source, self.position, *covered, data["reason"], data["by"])
+
+    @property
+    def field_erasure_notice(self) -> FieldErasureNotice | None:
+        """The notice, if this event announces erased fields. Its events remain."""
+        if self.type != NOTICE or "redacted" not in (data := self.json()):
+            return None
+        versions, positions = ([one[name] for one in data["redacted"]] for name in ("version", "position"))
+        return FieldErasureNotice(self.source, self.position, versions, positions, data["reason"], data["by"])
 
 
 def _copy_one_shot_tags(field: str, event: NewEvent) -> None:

@@ -1,14 +1,18 @@
 """The handle of one log."""
 
-from collections.abc import Coroutine, Iterable
+from collections.abc import Callable, Coroutine, Iterable
 from typing import Any, TypeVar
 
 from ._append.types import Appended
 from ._append_id import AppendId
+from ._collections import texts
 from ._decide import decide
 from ._deciding import current_decision
 from ._decision import AsyncDecider, AsyncDecision
-from ._erasure import ErasureReport, erase
+from ._erasure import ErasureReport, erase, select
+from ._field_erasure.marked_events import MarkedEvents, Subject, copy_subjects
+from ._field_erasure.steps import FieldErasureReport, Fields, FieldSteps
+from ._field_erasure.subject_search import FieldErasureProgress, SubjectSearch
 from ._filters import Filter
 from ._log_base import APPENDS_APART, LogBase
 from ._model.aggregate import Aggregate
@@ -21,7 +25,7 @@ S = TypeVar("S")
 class AsyncLog(LogBase):
     """One log. Calls raise `VarveError`.
 
-    A `timeout` is in seconds, and covers all retries. In `decide`, `erase` and streams, it applies to each step.
+    A `timeout` is in seconds, and covers all retries. In `decide`, erasures and streams, it applies to each step.
     """
 
     async def decide(
@@ -79,3 +83,59 @@ class AsyncLog(LogBase):
         """
         request = pb.EraseRequest(reason=text("reason", reason), by=text("by", by), dry_run=dry_run)
         return await erase(self, request, source, prefix, filter, positions, timeout)
+
+    async def erase_fields(
+        self,
+        events: object,
+        subjects: Subject | Iterable[Subject],
+        *,
+        reason: str,
+        by: str = "",
+        dry_run: bool = False,
+        on_progress: Callable[[FieldErasureProgress], object] | None = None,
+        timeout: float | None = None,
+    ) -> FieldErasureReport:
+        """Sets the `Personal` fields of some `subjects` to None, and keeps their events. Needs format level 10.
+
+        `events` is an event class or a union of them, and covers their older generations. `subjects` has one or more
+        ids, as the sources or subject fields have them. The tags that are declared on the erased fields go too.
+
+        It reads a subject's source, or a field index of the subject's field, or else all events of the classes.
+        `on_progress` is called after every 4,096 events that it has read, and at the end. It raises
+        `FailedPreconditionError` if a pending timer has such a field, or if a class cannot read an event with its
+        nulls. After a failure, call it again. `reason`, `by` and `dry_run` are as in `erase`.
+        """
+        request = pb.EraseRequest(reason=text("reason", reason), by=text("by", by), dry_run=dry_run)
+        marked, steps = MarkedEvents(events, copy_subjects(subjects)), FieldSteps(self, request, timeout)
+        await steps.check(marked.any_field, [])
+        return await steps.run(SubjectSearch(marked, steps, on_progress).scan)
+
+    async def erase_selected_fields(
+        self,
+        *,
+        source: str | None = None,
+        prefix: str | None = None,
+        filter: Filter | None = None,
+        positions: Iterable[int] | None = None,
+        data: Iterable[str] = (),
+        metadata: Iterable[str] = (),
+        tag_names: Iterable[str] = (),
+        reason: str,
+        by: str = "",
+        dry_run: bool = False,
+        timeout: float | None = None,
+    ) -> FieldErasureReport:
+        """Sets fields of the selected events to null. It does not check that your readers accept the nulls.
+
+        `data` and `metadata` have JSON pointers, in which an asterisk stands for all elements or properties. It also
+        drops all tags with one of the `tag_names`. `source`, `prefix`, `filter`, `positions`, `reason`, `by` and
+        `dry_run` are as in `erase`. It raises `FailedPreconditionError` if a selected event is not JSON, or a pending
+        timer has such a field.
+        """
+        request = pb.EraseRequest(reason=text("reason", reason), by=text("by", by), dry_run=dry_run)
+        given = {"data": data, "metadata": metadata, "tag_names": tag_names}
+        fields = Fields(*(tuple(dict.fromkeys(texts(name, values))) for name, values in given.items()))
+        steps = FieldSteps(self, request, timeout)
+        scan, listed = select(steps.of(fields), source, prefix, filter, positions)
+        await steps.check(fields, listed)
+        return await steps.run(scan)

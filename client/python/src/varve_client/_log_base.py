@@ -34,8 +34,9 @@ from ._model.states import AsOf, Loaded, Purpose, States
 from ._protocol import pb, rpc
 from ._protocol.rpc import Method
 from ._read.batches import ReadBatches
+from ._read.field_notices import FieldNotices
 from ._read.read import AsyncReadStream, Read
-from ._read.subscribe import subscribe
+from ._read.subscribe import subscribe, with_changed_events
 from ._shares import Share, from_access, from_share, to_holder, to_holders
 from ._streams import AsyncStream
 from ._traceparent import inject_traceparent
@@ -192,6 +193,7 @@ class LogBase:
         tell_missing: bool = False,
         tell_erasures: bool = False,
         name: str = "",
+        on_fields_erased: Callable[[Event], object] | None = None,
     ) -> AsyncStream[Event]:
         """Existing and then new events of a `source`, of a `filter` or of the whole log, without gaps or duplicates.
 
@@ -199,12 +201,16 @@ class LogBase:
         and `tell_erasures` work as in `read`.
         It retries through any outage and logs warnings meanwhile; other errors raise. For new events only, start after
         `head()`. Operators see the `name` in metrics.
+
+        `on_fields_erased` gets each event whose fields were erased, as it is now, in place of their notice. It implies
+        `tell_erasures`, and ignores the filter's tags. It runs within the iteration, which repeats it after an error.
         """
         at_most_one(after_position=after_position, after_version=after_version)
         request = pb.SubscribeRequest(
             log=self.name,
             tell_missing=tell_missing,
-            tell_erasures=tell_erasures,
+            tell_erasures=tell_erasures or on_fields_erased is not None,
+            knows_field_erasures=True,
             name=text("name", name),
         )
         write_selection(source, filter, request)
@@ -213,7 +219,13 @@ class LogBase:
             request.after_position = integer("after_position", after_position)
         if after_version is not None:
             request.after_version = integer("after_version", after_version)
-        return AsyncStream(subscribe(self._cluster, self._state, request))
+        pages = subscribe(self._cluster, self._state, request)
+        if on_fields_erased is None:
+            return AsyncStream(pages)
+        if not callable(on_fields_erased):
+            raise invalid("on_fields_erased", "must be callable")
+        notices = FieldNotices(f"a subscription to the log {self.name}", request.filter)
+        return AsyncStream(with_changed_events(pages, notices, self._read_source, on_fields_erased))
 
     async def head(self, *, timeout: float | None = None) -> int:
         """Returns the position of the newest event; 0 if the log is empty."""
@@ -356,10 +368,13 @@ class LogBase:
         timeout: float | None,
         at_leader: bool = False,
     ) -> Read:
-        request.log = self.name
+        request.log, request.knows_field_erasures = self.name, True
         write_selection(source, filter, request)
         self._cluster.warn_of_none(unset_restriction(filter))
         return Read(self._cluster, self._batches, self._state, request, timeout, at_leader)
+
+    def _read_source(self, source: str, request: pb.ReadRequest) -> Read:
+        return self._read(source, None, request, None)
 
     async def _call(self, method: Method[_Query, _Result], request: _Query, timeout: float | None) -> _Result:
         request.log, request.log_identity = self.name, self._state.identity
@@ -371,7 +386,7 @@ class LogBase:
         try:
             return await self._call(method, request, timeout)
         except UnimplementedError as error:
-            raise UnimplementedError(_predates("shares")) from error
+            raise UnimplementedError(predates("shares")) from error
 
     @staticmethod
     def _conditional(
@@ -429,7 +444,7 @@ class LogBase:
                 raise
             except InvalidArgumentError as error:
                 if feature := _unsupported_feature(error, append):
-                    raise FailedPreconditionError(_predates(feature)) from error
+                    raise FailedPreconditionError(predates(feature)) from error
                 raise
         if response.HasField("appended"):
             return from_appended(response.appended, self.name, self.identity)
@@ -463,5 +478,5 @@ def _unsupported_feature(error: InvalidArgumentError, append: pb.Append) -> str 
     return None
 
 
-def _predates(feature: str) -> str:
+def predates(feature: str) -> str:
     return f"this node predates {feature}: upgrade all nodes, then run 'varve cluster activate'"

@@ -3,16 +3,28 @@
 import asyncio
 import contextlib
 from collections import deque
-from collections.abc import AsyncGenerator, Sequence
-from typing import Generic, TypeVar
+from collections.abc import AsyncGenerator, Callable, Sequence
+from typing import Any, Generic, TypeVar
 
 from ._errors import ClientClosedError
+from ._waiting import run_handler
 
 T = TypeVar("T")
 
 
 class LastPage(list[T]):
     """Ends its stream, which saves a round trip between threads or tasks."""
+
+
+class Callback(list[Any]):
+    """An empty page, in whose place the iterating task or thread calls a function."""
+
+    def __init__(self, function: Callable[[], object]) -> None:
+        self._function, self.is_done = function, False
+
+    async def run(self) -> None:
+        await run_handler(self._function())
+        self.is_done = True
 
 
 class AsyncStream(Generic[T]):
@@ -33,16 +45,15 @@ class AsyncStream(Generic[T]):
 
     async def __anext__(self) -> T:
         while not self._items:
-            if (page := await self._next_page()) is None:
+            if not await self._take_page():
                 raise StopAsyncIteration
-            self._items.extend(page)
         return self._items.popleft()
 
     async def to_list(self) -> list[T]:
         """Returns all remaining items."""
         async with self:
-            while (page := await self._next_page()) is not None:
-                self._items.extend(page)
+            while await self._take_page():
+                pass
             return list(self._items)
 
     async def aclose(self) -> None:
@@ -62,6 +73,12 @@ class AsyncStream(Generic[T]):
         if self._fetch and not self._fetch.done():
             with contextlib.suppress(RuntimeError):  # The loop is closed.
                 self._fetch.get_loop().call_soon_threadsafe(self._fetch.cancel)
+
+    async def _take_page(self) -> bool:
+        if isinstance(page := await self._next_page(), Callback):
+            await page.run()
+        self._items.extend(page or ())
+        return page is not None
 
     async def _next_page(self) -> Sequence[T] | None:
         if self._closed or self._exhausted:

@@ -18,6 +18,9 @@ from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
 from .._exit_warning import log_exit_warnings
+from .._field_erasure.marked_events import Subject, copy_subjects
+from .._field_erasure.steps import FieldErasureReport
+from .._field_erasure.subject_search import FieldErasureProgress
 from .._filters import Filter
 from .._groups.consumer import AsyncConsumer
 from .._groups.context import AsyncContext
@@ -97,7 +100,7 @@ class Indexes:
 class Log:
     """One log. Thread-safe. Calls raise `VarveError`.
 
-    A `timeout` is in seconds, and covers all retries. In `decide`, `erase` and streams, it applies to each step.
+    A `timeout` is in seconds, and covers all retries. In `decide`, erasures and streams, it applies to each step.
     """
 
     def __init__(self, core: AsyncLog, submissions: Submissions) -> None:
@@ -143,6 +146,43 @@ class Log:
         """As `AsyncLog.erase`. The positions are iterated on the calling thread."""
         listed = None if positions is None else copy_positions(positions)
         erase = partial(self._core.erase, source=source, prefix=prefix, filter=filter, positions=listed)
+        return run(erase(reason=reason, by=by, dry_run=dry_run, timeout=timeout))
+
+    def erase_fields(
+        self,
+        events: object,
+        subjects: Subject | Iterable[Subject],
+        *,
+        reason: str,
+        by: str = "",
+        dry_run: bool = False,
+        on_progress: Callable[[FieldErasureProgress], object] | None = None,
+        timeout: float | None = None,
+    ) -> FieldErasureReport:
+        """As `AsyncLog.erase_fields`. The subjects are iterated, and `on_progress` runs, on the calling thread."""
+        report = on_progress and (lambda progress: on_caller(lambda: require_blocking(on_progress(progress))))
+        erase = partial(self._core.erase_fields, events, copy_subjects(subjects), on_progress=report)
+        return run(erase(reason=reason, by=by, dry_run=dry_run, timeout=timeout))
+
+    def erase_selected_fields(
+        self,
+        *,
+        source: str | None = None,
+        prefix: str | None = None,
+        filter: Filter | None = None,
+        positions: Iterable[int] | None = None,
+        data: Iterable[str] = (),
+        metadata: Iterable[str] = (),
+        tag_names: Iterable[str] = (),
+        reason: str,
+        by: str = "",
+        dry_run: bool = False,
+        timeout: float | None = None,
+    ) -> FieldErasureReport:
+        """As `AsyncLog.erase_selected_fields`. The positions are iterated on the calling thread."""
+        listed = None if positions is None else copy_positions(positions)
+        erase = partial(self._core.erase_selected_fields, source=source, prefix=prefix, filter=filter, positions=listed)
+        erase = partial(erase, data=data, metadata=metadata, tag_names=tag_names)
         return run(erase(reason=reason, by=by, dry_run=dry_run, timeout=timeout))
 
     append = blocking(AsyncLog.append)
@@ -240,6 +280,7 @@ class Group:
         handler: Callable[[Event, Context], object],
         *,
         on_erased: Callable[[ErasureNotice, Context], object] | None = None,
+        on_fields_erased: Callable[[Event, Context], object] | None = None,
         on_missing: Callable[[Event, Context], object] | None = None,
         concurrency: int = 1,
         batch_events: int = 1,
@@ -260,6 +301,7 @@ class Group:
         core = self._core.consumer(  # type: ignore[deprecated]
             on_thread(handler),
             on_erased=on_thread(on_erased) if on_erased else None,
+            on_fields_erased=on_thread(on_fields_erased) if on_fields_erased else None,
             on_missing=on_thread(on_missing) if on_missing else None,
             concurrency=concurrency,
             batch_events=batch_events,
@@ -277,6 +319,7 @@ class Group:
         events: object = None,
         ignore: Iterable[object] = (),
         on_erased: Callable[[ErasureNotice, Context], object] | None = None,
+        on_fields_erased: Callable[..., object] | None = None,
         on_missing: Callable[[Event, Context], object] | None = None,
         concurrency: int = 1,
         batch_events: int = 1,
@@ -285,17 +328,18 @@ class Group:
         **settings: Any,
     ) -> Consumer:
         """As `AsyncGroup.handle`."""
-        typed = self._core._typed(handlers, sources, events, ignore, settings)
+        typed = self._core._typed(handlers, sources, events, ignore, on_fields_erased, settings)
         consumer = self.consumer(  # type: ignore[deprecated]
             typed.handle,
             on_erased=on_erased or typed.acknowledge,
+            on_fields_erased=typed.on_fields_erased,
             on_missing=on_missing or typed.warn_of_gap,
             concurrency=concurrency,
             batch_events=batch_events,
             until_idle=until_idle,
             name=name,
         )
-        consumer._core._typed = typed
+        consumer._core._use(typed)
         return consumer
 
     create = blocking(AsyncGroup.create)
@@ -400,6 +444,7 @@ class Client(Log):
         handler: Callable[[Event, C, str], object],
         *,
         on_erased: Callable[[ErasureNotice, C, str], object] | None = None,
+        on_fields_erased: Callable[[Event, C, str], object] | None = None,
         on_missing: Callable[[Event, C, str], object] | None = None,
         filter: Filter | None = None,
         log: str | None = None,
@@ -409,7 +454,7 @@ class Client(Log):
     ) -> Projection:
         """Deprecated: use `read_model`. As `AsyncClient.projection`."""
         options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
-        return Projection(self._core._projection(options, handler, filter, log, log_prefix))
+        return Projection(self._core._projection(options, handler, on_fields_erased, filter, log, log_prefix))
 
     def read_model(
         self,
@@ -424,6 +469,7 @@ class Client(Log):
         on_reset: Callable[[C], object] | None = None,
         park: bool = True,
         on_erased: Callable[..., object] | None = None,
+        on_fields_erased: Callable[..., object] | None = None,
         on_missing: Callable[..., object] | None = None,
         log: str | None = None,
         log_prefix: str | None = None,
@@ -432,7 +478,7 @@ class Client(Log):
     ) -> ReadModel:
         """As `AsyncClient.read_model`."""
         options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
-        typed = TypedHandlers(handlers, sources, events, ignore, "connection")
+        typed = TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased)
         return ReadModel(self._core._read_model(options, typed, generation, on_reset, park, log, log_prefix))
 
     def close(self) -> None:

@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 
 from .._errors import DeadlineExceededError
 from .._projection.transactions import Executor
-from .bridge import on_caller, run_inline
+from .bridge import on_caller, run, run_inline
 
 T = TypeVar("T")
 
@@ -30,6 +30,9 @@ class BlockingExecutor(Executor):
                 exiting = all(thread.daemon or not thread.is_alive() for thread in threading.enumerate())
         finally:
             result.cancel()
+
+    async def on_loop(self, work: Coroutine[Any, Any, T]) -> T:
+        return run(work)
 
     async def wait(self, future: Future[None], timeout: float | None) -> None:
         wait([future], timeout)

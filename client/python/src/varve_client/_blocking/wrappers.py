@@ -8,8 +8,8 @@ from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from .._events import Event
 from .._read.read import AsyncReadStream
-from .._streams import AsyncStream
-from .bridge import check_may_block, run, submit
+from .._streams import AsyncStream, Callback
+from .bridge import check_may_block, run, run_inline, submit
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -38,6 +38,8 @@ class Stream(Generic[T]):
             if (page := self._fetch.result()) is None:
                 break
             self._items, self._fetch = deque(page), None
+            if isinstance(page, Callback):
+                run_inline(page.run())
         if self._closed or not self._items:
             raise StopIteration
         return self._items.popleft()

@@ -215,12 +215,16 @@ class AsyncConsumer(Worker):
             self._answers.append(answer)
             self._wakeup.set()
 
+    def _use(self, typed: TypedGroup) -> None:
+        self._typed, self._dispatch.lacks_replacer = typed, typed.handlers.lacks_replacer
+
     def _receive(self, response: pb.ConsumeResponse) -> None:
         self._silence = 0
         if response.HasField("group"):
             self._admitted, self._grace_deadline = True, math.inf
             self._parked_check = self._parked_check or asyncio.create_task(self._warn_of_parked_sources())
             self._ack_timeout = from_duration(response.group.time_to_answer)
+            self._dispatch.field_notices.filter = response.group.filter
             for number in self._deliveries.keys() - set(response.kept):
                 self._close(number)
             for delivery in self._deliveries.values():

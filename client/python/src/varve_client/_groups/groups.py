@@ -115,6 +115,7 @@ class AsyncGroup:
         handler: Callable[[Event, AsyncContext], object],
         *,
         on_erased: Callable[[ErasureNotice, AsyncContext], object] | None = None,
+        on_fields_erased: Callable[[Event, AsyncContext], object] | None = None,
         on_missing: Callable[[Event, AsyncContext], object] | None = None,
         concurrency: int = 1,
         batch_events: int = 1,
@@ -126,7 +127,8 @@ class AsyncGroup:
 
         `on_erased` and `on_missing` get erasure notices and gap markers; without them, the handler does. `on_confirmed`
         gets the number of each durably acknowledged delivery; it must not block. `concurrency`, `batch_events`,
-        `until_idle` and `name` are as in `handle`.
+        `until_idle` and `name` are as in `handle`. `on_fields_erased` gets each event whose fields were erased, if the
+        group's filter selects it apart from tags.
         """
         if not callable(handler):
             raise invalid("handler", "must be callable")
@@ -135,8 +137,11 @@ class AsyncGroup:
             consumer=f"{socket.gethostname()[:100]}:{os.getpid()}" if name is None else text("name", name),
             batch_events=integer("batch_events", batch_events, 1, 1000),
             resumable=True,
+            knows_field_erasures=True,
         )
-        dispatch = Dispatch(self._name.name, self._cluster.tracing, self._logs, handler, on_erased, on_missing)
+        dispatch = Dispatch(
+            self._name.name, self._cluster.tracing, self._logs, handler, on_erased, on_missing, on_fields_erased
+        )
         concurrency = integer("concurrency", concurrency, 1, 1024)
         return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
 
@@ -148,6 +153,7 @@ class AsyncGroup:
         events: object = None,
         ignore: Iterable[object] = (),
         on_erased: Callable[[ErasureNotice, AsyncContext], object] | None = None,
+        on_fields_erased: Callable[..., object] | None = None,
         on_missing: Callable[[Event, AsyncContext], object] | None = None,
         concurrency: int = 1,
         batch_events: int = 1,
@@ -163,23 +169,24 @@ class AsyncGroup:
 
         It creates the group if that is missing, with `settings` as in `create`, and ends if the group's filter omits
         some of the handlers' events. `on_erased` and `on_missing` get erasure notices and gap markers, which are
-        otherwise acknowledged.
+        otherwise acknowledged. `on_fields_erased` gets the handled events whose fields were erased, as in `read_model`.
 
         A handler acknowledges its event by returning, and fails it by raising. Up to `concurrency` (1 to 1,024)
         handlers run at a time, each for another source. A delivery has up to `batch_events` (1 to 1,000) events of one
         source. With `until_idle`, it stops once all events are acknowledged or parked. Operators see the `name`.
         """
-        typed = self._typed(handlers, sources, events, ignore, settings)
+        typed = self._typed(handlers, sources, events, ignore, on_fields_erased, settings)
         consumer = self.consumer(  # type: ignore[deprecated]
             typed.handle,
             on_erased=on_erased or typed.acknowledge,
+            on_fields_erased=typed.on_fields_erased,
             on_missing=on_missing or typed.warn_of_gap,
             concurrency=concurrency,
             batch_events=batch_events,
             until_idle=until_idle,
             name=name,
         )
-        consumer._typed = typed
+        consumer._use(typed)
         return consumer
 
     def _typed(
@@ -188,11 +195,12 @@ class AsyncGroup:
         sources: Sources,
         events: object,
         ignore: Iterable[object],
+        on_fields_erased: Callable[..., object] | None,
         settings: dict[str, Any],
     ) -> TypedGroup:
         for name in settings.keys() - _SETTINGS:
             raise invalid(name, f"is unknown; a group's settings are {', '.join(_SETTINGS)}")
-        typed = TypedHandlers(handlers, sources, events, ignore, "context")
+        typed = TypedHandlers(handlers, sources, events, ignore, "context", on_fields_erased)
         log = self._logs(self._name.log) if self._name.log else None
         return TypedGroup(self._cluster, self._name, typed, log, partial(self.create, filter=typed.filter, **settings))
 

@@ -3,6 +3,7 @@
 import contextlib
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Protocol
 from weakref import WeakKeyDictionary
 
@@ -33,11 +34,15 @@ class TypedGroup:
     log: AsyncLog | None
     create: Callable[[], Awaitable[None]]
 
-    def handle(self, event: Event, context: _Context) -> object:
+    def handle(self, event: Event, context: _Context, is_changed: bool = False) -> object:
         if event.is_erased or event.source.startswith(SYSTEM_PREFIXES):
             return None
-        call = self.handlers.call_for(event)
+        call = self.handlers.call_for(event, is_changed)
         return call and call(context, context.log)
+
+    @property
+    def on_fields_erased(self) -> Callable[[Event, _Context], object] | None:
+        return partial(self.handle, is_changed=True) if self.handlers.replaces_any else None
 
     def acknowledge(self, notice: ErasureNotice, context: _Context) -> None:
         pass

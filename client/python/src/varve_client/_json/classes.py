@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from dataclasses import fields, is_dataclass
 from functools import lru_cache
+from types import GenericAlias
 from typing import Any, NamedTuple
 
 
@@ -17,6 +18,17 @@ class Field(NamedTuple):
 def is_model(kind: type) -> bool:
     """Includes the dataclasses of pydantic 2."""
     return hasattr(kind, "model_validate") or hasattr(kind, "parse_obj") or "__pydantic_validator__" in vars(kind)
+
+
+def has_fields(kind: object) -> bool:
+    return isinstance(kind, type) and not isinstance(kind, GenericAlias) and (is_dataclass(kind) or is_model(kind))
+
+
+def reads_by_name(kind: Any) -> bool:
+    """Whether a model also reads a field that has an alias under its own name."""
+    if config := getattr(kind, "model_config", None) or getattr(kind, "__pydantic_config__", None):
+        return bool(config.get("populate_by_name") or config.get("validate_by_name"))
+    return bool(getattr(getattr(kind, "__config__", None), "allow_population_by_field_name", False))
 
 
 def normalize(name: str) -> str:

@@ -61,6 +61,7 @@ class TypedHandlers:
         events: object,
         ignore: Iterable[object],
         last_parameter: str,
+        on_fields_erased: Callable[..., object] | None = None,
     ) -> None:
         #: Sorted; empty for all sources.
         self.sources = (
@@ -80,16 +81,36 @@ class TypedHandlers:
         if not self._handlers:
             raise invalid("handlers", "must have at least one function")
         self.known = KnownEvents("events", [*self._handlers, *(() if events is None else members(events))], ignore)
+        #: By class, the function for changed events.
+        self._replacers: dict[object, Callable[..., object]] = {}
+        if on_fields_erased is not None:
+            classes = parameter_types("on_fields_erased", on_fields_erased, 0, default=list(self._handlers))
+            for kind in set(classes) - self._handlers.keys():
+                raise invalid("on_fields_erased", f"takes {getattr(kind, '__name__', kind)}, which has no handler")
+            call = with_optional_log("on_fields_erased", on_fields_erased, "event", "recorded", last_parameter)
+            self._replacers = dict.fromkeys(classes, call)
+
+    @property
+    def replaces_any(self) -> bool:
+        return bool(self._replacers)
+
+    def lacks_replacer(self, event: Event) -> bool:
+        """Whether it has a handler for the event, which `on_fields_erased` does not take."""
+        declared = self.known.by_name.get(event.type)
+        return declared is not None and declared.kind in self._handlers and declared.kind not in self._replacers
 
     def names(self, handled: bool) -> list[str]:
         """The current and former names of the known types that have a handler, or that have none."""
         return [name for name, one in self.known.by_name.items() if (one.kind in self._handlers) == handled]
 
-    def call_for(self, event: Event) -> Callable[[Any, str], object] | None:
-        """Returns the call of the event's handler, if it has one. Raises `NewerEventError` for an unknown event."""
+    def call_for(self, event: Event, is_changed: bool = False) -> Callable[[Any, str], object] | None:
+        """Returns the call of the event's handler, or of `on_fields_erased`, if it has one.
+
+        Raises `NewerEventError` for an unknown event.
+        """
         if not (declared := self.known.type_of(event)):
             return None
-        if not (handler := self._handlers.get(declared.kind)):
+        if not (handler := (self._replacers if is_changed else self._handlers).get(declared.kind)):
             # A newer release may have a handler for a newer generation.
             declared.check_generation(event)
             return None

@@ -5,12 +5,14 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, TypeAlias
 
-from .._events import SYSTEM_PREFIXES, Event
-from .._filters import Filter
+from .._events import SYSTEM_PREFIXES, Event, FieldErasureNotice
+from .._filters import Filter, to_filter
 from .._log import AsyncLog
 from .._protocol import pb
+from .._read.field_notices import FieldNotices
 from .._read.read import Read
 from .._transport.cluster import Cluster
 from .._waiting import run_handler
@@ -66,6 +68,7 @@ class Applier(ABC):
         self._cluster, self._options, self._filter = cluster, options, filter
         # For how many more events the handler may write nothing; 0 once that is no longer checked.
         self._unwritten_left = 0 if options.idempotent else _MAX_UNWRITTEN
+        self._field_notices = FieldNotices(description, pb.Filter() if filter is None else to_filter(filter))
 
     def read(self, log: AsyncLog, after: int, limit: int) -> Read:
         """Reads the selected events; all of them if the limit is 0."""
@@ -110,8 +113,16 @@ class Applier(ABC):
         return False
 
     @abstractmethod
-    def _call_for(self, event: Event) -> Call | None:
-        """Returns the call of an ordinary event's handler, if it has one."""
+    def _call_for(self, event: Event, is_changed: bool = False) -> Call | None:
+        """Returns the call of an ordinary event's handler, or of `on_fields_erased`, if it has one."""
+
+    @abstractmethod
+    def _replaces_any(self) -> bool:
+        """Whether it has `on_fields_erased`."""
+
+    @abstractmethod
+    def _lacks_replacer(self, event: Event) -> bool:
+        """Whether it handles the event, but has no `on_fields_erased` for it."""
 
     async def _invoke(self, call: Callable[[Any], object], connection: Any) -> None:
         try:
@@ -124,13 +135,16 @@ class Applier(ABC):
     async def _run_handler(self, call: Callable[[Any], object], connection: Any) -> None:
         await run_handler(call(connection))
 
-    async def _handle(self, event: Event, connection: Any, log: str) -> None:
+    async def _handle(self, event: Event, connection: Any, log: AsyncLog, held_from: int | None = None) -> None:
+        """`held_from` is the first version of the event's source that is not applied, if that is parked."""
+        if (notice := event.field_erasure_notice) and self._selects_source(event):
+            return await self._replace_copies(notice, connection, log, held_from)
         if not (call := self._any_call_for(event)):
             return
         counts = self._unwritten_left > 0 and not event.type.startswith("_varve/")
         before = await self.transactions.count_writes(connection) if counts else 0
         with self._cluster.tracing.project(self.name, event):
-            await self._invoke(lambda own: call(own, log), connection)
+            await self._invoke(lambda own: call(own, log.name), connection)
             await drivers.flush(connection)
         if counts and await self.transactions.count_writes(connection) > before:
             self._unwritten_left = 0
@@ -138,6 +152,28 @@ class Applier(ABC):
             self._unwritten_left -= 1
             if not self._unwritten_left:
                 self._warn(_UNWRITTEN)
+
+    async def _replace_copies(
+        self, notice: FieldErasureNotice, connection: Any, log: AsyncLog, held_from: int | None
+    ) -> None:
+        notices, on_loop = self._field_notices, self.transactions.on_loop
+        if not self._replaces_any():
+            return await on_loop(notices.warn_if_handled(notice, log._read_source, self._lacks_replacer, held_from))
+        pages = notices.changed(notice, log._read_source, held_from)
+
+        async def next_page() -> list[Event] | None:
+            return await anext(pages, None)
+
+        while (page := await on_loop(next_page())) is not None:
+            for event in page:
+                if self._lacks_replacer(event):
+                    notices.warn(notice)
+                elif call := self._call_for(event, is_changed=True):
+                    await self._invoke(partial(_with_log, call, log.name), connection)
+                    await drivers.flush(connection)
+
+    def _selects_source(self, event: Event) -> bool:
+        return not event.source.startswith(SYSTEM_PREFIXES) or _names_source(self._filter, event)
 
     async def _warn_if_ended(self, connection: Any) -> None:
         if await self.transactions.has_ended(connection):
@@ -150,7 +186,7 @@ class Applier(ABC):
         on_erased, on_missing = self._options.on_erased, self._options.on_missing
         if event.is_missing and on_missing:
             return lambda connection, log: on_missing(event, connection, log)
-        if event.is_erased or (event.source.startswith(SYSTEM_PREFIXES) and not _names_source(self._filter, event)):
+        if event.is_erased or not self._selects_source(event):
             return None
         if not (notice := event.erasure_notice):
             return self._call_for(event)
@@ -158,6 +194,10 @@ class Applier(ABC):
             return lambda connection, log: on_erased(notice, connection, log)
         self._cluster.warn_once(f"{self.description} has no on_erased, so its tables may keep erased data")
         return None
+
+
+def _with_log(call: Call, log: str, connection: Any) -> object:
+    return call(connection, log)
 
 
 def _is_cancelled() -> bool:

@@ -21,6 +21,7 @@ from .._events import MISSING, NOTICE, Event
 from .._log import AsyncLog
 from .._model.typed_handlers import TypedHandlers
 from .._transport.cluster import Cluster, logger
+from .._transport.failure import RETRIABLE
 from .._values import shortened
 from .applier import Applier, Batch, Call, Options, Watchdog
 from .attempts import Attempt, Attempts
@@ -44,8 +45,8 @@ class _Step:
     stored: int
     #: The log's parked sources by name. Changes are stored.
     parked: dict[str, ParkedSource]
-    #: Takes the index of one of the attempt's events.
-    handle: Callable[[int], Awaitable[None]]
+    #: Takes the index of one of the attempt's events, and the version from which its source is held back.
+    handle: Callable[[int, int | None], Awaitable[None]]
     errors: dict[str, Exception] = field(default_factory=dict)
 
     def park(self, row: ParkedSource, error: Exception) -> None:
@@ -143,7 +144,9 @@ class ParkingApplier(Applier):
 
     async def apply(self, batch: Batch) -> int:
         def may_park(event: Event, error: Exception) -> bool:
-            return self._parks and not event.is_missing and not deferral_in(error)
+            # A notice's changed events cannot be read during an outage, which is no fault of its source.
+            is_outage = event.type == NOTICE and isinstance(error, RETRIABLE)
+            return self._parks and not event.is_missing and not deferral_in(error) and not is_outage
 
         transact = partial(self._locked, batch.log, partial(self._in_order, batch))
         return await self._attempts.commit_leading(batch.events, may_park, transact)
@@ -164,7 +167,7 @@ class ParkingApplier(Applier):
             if event.source in step.parked and (not is_urgent or error is not None):
                 continue
             if error is None:
-                await step.handle(index)
+                await step.handle(index, step.parked[event.source].version if event.source in step.parked else None)
             elif len(step.parked) < _MAX_PARKED:
                 step.park(ParkedSource(batch.log.name, event.source, event.version, event.position, ""), error)
             elif event.position - 1 > step.stored:
@@ -202,7 +205,7 @@ class ParkingApplier(Applier):
                 if index in step.attempt.failed:
                     errors[page] = step.attempt.failed[index]
                 else:
-                    await step.handle(index)
+                    await step.handle(index, None)
                     applied[page] += 1
             for page in pages:
                 row = page.row_after(applied[page])
@@ -225,9 +228,9 @@ class ParkingApplier(Applier):
             self._words = self.generation.merged(await self.statements.lock(self._sql(connection))).selection
 
         async def locked(connection: Any, stored: int) -> int:
-            async def handle(index: int) -> None:
+            async def handle(index: int, held_from: int | None) -> None:
                 async with attempt.tracking(index, sql):
-                    await self._handle(attempt.events[index], connection, log.name)
+                    await self._handle(attempt.events[index], connection, log, held_from)
 
             sql = self._sql(connection)
             before.update((one.source, one) for one in await self.statements.parked(sql, log.name))
@@ -257,8 +260,14 @@ class ParkingApplier(Applier):
     def _sql(self, connection: Any) -> Sql:
         return partial(self.transactions.rows, connection)
 
-    def _call_for(self, event: Event) -> Call | None:
-        if (call := self.handlers.call_for(event)) or f"+{event.type}" not in self._words:
+    def _replaces_any(self) -> bool:
+        return self.handlers.replaces_any
+
+    def _lacks_replacer(self, event: Event) -> bool:
+        return self.handlers.lacks_replacer(event)
+
+    def _call_for(self, event: Event, is_changed: bool = False) -> Call | None:
+        if (call := self.handlers.call_for(event, is_changed)) or f"+{event.type}" not in self._words:
             return call
         if f"?{event.type}" in self._words:
             raise newer_event(event, 1, "has a handler in another release: run that one, or raise the generation")

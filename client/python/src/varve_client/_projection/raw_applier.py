@@ -20,7 +20,12 @@ class RawApplier(Applier):
     tables = "the table of CHECKPOINT_DDL"
 
     def __init__(
-        self, cluster: Cluster, options: Options, filter: Filter | None, handler: Callable[[Event, Any, str], object]
+        self,
+        cluster: Cluster,
+        options: Options,
+        filter: Filter | None,
+        handler: Callable[[Event, Any, str], object],
+        on_fields_erased: Callable[[Event, Any, str], object] | None,
     ) -> None:
         message = pb.Filter() if filter is None else to_filter(filter)
         if message.HasField("with_fields"):
@@ -29,7 +34,7 @@ class RawApplier(Applier):
         if not callable(handler):
             raise invalid("handler", "must be callable")
         super().__init__(cluster, f"the projection {options.name}", options, filter)
-        self._handler, self._digest = handler, _digest(message)
+        self._handler, self._on_fields_erased, self._digest = handler, on_fields_erased, _digest(message)
 
     def share_name_with(self, other: Applier) -> None:
         if not isinstance(other, RawApplier) or _code(other._handler) != _code(self._handler):
@@ -56,15 +61,22 @@ class RawApplier(Applier):
                 return stored
             for event in batch.events:
                 if event.position > stored:
-                    await self._handle(event, connection, batch.log.name)
+                    await self._handle(event, connection, batch.log)
             if batch.events:
                 await self._warn_if_ended(connection)
             return batch.to
 
         return await self.checkpoints.advance(batch.log.name, cast(UUID, batch.log.identity), work)
 
-    def _call_for(self, event: Event) -> Call:
-        return partial(self._handler, event)
+    def _call_for(self, event: Event, is_changed: bool = False) -> Call | None:
+        handler = self._on_fields_erased if is_changed else self._handler
+        return partial(handler, event) if handler is not None else None
+
+    def _replaces_any(self) -> bool:
+        return self._on_fields_erased is not None
+
+    def _lacks_replacer(self, event: Event) -> bool:
+        return not self._replaces_any()
 
 
 def _code(handler: object) -> object:

@@ -47,6 +47,10 @@ class Executor:
     async def run(self, work: Coroutine[Any, Any, T]) -> T:
         return await work
 
+    async def on_loop(self, work: Coroutine[Any, Any, T]) -> T:
+        """Calls the cluster from inside a transaction."""
+        return await work
+
     async def wait(self, future: Future[None], timeout: float | None) -> None:
         """Waits inside a transaction. A timeout is no error."""
         await asyncio.wait([asyncio.wrap_future(future)], timeout=timeout)
@@ -98,6 +102,9 @@ class Transactions:
         finally:
             self._polls -= 1
             self._poll_ended.set()
+
+    def on_loop(self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
+        return self._executor.on_loop(work)
 
     async def rows(self, connection: Any, sql: str) -> list[Any]:
         return drivers.to_lists(await resolve(self._query(connection, sql)))

@@ -1,16 +1,20 @@
 """A subscription, whichever nodes serve it."""
 
 import asyncio
-from collections.abc import AsyncGenerator
+from collections.abc import AsyncGenerator, Callable
+from contextlib import aclosing
+from functools import partial
 
 from .._errors import UnavailableError, VarveError
 from .._events import Event, from_recorded
 from .._protocol import pb, rpc
+from .._streams import Callback
 from .._transport.calls import ServerStream
 from .._transport.cluster import Cluster, logger
 from .._transport.failure import RETRIABLE
 from .._transport.log_state import LogState
 from .._waiting import Backoff
+from .field_notices import FieldNotices, ReadSource
 from .read import check_order, may_resume
 
 # A partitioned node sends nothing, like one with nothing to send. After so long, the head shows which it is.
@@ -52,6 +56,44 @@ async def subscribe(cluster: Cluster, log: LogState, request: pb.SubscribeReques
         finally:
             stream.end()
         await asyncio.sleep(delay)
+
+
+async def with_changed_events(
+    pages: AsyncGenerator[list[Event], None],
+    notices: FieldNotices,
+    read: ReadSource,
+    on_fields_erased: Callable[[Event], object],
+) -> AsyncGenerator[list[Event], None]:
+    """Replaces each notice of a field erasure with calls for its changed events."""
+    async with aclosing(pages):
+        async for page in pages:
+            start = 0
+            for index, event in enumerate(page):
+                if not (notice := event.field_erasure_notice):
+                    continue
+                yield page[start:index]
+                start = index + 1
+                async for changed in _through_outages(partial(notices.changed, notice, read)):
+                    callback = Callback(partial(on_fields_erased, changed))
+                    # If it fails or is cancelled, the next iteration repeats it.
+                    while not callback.is_done:
+                        yield callback
+            yield page[start:]
+
+
+async def _through_outages(pages: Callable[[], AsyncGenerator[list[Event], None]]) -> AsyncGenerator[Event, None]:
+    reached, backoff = 0, Backoff()
+    while True:
+        try:
+            async for page in pages():
+                for event in page:
+                    if event.position > reached:
+                        reached = event.position
+                        yield event
+            return
+        except RETRIABLE as error:
+            logger.warning("a subscription cannot read the events of a field erasure, and keeps trying: %s", error)
+            await asyncio.sleep(backoff.next())
 
 
 async def _receive_unless_behind(

@@ -1,0 +1,1 @@
+"""Erases fields of events, and keeps the events."""
