@@ -72,6 +72,8 @@ class PythonPageTest {
               followed version 4
               4 erased
               []
+              1 changed: [(40, None)]
+              {'data/owner': 1}
               ['order-7']
               1 erased; 0 not covered
               100 measured

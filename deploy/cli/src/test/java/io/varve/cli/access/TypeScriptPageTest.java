@@ -105,6 +105,8 @@ class TypeScriptPageTest {
               sender is bank@example.org
               3 erased
               owners: \\[]
+              1 changed: \\[\\{"amount":40,"name":null}]
+              1 with an owner
               used by order-7
               1 erased; 0 not covered
               committed at \\d+
@@ -145,7 +147,16 @@ class TypeScriptPageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nodes", "projections", "read-models", "builders", "shares", "indexes"})
+  @ValueSource(
+      strings = {
+        "nodes",
+        "projections",
+        "read-models",
+        "builders",
+        "shares",
+        "indexes",
+        "field-erasures"
+      })
   void integrationSuitePassesAgainstRealNodes(String subject) throws Exception {
     try (TestCluster cluster = TestCluster.whole(directory, 3)) {
       cluster.start().awaitReady();
