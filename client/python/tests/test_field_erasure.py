@@ -257,11 +257,11 @@ def test_erases_by_pointers_in_each_kind_of_selection_and_leaves_older_events_of
     assert [event.position for event in client.read() if "Ada" in repr(event) or "::1" in repr(event)] == [4]
 
 
-def test_cached_states_of_a_source_and_of_a_tag_are_folded_again(client):
+def test_cached_states_of_a_source_and_of_a_filter_are_folded_again(client):
     def evolve(state: list, event: Sent) -> list:
         return [*state, event.name]
 
-    aggregate, selections = Aggregate(initial=list, evolve=evolve), ["account/1", PAYEE.filter("7")]
+    aggregate, selections = Aggregate(initial=list, evolve=evolve), ["account/1", Filter(types=["Paid"])]
     send(client, "account/1", "7")
     assert [client.load(aggregate, one) for one in selections] == [["Name7"]] * 2
 

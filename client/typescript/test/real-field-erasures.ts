@@ -234,14 +234,14 @@ test('erases by pointers in each kind of selection, and leaves the older events 
   );
 });
 
-test('cached states of a source and of a tag are folded again', async (t) => {
+test('cached states of a source and of a filter are folded again', async (t) => {
   const { client, send, erase } = await bank(t);
   const Names = aggregate({
     events: [Sent],
     initial: () => '',
     evolve: (all, { data }) => `${all}${data.name ?? '-'}`,
   });
-  const load = () => Promise.all([client.load(Names, 'account/1'), client.load(Names, { tags: { payee: '7' } })]);
+  const load = () => Promise.all([client.load(Names, 'account/1'), client.load(Names, { filter: { anyOf: [{ types: ['Paid'] }] } })]);
   await send('account/1', '7');
   assert.deepEqual(await load(), ['Name7', 'Name7']);
 
