@@ -51,7 +51,7 @@ const shop = client.readModel(release.name, {
   on: { Priced: apply, Ordered: apply, ...(release.refunds === 'HANDLED' && { Refunded: apply }) },
   onErased: ({ source, position }, sql) =>
     apply({ source, position, type: 'Erased', data: { product: '', amount: 0 } }, sql),
-  onFieldsErased: (event, sql) => event.type === 'Ordered' && keepBuyer(event, sql),
+  onFieldsErased: (event: Applied, sql: pg.PoolClient) => event.type === 'Ordered' && keepBuyer(event, sql),
   onReset: (sql) => sql.query('CALL empty($1)', [release.tables]),
   ...(release.skipExpired && { onMissing: () => undefined }),
 });

@@ -241,7 +241,8 @@ test('cached states of a source and of a filter are folded again', async (t) => 
     initial: () => '',
     evolve: (all, { data }) => `${all}${data.name ?? '-'}`,
   });
-  const load = () => Promise.all([client.load(Names, 'account/1'), client.load(Names, { filter: { anyOf: [{ types: ['Paid'] }] } })]);
+  const load = () =>
+    Promise.all([client.load(Names, 'account/1'), client.load(Names, { filter: { anyOf: [{ types: ['Paid'] }] } })]);
   await send('account/1', '7');
   assert.deepEqual(await load(), ['Name7', 'Name7']);
 

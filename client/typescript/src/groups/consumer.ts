@@ -5,6 +5,7 @@ import { clock, nextTurn } from '../clock.js';
 import { VarveError } from '../errors.js';
 import { toRecordedEvent } from '../events.js';
 import { warnIfRunningAtExit } from '../exit-warning.js';
+import { fromFilter } from '../filter-messages.js';
 import type { ConsumeResponse, GroupName, Join } from '../generated/varve/v1/group_service.js';
 import { locateOrPause, type Route } from '../routing/route.js';
 import type { Cluster } from '../transport/cluster.js';
@@ -14,7 +15,7 @@ import { toMillis } from '../wire.js';
 import { ConsumeStream } from './consume-stream.js';
 import { type DispatchOptions, HandlerDispatch } from './handler-dispatch.js';
 import { HandlerPool, MAX_DELAY_MS, TIME_SLICE_MS } from './handler-pool.js';
-import { fromGroup, unappliedSettings } from './messages.js';
+import { unappliedSettings } from './messages.js';
 import { OpenDeliveries } from './open-deliveries.js';
 import type { OpenDelivery } from './open-delivery.js';
 import { warnOfParkedSources } from './parked-check.js';
@@ -168,7 +169,7 @@ export class Consumer {
   private receive({ group, kept, deliveries, confirmed, late, cancelled, idle }: ConsumeResponse): void {
     if (group) {
       this.timeoutMs = toMillis(group.timeToAnswer);
-      this.dispatch.filter = fromGroup(group).filter;
+      this.dispatch.filter = group.filter && fromFilter(group.filter);
       this.graceDeadline = Infinity;
       this.parkedCheck ??= warnOfParkedSources(this.route, this.group, this.over.signal);
       this.deliveries.rejoined(new Set(kept));

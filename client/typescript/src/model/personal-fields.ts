@@ -83,7 +83,8 @@ function requireProperty(option: string, schema: Schema, name: string): void {
 
 function readsNull(schema: Schema, field: string): boolean {
   const declared = storedProperties(schema)?.flatMap((shape) => shape[field] ?? []);
-  if (declared) return declared.map((one) => check(one, null)).every((read) => !read.issues && (read.value ?? null) === null);
+  if (declared)
+    return declared.map((one) => check(one, null)).every((read) => !read.issues && (read.value ?? null) === null);
   const isOfField = (step: unknown) => step === field || (step as { key?: unknown } | undefined)?.key === field;
   return !check(schema, { [field]: null }).issues?.some(({ path }) => isOfField(path?.[0]));
 }
