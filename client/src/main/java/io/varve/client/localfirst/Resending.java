@@ -103,6 +103,7 @@ final class Resending {
             // The gateway adds the system tags.
             NewEvent appended =
                 event.toNewEvent().toBuilder()
+                    .clearTags()
                     .tags(
                         event.tags().stream()
                             .filter(tag -> !tag.startsWith(SystemSource.PREFIX))
