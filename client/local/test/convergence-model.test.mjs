@@ -5,7 +5,8 @@ import test, { describe } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Scope } from '../src/events/scope.js';
-import { DeviceModel, lineOf, linesOf } from './device-model.mjs';
+import { TABLES } from '../src/store/tables.js';
+import { DeviceModel, lineOf, linesOf, selects } from './device-model.mjs';
 import { eventually, FakeGateway, FAST, seeded } from './fake-gateway.mjs';
 import { browserOf } from './fake-tabs.mjs';
 import { foldStored, libraryWith } from './scenario.mjs';
@@ -13,13 +14,16 @@ import { foldStored, libraryWith } from './scenario.mjs';
 const STEPS = 150;
 const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const KEPT_SCOPES = PREFIXES.map((name) => ({ name, keyPrefix: '' }));
-const REDUCER = { reduce: (lines, event) => [...lines, lineOf(event)], initial: [], cacheAs: 'lines' };
+/** States have the names, which an erasure must remove. The model's lines have none, because it must not change them. */
+const namedLineOf = (event) => `${lineOf(event)} @${event.data.name}`;
+const withoutName = (line) => line.split(' @')[0];
+const REDUCER = { reduce: (lines, event) => [...lines, namedLineOf(event)], initial: [], cacheAs: 'lines' };
 const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
 /** It has kept its name, but its state has another shape, so it cannot continue that of the other reducer. */
-const CHANGED = { reduce: (items, event) => [...items, { line: lineOf(event) }], initial: [], cacheAs: KEPT.cacheAs };
+const CHANGED = { reduce: (items, event) => [...items, { line: namedLineOf(event) }], initial: [], cacheAs: KEPT.cacheAs };
 /** These have one name and one text, as all reducers of Immer have. Only the helper differs. */
 const withHelper = (helper) => ({ reduce: (lines, event) => [...lines, helper(event)], initial: [], cacheAs: 'helped' });
-const HELPED = ['old ', 'new '].map((mark) => ({ mark, ...withHelper((event) => mark + lineOf(event)) }));
+const HELPED = ['old ', 'new '].map((mark) => ({ mark, ...withHelper((event) => mark + namedLineOf(event)) }));
 /** Over a kept history, views have any of these: also changed ones, and one without a cache. */
 const OVER_HISTORY = [KEPT, CHANGED, ...HELPED, ...HELPED, { ...KEPT, cacheAs: undefined }];
 const THROWING = { ...KEPT, cacheAs: 'throwing', reduce: (lines, event) => (event.key === 'y' ? assert.fail() : KEPT.reduce(lines, event)) };
@@ -36,7 +40,7 @@ const isPhoto = ({ source }) => source.startsWith('photos/');
 
 function shown({ kind, reducer, view: { state } }) {
   const lineIn = (item) => (reducer === CHANGED ? item.line : String(item).replace(reducer.mark ?? '', ''));
-  if (reducer) return (kind === 'totals' ? [...state.values()].flat() : state).map(lineIn).sort();
+  if (reducer) return (kind === 'totals' ? [...state.values()].flat() : state).map(lineIn).map(withoutName).sort();
   return (kind === 'list' ? [...state.values()] : [state]).flatMap((keys) => [...keys.values()].map(lineOf)).sort();
 }
 
@@ -58,6 +62,8 @@ class Device {
   reduced = [];
   /** Whether its next write of the replica finds the store full. */
   isFull = false;
+  /** The events whose names it must no longer have. */
+  erased = new Set();
 
   constructor({ openVarve, memoryStore, VarveError }, options) {
     this.store = memoryStore();
@@ -123,6 +129,29 @@ class Device {
     }
   }
 
+  /** Call it once the views are current. */
+  async checkNames(gateway, log, scopes) {
+    for (const event of log.filter(({ noticeAt, source }) => noticeAt && this.isOnline && gateway.allows(source))) {
+      const syncing = scopes.filter((scope) => selects(scope, event) && gateway.allows(scope.name));
+      if (syncing.length === 0 || this.erased.has(event)) continue;
+      await eventually('the notice is stored', async () => (await this.#storedPosition(event, syncing)) >= event.noticeAt);
+      this.erased.add(event);
+    }
+    const stored = await this.store.transaction('read', (tx) => Promise.all(TABLES.map((table) => tx.scan(table, '', undefined, 99_999))));
+    const text = JSON.stringify([stored, this.views.map(({ view }) => view.state)], (_, value) => (value instanceof Map ? [...value] : value));
+    assert.deepEqual([...this.erased].map(({ data }) => data.name).filter((name) => text.includes(name)), [], 'an erased name is left');
+    const nulled = [...text.matchAll(/"n":(\d+),"name":null|=(\d+) @null/g)].map(([, inEvent, inLine]) => Number(inEvent ?? inLine));
+    assert.deepEqual(nulled.filter((n) => !log.some(({ data, noticeAt }) => data.n === n && noticeAt)), [], 'another name is erased');
+  }
+
+  async #storedPosition({ source, key }, scopes) {
+    const { replica, reducers } = this.store;
+    const scope = new Scope(source, false, key);
+    const positions = scopes.map(async ({ kind }) => (kind === 'reducer' ? reducers.read(new Scope(source), 'lines') : replica.read(scope)));
+    if (this.keepsHistory && this.histories.some((prefix) => source.startsWith(prefix))) positions.push(replica.historyProgress(scope));
+    return Math.min(...(await Promise.all(positions)).map(({ position }) => position));
+  }
+
   open(tab, kind, name, keyPrefix = '', kept = KEPT) {
     const reducer = { reducer: REDUCER, kept, totals: kept, throwing: THROWING }[kind];
     const { reduce, initial, cacheAs } = reducer ?? {};
@@ -139,18 +168,19 @@ class Device {
     await becomes('the replica', () => store.replica.read(new Scope('', true)).then(({ rows, sent }) => linesOf([...rows, ...events(sent)].filter((event) => !isPhoto(event)))), linesOf(model.known.filter((event) => !isPhoto(event))));
     for (const name of this.keepsHistory ? this.histories.flatMap((prefix) => [`${prefix}0`, `${prefix}1`]) : []) {
       const committed = model.view({ kind: 'kept', name, keyPrefix: '' }).filter((line) => !/[!?]$/.test(line));
-      await becomes(`the kept state of ${name}`, async () => (await foldStored(store, name, KEPT))?.toSorted() ?? [], committed);
+      await becomes(`the kept state of ${name}`, async () => (await foldStored(store, name, KEPT))?.map(withoutName).sort() ?? [], committed);
     }
     // Its photos would evict the events that wait for this reducer.
     if (this.keepsHistory) return;
-    await becomes('the reducer', () => store.reducers.read(new Scope('own/0'), 'lines').then(({ state = [], sent }) => [...state, ...events(sent).map(lineOf)]), model.reduced.map(lineOf));
+    await becomes('the reducer', () => store.reducers.read(new Scope('own/0'), 'lines').then(({ state = [], sent }) => [...state.map(withoutName), ...events(sent).map(lineOf)]), model.reduced.map(lineOf));
   }
 }
 
 function stepsOf(pick, gateway, devices, log) {
   let count = 0;
+  const nextData = () => ({ n: ++count, name: `<person ${count}>` });
   const appendElsewhere = (source) => {
-    const event = { source, key: 'x', type: 'T', data: ++count };
+    const event = { source, key: 'x', type: 'T', data: nextData() };
     log.push({ ...event, position: gateway.append(event) });
   };
   const pullKept = (device) => {
@@ -162,7 +192,7 @@ function stepsOf(pick, gateway, devices, log) {
       const unit = Array.from({ length: pick([1, 1, 2, 3]) }, () => {
         // A snapshot cannot show that somebody else's tombstone supersedes a rejected event, so only private keys get one.
         const key = pick(['x', 'y', `private-${devices.indexOf(device)}`]);
-        return { source: pick(PREFIXES) + pick([0, 1]), key, type: pick([...'TTTTTTTTT', 'Invalid']), data: ++count, tombstone: key.length > 1 && pick([true, false]) };
+        return { source: pick(PREFIXES) + pick([0, 1]), key, type: pick([...'TTTTTTTTT', 'Invalid']), data: nextData(), tombstone: key.length > 1 && pick([true, false]) };
       });
       device.model.append(unit);
       const stored = tab.append(unit);
@@ -201,6 +231,14 @@ function stepsOf(pick, gateway, devices, log) {
       const unit = [{ source: `photos/${++count}`, key: 'image', type: 'T', data: `${count}`.padEnd(MAX_SENT_BYTES / 3) }];
       device.model.append(unit);
       await tab.append(unit);
+    },
+    eraseName() {
+      // A notice drops a state that has no history, and the model does not know whether a snapshot has skipped the notice.
+      const areReducing = devices.every(({ keepsHistory, isOnline, views }) => keepsHistory || (isOnline && views.some(({ kind }) => kind === 'reducer')));
+      const event = pick(log.filter(({ source, data, noticeAt }) => data.name && !noticeAt && (source !== 'own/0' || areReducing)).slice(-8));
+      if (event === undefined) return;
+      event.noticeAt = gateway.eraseName(event.position);
+      log.push(gateway.events.at(-1));
     },
     /** A cached state is only a cache. */
     async dropStates({ store, keepsHistory }) {
@@ -267,7 +305,7 @@ function stepsOf(pick, gateway, devices, log) {
       const unit = pick(model.rejected);
       if (unit === undefined) return;
       model.discard(unit);
-      await tab.discard(tab.rejected().find(({ event }) => event.data === unit.at(-1).data).clientSeq);
+      await tab.discard(tab.rejected().find(({ event }) => event.data.n === unit.at(-1).data.n).clientSeq);
     },
     /** Only then can the status be `online`. */
     async reconnectAndDiscardAll(device, tab) {
@@ -284,7 +322,7 @@ function stepsOf(pick, gateway, devices, log) {
 }
 
 /** The steps in `often` are taken more often than the others. */
-async function run(tested, seed, often = ['append', 'append', 'append', 'append', 'openView', 'openView', 'closeView']) {
+async function run(tested, seed, often = ['append', 'append', 'append', 'append', 'openView', 'openView', 'closeView', 'eraseName']) {
   const [random, network] = [seeded(seed), seeded(-seed)];
   const pick = (items) => items[Math.floor(random() * items.length)];
   const gateway = Object.assign(await new FakeGateway().start(), { granted: ['own/', 'photos/'], pageEvents: 3, heartbeatMs: 40 });
@@ -307,6 +345,7 @@ async function run(tested, seed, often = ['append', 'append', 'append', 'append'
         const kept = device.keep ? KEPT_SCOPES : [];
         if (device.isOnline) device.model.pull(log, [...kept, ...device.views], (name) => gateway.allows(name));
         await device.check(gateway);
+        await device.checkNames(gateway, log, [...kept, ...device.views]);
       }
     }
     assert.deepEqual([...errors].filter((code) => !['NETWORK', 'HTTP_503', 'PERMISSION_DENIED', 'REJECTED', 'REDUCE_FAILED', 'QUOTA_EXCEEDED'].includes(code)), []);
@@ -335,6 +374,11 @@ describe('each view equals the model', { concurrency: 12 }, () => {
     ['the status ignores the views', 'else if (this.#isSyncing)', 'else if (pending > 0)', /while online/, 'append', 'openView', 'reconnectAndDiscardAll'],
     ['kept views sync for themselves', /this.#kept\(open\) \?\?[^;]*/, 'subscribe(open)', /^many views/, 'openManyViews'],
     ['sent events are not evicted', 'total > maxBytes ?', 'false ?', /^the sent events/, 'upload', 'reloadTabs'],
+    ['stored rows keep erased fields', "await eraseStoredFields(tx, 'rows', `${source}\\0`, data)", 'false', /^an erased name/, 'append', 'eraseName'],
+    ['histories keep erased fields', "await eraseStoredFields(tx, 'reducerData', chunksKey(source), data)", 'false', /^an erased name/, 'append', 'eraseName'],
+    ['open rows keep erased fields', '...this.#eraseFields(event)', '', /^an erased name/, 'append', 'openView', 'eraseName'],
+    ['a snapshot leaves erased fields', '!hasLostFields(event, rows[i])', 'true', /^an erased name/, 'append', 'openView', 'reloadTabs', 'eraseName'],
+    ['a notice erases the fields of all events', 'changed.has(position) ?', 'true ?', /^another name/, 'append', 'eraseName'],
     ['an append shows late', 'drafts: ready?.', 'drafts: ready?.slice(0, 0).', /^inside append/, 'append', 'openView'],
   ]) {
     test(`but not if ${bug}`, async () => {

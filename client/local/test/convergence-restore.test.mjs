@@ -44,7 +44,7 @@ async function run({ openVarve, memoryStore }, seed) {
   const write = async (device) => {
     const unit = Array.from({ length: isLossless ? 1 : pick([1, 1, 2]) }, (_, i) => {
       const key = pick(['a', 'b', 'c', undefined]);
-      return { source: SOURCE, type: 'T', key, tombstone: key !== undefined && random() < 0.25, data: written.size + i };
+      return { source: SOURCE, type: 'T', key, tombstone: key !== undefined && random() < 0.25, data: written.size + i, metadata: { name: 'Ada' } };
     });
     for (const { data } of unit) written.set(data, { device, unit: dataOf(unit) });
     await device.varve.append(unit);
@@ -60,9 +60,13 @@ async function run({ openVarve, memoryStore }, seed) {
       await sync(device).then(device.varve.close);
       points.push(gateway.head);
     }
+    // No backup has these erasures, so only the devices that sync them can keep them.
+    const erased = new Set(gateway.events.filter(() => seed % 3 !== 0 && random() < 0.4).map(({ position }) => position));
+    for (const position of erased) gateway.eraseName(position, 'metadata');
     for (const device of devices) {
-      await open(device, isLossless);
-      if (isLossless) await sync(device);
+      const syncs = isLossless || (erased.size > 0 && random() < 0.6);
+      await open(device, syncs);
+      if (syncs) await sync(device);
       else if (random() < 0.5) device.unsent = await write(device);
       await device.varve.close();
     }
@@ -72,12 +76,12 @@ async function run({ openVarve, memoryStore }, seed) {
     const isCut = seed % 4 === 1;
     if (isCut) gateway.cut(point, backedUp);
     else gateway.restore(point);
-    const lost = before.slice(point);
+    const lost = before.slice(point).filter(({ type }) => type === 'T');
 
     for (const device of devices.toSorted(() => random() - 0.5)) {
       const own = lost.filter(({ data }) => written.get(data).device === device);
       const overwritten = own.filter(({ key, position }) => key && before.slice(position, device.seenTo).some((later) => later.key === key && written.get(later.data).device !== device));
-      const from = gateway.head;
+      const [from, hasNotices] = [gateway.head, device.seenTo === before.length];
       device.reported = [];
       await open(device, true);
       await eventually('it notices', () => device.codes.has('LOG_IDENTITY_CHANGED') || device.seenTo === 0);
@@ -88,6 +92,10 @@ async function run({ openVarve, memoryStore }, seed) {
       assert.deepEqual(resent, dataOf(own).filter((data) => resent.includes(data)), 'only lost events are resent, once and in order');
       for (const data of resent) assert.ok(written.get(data).unit.every((member) => resent.includes(member)), 'units stay whole');
       assert.deepEqual(dataOf(overwritten).filter((data) => resent.includes(data)), [], 'an overwritten event is resent');
+      for (const { data, position } of own.filter((event) => resent.includes(event.data))) {
+        const name = erased.has(position) && hasNotices ? null : 'Ada';
+        assert.deepEqual(gateway.events.find((event) => event.data === data).metadata, { name }, 'a resent event has a wrong name');
+      }
       const others = dataOf(own).filter((data) => !resent.includes(data) && !device.reported.includes(data));
       assert.ok(others.length === 0 || (device.kind !== 'history' && device.codes.has('EVENTS_LOST')), 'an event is lost silently');
       if (isCut) {
@@ -112,6 +120,8 @@ describe('a restore stays restored', { concurrency: 8 }, () => {
     ['superseded events are resent', 'await supersededUnits(tx, lacking, overwrites)', '[]', /^(an overwritten|users see)/],
     ['what a reducer has seen is forgotten', 'overwrittenAt: position', 'overwrittenAt: 0', /^an overwritten/],
     ['the cut is ignored', '{ ...origin, bufferId,', '{ ...origin, cutAfter: undefined, bufferId,', /^(a cut event is resent|an event is lost)/],
+    ['sent events keep erased fields', "await eraseStoredFields(tx, 'sent', `${source}\\0`, data)", 'false', /^a resent event has/],
+    ['histories keep erased fields', "await eraseStoredFields(tx, 'reducerData', chunksKey(source), data)", 'false', /^a resent event has/],
     ['cut events are discarded', "entry.problem.code === CUT ? 'keep' : whenRejected", 'whenRejected', /^a cut event is discarded/],
   ]) {
     test(`but not if ${bug}`, async () => {

@@ -1,9 +1,9 @@
 // What one device must show, computed from the log and from what its user did. It knows nothing of the library.
 
 const keyOf = ({ source, key }) => `${source} ${key}`;
-const selects = ({ name, keyPrefix }, { source, key }) => source.startsWith(name) && key.startsWith(keyPrefix);
+export const selects = ({ name, keyPrefix }, { source, key }) => source.startsWith(name) && key?.startsWith(keyPrefix);
 
-export const lineOf = (event) => `${keyOf(event)}=${event.data}${event.rejected ? '!' : event.pending ? '?' : ''}`;
+export const lineOf = (event) => `${keyOf(event)}=${event.data.n ?? event.data}${event.rejected ? '!' : event.pending ? '?' : ''}`;
 
 /** The lines of the newest event per key. */
 export const linesOf = (events) => [...new Map(events.map((event) => [keyOf(event), event])).values()].filter(({ tombstone }) => !tombstone).map(lineOf).sort();

@@ -103,6 +103,16 @@ export class FakeGateway {
     this.append({ source, type: '_varve/ErasureNotice', data: { positions: [position] } });
   }
 
+  /** Sets `name` to null in an event's data or metadata, and tells its source. Returns the notice's position. */
+  eraseName(position, part = 'data') {
+    const event = this.events[position - 1];
+    const { source, version, clientId, bufferId, clientSeq } = event;
+    this.events = this.events.with(position - 1, { ...event, [part]: { ...event[part], name: null } });
+    if (clientSeq) this.origins.get(`${clientId} ${bufferId}`)[clientSeq - 1].isUncompared = true;
+    const data = { versions: [], positions: [], redacted: [{ version, position }], fields: { data: [], metadata: [], tagNames: [], [part]: ['/name'] } };
+    return this.append({ source, type: '_varve/ErasureNotice', data });
+  }
+
   /** Lets an event expire: only readers that ask for `missing` get past it. */
   expire(position) {
     this.#stub(position, '_varve/Missing');
@@ -304,7 +314,7 @@ export class FakeGateway {
     const digests = events.map(({ clientSeq, ...event }) => JSON.stringify(event));
     for (let i = 0; i < events.length; i++) {
       const known = numbers[events[i].clientSeq - 1];
-      if (known !== undefined && known.digest !== digests[i]) {
+      if (known !== undefined && !known.isUncompared && known.digest !== digests[i]) {
         return this.#problem(response, 409, 'ORIGIN_DIVERGED', `number ${events[i].clientSeq} is another event`);
       }
     }
@@ -327,7 +337,8 @@ export class FakeGateway {
     }
     this.origins.set(key, numbers);
     this.#publish();
-    return this.#answer(response, { clientId: caller, bufferId, landedThrough: numbers.length, head: this.head, positions });
+    const uncomparedThrough = events.findLast(({ clientSeq }) => numbers[clientSeq - 1].isUncompared)?.clientSeq;
+    return this.#answer(response, { clientId: caller, bufferId, landedThrough: numbers.length, head: this.head, positions, uncomparedThrough });
   }
 
   #add(event) {

@@ -18,6 +18,25 @@ function releasedLibrary(directory) {
   return import(pathToFileURL(join(directory, 'client/local/src/index.js')));
 }
 
+scenario('a device of 0.8 loses no event through a field erasure, and goes on', async (gateway, _open, root) => {
+  const [{ openVarve, memoryStore }, errors] = [await releasedLibrary(root), []];
+  const varve = await openVarve({ gateway: gateway.url, store: memoryStore(), keep: [{ prefix: 'kept/', history: true }], timing: FAST, onError: (error) => errors.push(error) });
+  try {
+    for (const source of ['kept/tea', 'other/tea']) {
+      const [rows, total] = [varve.source(source), varve.source(source, { reduce: (sum, { data }) => sum + data.amount, initial: 0, cacheAs: 'total' })];
+      await rows.append({ type: 'T', key: 'a', data: { name: 'Ada', amount: 1 } }).then(varve.drained);
+      const isCurrent = () => [rows, total].every(({ caughtUp, position }) => caughtUp && position === gateway.head);
+      await eventually('it has the event', isCurrent);
+      gateway.eraseName(gateway.head);
+      await rows.append({ type: 'T', key: 'b', data: { amount: 2 } }).then(varve.drained);
+      await eventually('it has passed the notice', isCurrent);
+      assert.deepEqual([[...rows.state.keys()], total.state, errors], [['a', 'b'], 3, []]);
+    }
+  } finally {
+    await varve.close();
+  }
+});
+
 for (const leader of ['0.8', 'this release']) {
   scenario(`both tabs stay right through an erasure, an expiry and a cut, if ${leader} leads`, async (gateway, _open, root) => {
     const [backend, name, released] = [new MemoryBackend(), randomUUID(), await releasedLibrary(root)];

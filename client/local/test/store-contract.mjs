@@ -168,7 +168,7 @@ export function storeContract(test, place) {
     await store.reject(bufferId, 2, { code: 'X', detail: '' });
     await store.again();
     equal((await store.load()).entries.map((e) => [e.seq, e.state, e.body]), [
-      [2, 'void', body(2)], [3, 'pending', body(3)], [4, 'pending', body(1)], [5, 'pending', body(2)],
+      [2, 'void', '{"source":"s","type":"T","key":"k2"}'], [3, 'pending', body(3)], [4, 'pending', body(1)], [5, 'pending', body(2)],
     ]);
   });
 

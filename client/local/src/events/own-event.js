@@ -44,13 +44,24 @@ const ownRow = (origin, row) => ({
 });
 
 /**
+ * Whether a value of the log is this own one, perhaps with erased fields.
+ * @type {(own: any, logged: any) => boolean}
+ */
+const sameValue = (own, logged) => {
+  if (logged === null) return own !== undefined;
+  if (Object(own) !== own || Object(logged) !== logged) return own === logged;
+  const names = Object.keys(logged);
+  return names.length === Object.keys(own).length && names.every((name) => sameValue(own[name], logged[name]));
+};
+
+/**
  * Whether an event of the log is this own one. Its origin alone does not prove that: a copy of the store may have used the
  * number. If the comparison errs, the push's response corrects it.
  * @type {(own: any, event: any) => boolean}
  */
 const sameEvent = (own, event) =>
-  ['source', 'type', 'key', 'tombstone', event.dataBase64 === undefined ? 'data' : 'dataBase64'].every(
-    (field) => JSON.stringify(own[field]) === JSON.stringify(event[field]),
+  ['source', 'type', 'key', 'tombstone', event.dataBase64 === undefined ? 'data' : 'dataBase64'].every((field) =>
+    sameValue(own[field], event[field]),
   );
 
 /**

@@ -1,13 +1,18 @@
 // @ts-check
 
-/** The type of the event that follows an erasure in its source; its data has the erased `positions`, and may have `upToVersion`. */
+/**
+ * The type of the event that follows an erasure in its source. Its data has the erased `positions`, and may have
+ * `upToVersion`. After a field erasure, it has the `redacted` events and their `fields` instead.
+ */
 const NOTICE = '_varve/ErasureNotice';
 const MISSING = '_varve/Missing';
 
 /**
  * @typedef {import('../varve-local.js').SeenEvent & {position: number, version: number}} LogEvent
  * @typedef {{source: string, upToVersion: number}} Expired
- * @typedef {{positions?: number[], upToVersion?: number}} Removal the data of a notice, or an expiry
+ * @typedef {{data?: string[], metadata?: string[], tagNames?: string[]}} ErasedFields
+ * @typedef {{positions?: number[], upToVersion?: number, redacted?: {position: number}[], fields?: ErasedFields}} Removal
+ *   the data of a notice, or an expiry
  */
 
 const OWN_TYPES = new Set([NOTICE, '_varve/Erased', MISSING]);

@@ -1,6 +1,8 @@
 // @ts-check
 import { afterPush, committedAt, supersedes, UNCOMMITTED } from '../events/entries.js';
+import { fieldEraser } from '../events/erased-fields.js';
 import { ownEntry, sameEvent } from '../events/own-event.js';
+import { NOTICE } from '../events/own-types.js';
 import { rowKey } from '../events/scope.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
@@ -187,7 +189,8 @@ class Outbox {
   }
 
   /**
-   * Learns from events of the log which entries have committed before their push was answered, and which are superseded.
+   * Learns from events of the log which entries have committed before their push was answered, which are superseded,
+   * and which have lost fields.
    * @param {any[]} events
    */
   pulled(events) {
@@ -209,6 +212,21 @@ class Outbox {
       const seenAt = bounds.get(entry.source);
       if (['pending', 'landed'].includes(entry.state) && seenAt < committedAt(entry)) this.#mark(entry.seq, { seenAt });
     }
+    for (const event of events) if (event.type === NOTICE && event.data.redacted) this.#eraseFields(event);
+  }
+
+  /**
+   * The log takes a retry with another body only if it has changed that very event, so a bound on its position is not enough.
+   * @param {any} notice
+   */
+  #eraseFields({ source, data }) {
+    const erase = fieldEraser(data);
+    const located = this.all.filter(({ entry, at }) => entry.source === source && (entry.exact || entry.seenAt === at));
+    // Of the entries that one event of the log has shown to be committed, the last is that event.
+    for (const [position, entry] of new Map(located.map((own) => [own.at, own.entry]))) {
+      const { body } = erase(entry, position);
+      if (body !== entry.body) this.#mark(entry.seq, { body });
+    }
   }
 
   /** @param {any[]} events committed ones */
@@ -223,7 +241,7 @@ class Outbox {
 
   /** @type {(seq: number, fields: Partial<Entry>) => void} */
   #mark(seq, fields) {
-    this.#unsavedMarks.set(seq, fields);
+    this.#unsavedMarks.set(seq, { ...this.#unsavedMarks.get(seq), ...fields });
     this.#applyMark(seq, fields);
   }
 
@@ -232,7 +250,7 @@ class Outbox {
     const own = this.#own.get(seq);
     if (own === undefined) return;
     const entry = { ...own.entry, ...fields };
-    this.#set(entry, { ...own, entry, at: committedAt(entry) });
+    this.#set(entry, fields.body ? undefined : { ...own, entry, at: committedAt(entry) });
   }
 
   /** @param {Messages['marked']} message */
@@ -244,10 +262,13 @@ class Outbox {
   async saveMarks() {
     const { bufferId } = this;
     const taken = [...this.#unsavedMarks];
-    const marks = new Map(taken.filter(([seq]) => this.#own.has(seq) && !this.#own.get(seq)?.entry.exact));
+    const marks = new Map(
+      taken.filter(([seq, { body }]) => body || (this.#own.has(seq) && !this.#own.get(seq)?.entry.exact)),
+    );
     if (bufferId !== null && marks.size > 0) {
       await this.#deps.store.mark(bufferId, marks);
       this.#deps.tab.post({ t: 'marked', bufferId, marks });
+      if (taken.some(([, { body }]) => body)) this.#deps.store.scrubSoon();
     }
     for (const [seq, fields] of taken) if (this.#unsavedMarks.get(seq) === fields) this.#unsavedMarks.delete(seq);
   }

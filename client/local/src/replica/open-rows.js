@@ -1,11 +1,12 @@
 // @ts-check
 import { getOrCreate } from '../collections.js';
+import { fieldEraser, hasLostFields } from '../events/erased-fields.js';
 import { ownEntry } from '../events/own-event.js';
 import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { isUnder, Scope } from '../events/scope.js';
 import { Coverage } from '../store/coverage.js';
 import { OpenScope } from './open-scope.js';
-/** @import { Expired, Removal } from '../events/own-types.js' */
+/** @import { Expired, LogEvent, Removal } from '../events/own-types.js' */
 /** @import { Change } from '../store/stored-replica.js' */
 
 /** The newest event per source and key of one scope, for all its default views. It merges by the store's rules. */
@@ -91,7 +92,8 @@ class OpenRows extends OpenScope {
   /** @param {Change} change */
   advance({ scope, to, events }) {
     const changed = events.flatMap((event) => {
-      if (event.type === NOTICE) return this.#removeGone(event.source, /** @type {Removal} */ (event.data));
+      if (event.type === NOTICE)
+        return [...this.#removeGone(event.source, /** @type {Removal} */ (event.data)), ...this.#eraseFields(event)];
       return event.key !== undefined && !isOwnType(event) && this.#put(event) ? event : [];
     });
     this.#coverage.advance(scope, to);
@@ -131,14 +133,21 @@ class OpenRows extends OpenScope {
    */
   #put(event) {
     const { source, key, position } = event;
-    if (
-      this.get(source, key)?.position >= position ||
-      (position <= this.#coverage.head && position <= this.#coverage.at(event))
-    )
-      return false;
+    const held = this.get(source, key);
+    const isKnown =
+      held?.position >= position || (position <= this.#coverage.head && position <= this.#coverage.at(event));
+    if (isKnown && !hasLostFields(event, held)) return false;
     if (event.tombstone) this.#remove([event]);
     else getOrCreate(this.#rows, source, () => new Map()).set(key, event);
     return true;
+  }
+
+  /** @param {LogEvent} notice */
+  #eraseFields({ source, data }) {
+    const [keys, erase] = [this.#rows.get(source), fieldEraser(/** @type {Removal} */ (data))];
+    const erased = [...(keys?.values() ?? [])].map((row) => erase(row)).filter((row) => row !== keys?.get(row.key));
+    for (const row of erased) keys?.set(row.key, row);
+    return erased;
   }
 
   /** @type {(source: string, gone: Removal) => any[]} */

@@ -46,9 +46,15 @@ const putEntry = (tx, entry) => tx.put('entries', seqKey(entry.seq), entry);
 const getEntries = async (tx, seqs) =>
   (await Promise.all(seqs.map((seq) => tx.get('entries', seqKey(seq))))).filter(Boolean);
 
-/** @type {(tx: StoreTransaction, entry: Entry) => void} */
-const voidEntry = (tx, entry) =>
-  entry.voidedAt === undefined ? putEntry(tx, { ...entry, state: 'void' }) : tx.delete('entries', seqKey(entry.seq));
+/**
+ * A void keeps no content, which may have been erased.
+ * @type {(tx: StoreTransaction, entry: Entry) => void}
+ */
+const voidEntry = (tx, entry) => {
+  if (entry.voidedAt !== undefined) return tx.delete('entries', seqKey(entry.seq));
+  const { source, type, key } = JSON.parse(entry.body);
+  putEntry(tx, { ...entry, state: 'void', body: JSON.stringify({ source, type, key }) });
+};
 
 /**
  * Visits entries in order while `visit` returns true. Reads little ahead, because an entry may be a photo.

@@ -1,19 +1,20 @@
 // @ts-check
 import { groupBy } from '../collections.js';
 import { committedAt } from '../events/entries.js';
+import { fieldEraser, hasLostFields } from '../events/erased-fields.js';
 import { isOwnType, isRemovedBy, NOTICE } from '../events/own-types.js';
 import { isUnder, rowKey, Scope } from '../events/scope.js';
 import { LIMITS } from '../limits.js';
 import { Coverage, NOT_LOADED } from './coverage.js';
 import { putSent } from './sent-sizes.js';
 import { applyExpiry, isApplied } from './stored-expiry.js';
-import { appendHistory, historyProgress, removeFromHistory } from './stored-history.js';
+import { appendHistory, chunksKey, historyProgress, removeFromHistory } from './stored-history.js';
 import { KEPT_LENGTHS_KEY, resetReducers, sentForReducers } from './stored-reducers.js';
 import { recordUnits } from './sent-units.js';
 import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, seqKey } from './tables.js';
 /** @import { Entry } from '../events/entries.js' */
 /** @import { OwnEntry } from '../events/own-event.js' */
-/** @import { Expired, LogEvent } from '../events/own-types.js' */
+/** @import { Expired, LogEvent, Removal } from '../events/own-types.js' */
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { HistoryProgress } from './stored-history.js' */
 /** @import { Store } from './store.js' */
@@ -34,23 +35,27 @@ import { deleteRecord, deleteRecords, forEachRecord, recordsOf, REPLICA_TABLES, 
 /**
  * Applies the events that are newer than what the replica has. That makes writes idempotent, in any order of tabs and scopes,
  * without stored tombstones. Resolves with whether it replaced a row.
- * @type {(tx: StoreTransaction, coverage: Coverage, events: any[]) => Promise<boolean>}
+ * @type {(tx: StoreTransaction, coverage: Coverage, events: any[], isSnapshot?: boolean) => Promise<boolean>}
  */
-const mergeRows = async (tx, coverage, events) => {
+const mergeRows = async (tx, coverage, events, isSnapshot = false) => {
+  /** @param {any} event */
+  const isNews = (event) => event.position > coverage.at(event);
   const newest = [
     ...new Map(
       events
-        .filter((event) => event.key !== undefined && !isOwnType(event) && event.position > coverage.at(event))
+        .filter((event) => event.key !== undefined && !isOwnType(event) && (isSnapshot || isNews(event)))
         .map((event) => [rowKey(event), event]),
     ),
   ];
   const rows = await Promise.all(newest.map(([key]) => tx.get('rows', key)));
+  let hasReplaced = false;
   newest.forEach(([key, event], i) => {
-    if (rows[i]?.position >= event.position) return;
+    if ((rows[i]?.position >= event.position || !isNews(event)) && !hasLostFields(event, rows[i])) return;
+    hasReplaced ||= rows[i] !== undefined;
     if (event.tombstone) tx.delete('rows', key);
     else tx.put('rows', key, event);
   });
-  return rows.some(Boolean);
+  return hasReplaced;
 };
 
 /**
@@ -70,7 +75,25 @@ const dropSentOf = (tx, events, position) =>
   );
 
 /**
- * Resolves with whether it deleted anything.
+ * A record is an event, an own entry or a chunk of events. Resolves with whether it changed any.
+ * @type {(tx: StoreTransaction, table: string, prefix: string, notice: Removal) => Promise<boolean>}
+ */
+const eraseStoredFields = async (tx, table, prefix, notice) => {
+  if (!notice.redacted) return false;
+  const erase = fieldEraser(notice);
+  let any = false;
+  await forEachRecord(tx, table, prefix, (record, key) => {
+    const copies = [record].flat();
+    const erased = copies.map((copy) => erase(copy));
+    if (erased.every((copy, i) => copy === copies[i])) return;
+    tx.put(table, key, Array.isArray(record) ? erased : erased[0]);
+    any = true;
+  });
+  return any;
+};
+
+/**
+ * Resolves with whether it deleted or changed anything.
  * @type {(tx: StoreTransaction, notice: any) => Promise<boolean>}
  */
 const applyNotice = async (tx, { source, data, position }) => {
@@ -85,7 +108,12 @@ const applyNotice = async (tx, { source, data, position }) => {
   );
   const hadEvents = await removeFromHistory(tx, source, data);
   const hadStates = await resetReducers(tx, source, position);
-  return hadStates || hadEvents || hadRows || hadSent;
+  const hadFields = [
+    await eraseStoredFields(tx, 'rows', `${source}\0`, data),
+    await eraseStoredFields(tx, 'sent', `${source}\0`, data),
+    await eraseStoredFields(tx, 'reducerData', chunksKey(source), data),
+  ].includes(true);
+  return hadStates || hadEvents || hadRows || hadSent || hadFields;
 };
 
 /** Appends wait behind the transaction that removes expired events. */
@@ -231,7 +259,7 @@ class StoredReplica {
           for (const { position } of events) positions.add(position);
           coverage.advance(scope, NOT_LOADED);
           coverage.save(tx);
-          return mergeRows(tx, coverage, events);
+          return mergeRows(tx, coverage, events, true);
         }),
       /** @param {number} asOf */
       finish: async (asOf) => {
@@ -299,8 +327,11 @@ class StoredReplica {
   retire(committed, isShown, maxBytes = LIMITS.sentBytes) {
     return this.#store.transaction('cache', async (tx) => {
       const stored = await Promise.all(committed.map(({ entry }) => tx.get('entries', seqKey(entry.seq))));
-      const retired = committed.filter(
-        ({ entry }, i) => stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed',
+      // Another tab may have erased fields of the body.
+      const retired = committed.flatMap(({ entry, ...own }, i) =>
+        stored[i]?.bufferId === entry.bufferId && stored[i].state === 'landed'
+          ? { ...own, entry: { ...entry, body: stored[i].body } }
+          : [],
       );
       for (const { entry } of retired) tx.delete('entries', seqKey(entry.seq));
       if (retired.some(({ at }) => at < this.#erasedAt)) this.#store.scrubSoon();

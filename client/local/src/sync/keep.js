@@ -1,17 +1,25 @@
 // @ts-check
 import { closeUnwanted, getOrCreate } from '../collections.js';
 import { invalid } from '../errors.js';
+import { NOTICE } from '../events/own-types.js';
 import { isUnder, outermost, Scope } from '../events/scope.js';
 import { LIMITS } from '../limits.js';
 import { KeptScope } from './kept-scope.js';
 import { RowSink } from './row-sink.js';
 /** @import { VarveError } from '../errors.js' */
+/** @import { Change } from '../store/stored-replica.js' */
 /** @import { Chunk, LeaderState } from '../tabs/messages.js' */
 /** @import { Grants } from './grants.js' */
 /** @import { SinkDeps } from './subscriptions.js' */
 
 /** More prefixes than this catch up through one stream, which is not compressed, instead of a request each. */
 const MAX_PAGED_PREFIXES = 10;
+
+/**
+ * A change that leaves a gap, so that views are behind until the store has reached a position.
+ * @type {(scope: Scope, to: number) => Change}
+ */
+const onceStored = (scope, to) => ({ scope, from: to, to, events: [], followsEvents: true });
 
 /** The option `keep`: syncs what the user may read under its prefixes, unless the leading tab does. */
 class Keep {
@@ -162,7 +170,10 @@ class Keep {
     const ofLeader = sources.flatMap((id) => this.#kept.get(id) ?? []).filter(({ sink }) => !sink);
     if (ofLeader.length > 0) subscriptions.observe(events.filter(({ source }) => this.serving(source)));
     for (const kept of ofLeader) if (events.some(kept.scope.selects)) kept.streamedTo = to;
-    for (const { scope } of ofLeader) replica.apply({ scope, from, to, events });
+    // After a notice they must wait, because they fold the stored history again.
+    const notices = events.filter(({ type }) => type === NOTICE);
+    for (const { scope } of ofLeader)
+      replica.apply(notices.some(scope.needs) ? onceStored(scope, to) : { scope, from, to, events });
 
     // A long backlog is fetched in pages: the stream has no backpressure, and holds up the open views.
     this.#backlog = tab.leader.idle ? 0 : this.#backlog + events.length;
@@ -174,7 +185,7 @@ class Keep {
   /** A view that has just opened starts from the store, and is behind until that has what this tab has seen. */
   opened() {
     for (const { scope, streamedTo: to } of this.#kept.values())
-      if (to > 0) this.#deps.replica.apply({ scope, from: to, to, events: [], followsEvents: true });
+      if (to > 0) this.#deps.replica.apply(onceStored(scope, to));
   }
 
   /** The log has been replaced. */

@@ -163,12 +163,14 @@ class Verdicts {
   }
 
   /**
-   * An intent's data goes when the intent, its verdict or one of its decided events is erased.
+   * An intent's data goes when the intent, its verdict or one of its decided events is erased, even in part.
    * @param {any} notice
    * @returns {IntentChange[]}
    */
   #erased(notice) {
-    const positions = new Set(notice.data.positions);
+    const positions = new Set(
+      notice.data.redacted?.map((/** @type {{position: number}} */ { position }) => position) ?? notice.data.positions,
+    );
     /**
      * Records have no versions, but only the erasure of a whole source has `upToVersion`.
      * @type {(source: string | undefined, position: number) => boolean}
