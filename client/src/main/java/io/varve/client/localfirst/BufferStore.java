@@ -369,6 +369,13 @@ final class BufferStore implements AutoCloseable {
     return seen.getOrDefault(number, 0L);
   }
 
+  /** By position, the queued events that were pulled: the last number that was seen at each. */
+  Map<Long, Long> seenNumbers() {
+    Map<Long, Long> numbers = new HashMap<>();
+    seen.forEach((number, position) -> numbers.put(position, number));
+    return numbers;
+  }
+
   void problem(long number, LocalProblem problem) {
     problems.put(number, problem.code() + "\n" + problem.detail());
   }

@@ -2,6 +2,7 @@ package io.varve.client.localfirst;
 
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.FieldErasureNotice;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Committed;
@@ -221,6 +222,7 @@ final class OpenSources {
     }
     if (SystemType.isSystem(event.type())) {
       ErasureNotice.of(event).ifPresent(notice -> erased(source, notice));
+      FieldErasureNotice.of(event).ifPresent(notice -> fieldsErased(source, notice));
     } else if (!source.fold().supersedes(event)) {
       keep(source, recorded);
       source.apply(event);
@@ -233,6 +235,43 @@ final class OpenSources {
     intents.erased(notice);
     withheld.erased(notice);
     forget(source, event -> notice.covers(event.source(), event.version()));
+  }
+
+  private void fieldsErased(LocalSourceState<?> source, FieldErasureNotice notice) {
+    FieldEraser eraser = new FieldEraser(notice);
+    Set<Long> changed = Set.copyOf(notice.positions());
+    // Verdicts and withheld events are dropped as for a whole erasure.
+    ErasureNotice whole =
+        new ErasureNotice(
+            notice.event(), notice.versions(), notice.positions(), notice.reason(), notice.by());
+    intents.erased(whole);
+    withheld.erased(whole);
+    withheld.eraseFields(source.name(), eraser);
+    // The log takes a retry with another body only if it has changed that very event.
+    store
+        .seenNumbers()
+        .forEach(
+            (position, number) -> {
+              if (changed.contains(position)) {
+                store
+                    .queued(number)
+                    .filter(json -> !json.isEmpty())
+                    .map(json -> EventJson.writeExactly(eraser.erase(EventJson.read(json))))
+                    .ifPresent(json -> store.enqueue(number, json));
+              }
+            });
+    source.resetMerged();
+    store.states(
+        source.number(),
+        (key, json) -> {
+          Event event = EventJson.readRecorded(json);
+          if (changed.contains(event.position())) {
+            event = eraser.erase(event);
+            store.state(source.number(), key, EventJson.write(event));
+          }
+          source.restore(event);
+        });
+    store.scrubAtClose();
   }
 
   /** Whether an open source's state has an event at or below a version. */
@@ -281,6 +320,10 @@ final class OpenSources {
   private void latest(LocalSourceState<?> source, Pulled.Latest latest) {
     if (latest.asOf() < source.position()) {
       return;
+    }
+    if (source.position() > 0) {
+      // A snapshot skips the notices of erasures.
+      store.scrubAtClose();
     }
     store.clearStates(source.number());
     source.resetMerged();
@@ -332,12 +375,14 @@ final class OpenSources {
    * proof, because a copy of the file may have used that number for another event. If this
    * comparison is wrong, the push response corrects it.
    */
-  private static boolean isSame(NewEvent queued, Event event) {
+  private boolean isSame(NewEvent queued, Event event) {
     return queued.source().equals(event.source())
         && queued.type().equals(event.type())
         && queued.key().equals(event.key())
         && queued.tombstone() == event.tombstone()
-        && queued.data().equals(event.data());
+        && (queued.data().equals(event.data())
+            || (event.clientSequence() <= store.sentNumber()
+                && FieldEraser.mayBeErasedFrom(queued.data(), event.data())));
   }
 
   private void position(LocalSourceState<?> source, long position) {

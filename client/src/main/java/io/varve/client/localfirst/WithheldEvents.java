@@ -57,6 +57,18 @@ final class WithheldEvents {
     }
   }
 
+  /** Superseded events outlast a notice, but are never sent again, so all lose the fields. */
+  void eraseFields(String source, FieldEraser eraser) {
+    for (Invalid one : store.invalid()) {
+      RejectedEvent was = one.rejected();
+      if (one.sentAs().isPresent() && one.superseded() && was.event().source().equals(source)) {
+        RejectedEvent now =
+            new RejectedEvent(was.clientSequence(), eraser.erase(was.event()), was.problem());
+        store.putInvalid(new Invalid(now, true, one.sentAs()));
+      }
+    }
+  }
+
   private boolean isAfterCut(Event event) {
     return event.position() > store.cutPosition().orElse(Long.MAX_VALUE);
   }
