@@ -366,6 +366,13 @@ class ConsolePageTest {
     log.erasures().erase(new Erasures.Selection.Source("watched"), "asked");
     there.awaitText(".events", "_varve/ErasureNotice");
     assertThat(there.text(".events")).doesNotContain("secret");
+
+    log.append(NewEvent.builder("named", "T").data("{\"name\":\"secret\"}").build());
+    there.awaitText(".events", "secret");
+    log.erasures()
+        .eraseFields(new Erasures.Selection.Source("named"), ErasedFields.data("/name"), "asked");
+    there.awaitText(".events", "redacted");
+    assertThat(there.text(".events")).doesNotContain("secret");
   }
 
   @Test
