@@ -77,7 +77,8 @@ class FieldErasureDevicesTest extends WholeGatewayTest {
     try (LocalBuffer buffer = open()) {
       var latest = buffer.source(keyed);
       buffer.append(paid(keyed, "a", ADA));
-      Eventually.value(buffer.source(reduced, "", (s, e) -> concat(s, e))::state, (ADA + BOB)::equals);
+      Eventually.value(
+          buffer.source(reduced, "", (s, e) -> concat(s, e))::state, (ADA + BOB)::equals);
       Eventually.holds("pulled", () -> latest.state().get("a").recorded().isPresent());
       eraseName(latest.state().get("a").recorded().orElseThrow().position());
       Eventually.value(() -> latest.state().get("a").data().toUtf8(), ERASED::equals);
@@ -86,7 +87,8 @@ class FieldErasureDevicesTest extends WholeGatewayTest {
 
     eraseName(erasedOffline);
     try (LocalBuffer buffer = open()) {
-      Eventually.value(buffer.source(reduced, "", (s, e) -> concat(s, e))::state, (ERASED + BOB)::equals);
+      Eventually.value(
+          buffer.source(reduced, "", (s, e) -> concat(s, e))::state, (ERASED + BOB)::equals);
     }
     assertThat(deviceFiles()).contains("Bob M.", "payee:b").doesNotContain("Ada L.", "payee:a");
   }
