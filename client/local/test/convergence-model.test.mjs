@@ -16,7 +16,7 @@ const PREFIXES = ['own/', 'p/a/', 'p/b/'];
 const KEPT_SCOPES = PREFIXES.map((name) => ({ name, keyPrefix: '' }));
 /** States have the names, which an erasure must remove. The model's lines have none, because it must not change them. */
 const namedLineOf = (event) => `${lineOf(event)} @${event.data.name}`;
-const withoutName = (line) => line.split(' @')[0];
+const withoutName = (line) => String(line).split(' @')[0];
 const REDUCER = { reduce: (lines, event) => [...lines, namedLineOf(event)], initial: [], cacheAs: 'lines' };
 const KEPT = { ...REDUCER, cacheAs: 'kept lines' };
 /** It has kept its name, but its state has another shape, so it cannot continue that of the other reducer. */
@@ -135,6 +135,8 @@ class Device {
       const syncing = scopes.filter((scope) => selects(scope, event) && gateway.allows(scope.name));
       if (syncing.length === 0 || this.erased.has(event)) continue;
       await eventually('the notice is stored', async () => (await this.#storedPosition(event, syncing)) >= event.noticeAt);
+      // A list that spans shares has no position to wait for.
+      await eventually('the views have the notice', () => this.views.every((one) => !selects(one, event) || one.view.caughtUp));
       this.erased.add(event);
     }
     const stored = await this.store.transaction('read', (tx) => Promise.all(TABLES.map((table) => tx.scan(table, '', undefined, 99_999))));
