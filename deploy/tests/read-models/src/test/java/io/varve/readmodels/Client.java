@@ -22,11 +22,6 @@ enum Client {
     return isJavaOnOneLog() || this == JAVA_PREFIX;
   }
 
-  /** Whether its service keeps the names of buyers, and handles their erasure. */
-  boolean keepsBuyers() {
-    return isJava();
-  }
-
   /** Whether a view can be switched, and a restore needs no new generation. */
   boolean isJavaOnOneLog() {
     return this == SPRING || this == JAVA;

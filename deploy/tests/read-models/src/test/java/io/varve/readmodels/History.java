@@ -273,9 +273,6 @@ final class History {
 
   /** Erases a name that was applied, and then two around an event that blocks the read model. */
   private void fieldErasure() {
-    if (!client.keepsBuyers()) {
-      return;
-    }
     long first = log.appendNamedOrder(1);
     long second = log.appendNamedOrder(2);
     settle();
@@ -299,7 +296,7 @@ final class History {
   /** Two instances start together, while those from before the restore are still running. */
   private void restore() {
     // A seeded leak would hide the seeded bug of the rebuild.
-    long named = client.keepsBuyers() && !release.seededBug() ? log.appendNamedOrder(1) : 0;
+    long named = release.seededBug() ? 0 : log.appendNamedOrder(1);
     log.restoreAfter(
         () -> {
           settle();
