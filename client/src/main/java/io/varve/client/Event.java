@@ -79,8 +79,8 @@ public record Event(
   }
 
   /**
-   * Returns whether this announces the erasure of earlier events of its source, or of their
-   * fields; see {@link ErasureNotice#of} and {@link FieldErasureNotice#of}.
+   * Returns whether this announces the erasure of earlier events of its source, or of their fields;
+   * see {@link ErasureNotice#of} and {@link FieldErasureNotice#of}.
    */
   public boolean isErasureNotice() {
     return type.equals(SystemType.NOTICE.type());
