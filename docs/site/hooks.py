@@ -84,6 +84,26 @@ def on_page_content(html: str, page: Page, **_: object) -> str:
     return PARSER.renderer.render(tokens, PARSER.options, {})
 
 
+def on_post_build(config: MkDocsConfig) -> None:
+    """Writes llms.txt (llmstxt.org) from README.md's index, and each page's Markdown beside its HTML."""
+    site = Path(config.site_dir)
+    for path, file in published.items():
+        if path.startswith("docs/") and not file.generated_by and path.endswith(".md"):
+            (site / file.src_uri).write_text(file.content_string, "utf-8")
+    summary = " ".join((ROOT / "README.md").read_text("utf-8").split("\n\n")[1].split())
+    lines = ["# Varve", "", f"> {summary}"]
+    for opening, text in pairwise(PARSER.parse((ROOT / "docs/README.md").read_text("utf-8"))):
+        if opening.type == "heading_open" and opening.tag != "h1":
+            heading = ["", f"## {text.content}", ""]
+        elif opening.level > 0:
+            for _, target in links([text], "docs/README.md"):
+                page = published[target]
+                title = page.content_string.partition("\n")[0].removeprefix("# ")
+                lines += [*heading, f"- [{title}]({page.src_uri})"]
+                heading = []
+    (site / "llms.txt").write_text("\n".join(lines) + "\n", "utf-8")
+
+
 def links(tokens: list[Token], path: str) -> Iterator[tuple[Token, str]]:
     """Yields the links from the page at `path` to other files, each with the path of its target."""
     for token in tokens:
