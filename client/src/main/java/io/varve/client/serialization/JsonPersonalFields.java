@@ -79,6 +79,8 @@ final class JsonPersonalFields implements PersonalFields {
           : Optional.empty();
     } catch (IOException e) {
       throw refused(event, "it is not JSON. Erase it whole, or select events without it", e);
+    } catch (NumberFormatException e) {
+      throw refused(event, "it has a number with too large an exponent. Erase by pointers", e);
     }
   }
 
@@ -86,10 +88,18 @@ final class JsonPersonalFields implements PersonalFields {
     try (JsonParser json = TREES.createParser(data.toByteArray())) {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
         if ((token == JsonToken.VALUE_STRING && subjects.contains(json.getText()))
-            || (token.isNumeric() && subjects.contains(digits(json.getDecimalValue())))) {
+            || (token.isNumeric() && isSubject(json, subjects))) {
           return true;
         }
       }
+      return false;
+    }
+  }
+
+  private static boolean isSubject(JsonParser number, Set<String> subjects) throws IOException {
+    try {
+      return subjects.contains(digits(number.getDecimalValue()));
+    } catch (NumberFormatException exponentTooLarge) {
       return false;
     }
   }

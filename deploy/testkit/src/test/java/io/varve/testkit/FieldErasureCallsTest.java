@@ -130,6 +130,28 @@ class FieldErasureCallsTest {
   }
 
   @Test
+  void generationCannotBeErased() {
+    append(paid("ada", "bob"));
+
+    for (String pointer : List.of("/*", "/eventGeneration")) {
+      ErasedFields fields = NAME.withMetadata(pointer);
+      assertThatThrownBy(() -> log.erasures().eraseFields(new Selection.Source("ada"), fields, "x"))
+          .hasMessageContaining("it would erase eventGeneration");
+    }
+    assertThat(eventsWith("\"eventGeneration\":2")).hasSize(1);
+  }
+
+  @Test
+  void hugeNumberBlocksOnlyItsOwnSubject() {
+    append(NewEvent.builder("a", "Paid").data("{\"x\":1e9999999999,\"to\":\"cy\"}"));
+    append(paid("ada", "bob"));
+
+    assertThat(log.erasures().eraseFields(TYPES, "bob", "asked").events()).isEqualTo(1);
+    assertThatThrownBy(() -> log.erasures().eraseFields(TYPES, "cy", "asked"))
+        .hasMessageContaining("position 1");
+  }
+
+  @Test
   void olderEventsOfAKeyAreNotAdded() {
     long older = append(named("a").key("k"));
     long newest = append(named("a").key("k"));

@@ -56,7 +56,7 @@ public record RedactionPlan(
           }
         }
       } catch (Redaction.Refusal refusal) {
-        refused.put(position, refusal.getMessage() + ". Erase it whole, or do not select it");
+        refused.put(position, refusal.getMessage());
       }
     }
     return new RedactionPlan(changed, Longs.asList(matches), timers, refused);

@@ -38,7 +38,7 @@ final class JsonNuller {
   /** Returns the new text. Call it once. */
   ByteString rewrite() throws Redaction.Refusal {
     if (!scanner.isWellFormed()) {
-      throw new Redaction.Refusal("its " + place + " is not JSON");
+      throw Redaction.Refusal.ofEvent("its " + place + " is not JSON");
     }
     scanner.rewind();
     value(0, -1 >>> (Integer.SIZE - pointers.size()));

@@ -23,12 +23,20 @@ public final class Redaction {
    */
   public record Result(Parts parts, BitSet matched) {}
 
-  /** An event that cannot be changed. The message says why, and has none of its content. */
+  /**
+   * An event that cannot be changed. The message has the reason and the remedy, and none of its
+   * content.
+   */
   public static final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
 
-    public Refusal(String message) {
+    Refusal(String message) {
       super(message, null, false, false);
+    }
+
+    /** Creates a refusal that other pointers would not avoid. */
+    public static Refusal ofEvent(String reason) {
+      return new Refusal(reason + ". Erase it whole, or do not select it");
     }
   }
 

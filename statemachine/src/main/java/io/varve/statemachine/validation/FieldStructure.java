@@ -61,7 +61,7 @@ public final class FieldStructure {
                 checkErased(
                     fields.getMetadataList(),
                     "fields.metadata",
-                    FieldStructure::checkErasedPointer))
+                    FieldStructure::checkErasedMetadata))
         .or(
             () ->
                 checkErased(
@@ -77,6 +77,13 @@ public final class FieldStructure {
 
   private static Optional<Refused> checkErasedPointer(String pointer, String path) {
     return checkText(pointer, path).or(() -> checkPointer(pointer, path));
+  }
+
+  /** No reader could decode an event whose generation is null, and that cannot be undone. */
+  private static Optional<Refused> checkErasedMetadata(String pointer, String path) {
+    return pointer.equals("/*") || pointer.equals("/eventGeneration")
+        ? refused(path, "it would erase eventGeneration, which readers need; name each field")
+        : checkErasedPointer(pointer, path);
   }
 
   /** A whole tag may be personal, and the notice would keep it. */

@@ -63,7 +63,7 @@ class RedactionTest {
 
   @Test
   void refusalsSayWhy() {
-    assertThatThrownBy(() -> apply("Ada", List.of("/n"))).hasMessage("its payload is not JSON");
+    assertThatThrownBy(() -> apply("Ada", List.of("/n"))).hasMessageStartingWith("its payload is not JSON");
     assertThatThrownBy(() -> apply("[{\"n\":1}]", List.of("/n"))).hasMessageContaining("put /*");
     assertThatThrownBy(() -> apply("[" + "1,".repeat(30_000) + "1]", List.of("/*")))
         .hasMessageContaining("would grow");

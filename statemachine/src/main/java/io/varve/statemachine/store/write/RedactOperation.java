@@ -48,14 +48,14 @@ public final class RedactOperation {
       return result;
     }
     if (SystemSource.isReserved(event.source())) {
-      throw new Redaction.Refusal("it is an intent, a verdict or a share");
+      throw Redaction.Refusal.ofEvent("it is an intent, a verdict or a share");
     }
     StoredEvent after =
         StoredEvent.of(
             event.redacted(result.parts(), event.salt(), new Stub(0, 0, 0, ByteString.EMPTY)));
     // A list cannot take a position in its middle.
     if (!Label.allOf(event, indexes).containsAll(Label.allOf(after, indexes))) {
-      throw new Redaction.Refusal("it has more values than a field index can list");
+      throw Redaction.Refusal.ofEvent("it has more values than a field index can list");
     }
     return result;
   }
