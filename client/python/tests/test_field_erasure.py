@@ -203,6 +203,13 @@ def test_continues_with_events_that_are_appended_meanwhile_and_reports_a_gap(cli
     assert (report.events, report.expired) == (3, "unidentified")
 
 
+def test_subject_in_another_spelling_is_refused(client):
+    client.append(NewEvent("account/1", "Paid", {"amount": 1, "To": 7, "name": "Ada"}))
+    with pytest.raises(FailedPreconditionError, match="position 1: its subject is spelled 'To'"):
+        erase(client, "7")
+    assert erase(client, "8").events == 0
+
+
 def test_event_that_its_class_could_not_read_and_pending_timer_are_refused(client):
     @event_type("Paid", generation=2, no_personal_fields=True)
     @dataclass

@@ -194,6 +194,17 @@ test('refuses an event that its type could not read, and a pending timer', async
   assert.ok(!(await read()).some(({ data }) => data.includes('Ada')));
 });
 
+test('refuses a field or a subject that is stored in another spelling', async (t) => {
+  const { client, erase } = await bank(t);
+  const metadata = '{"eventGeneration":2}';
+  await client.append({ source: 'a', type: 'Paid', json: { amount: 1, payee: '7', Name: 'Ada' }, metadata });
+  await client.append({ source: 'a', type: 'Paid', json: { amount: 1, Payee: '8', name: 'Bob' }, metadata });
+
+  await assert.rejects(erase('7'), /position 1: 'name' is spelled 'Name'/);
+  await assert.rejects(erase('8'), /position 2: 'payee' is spelled 'Payee'/);
+  assert.equal((await erase('9')).events, 0n);
+});
+
 test('the position of an expired event finds the timer that has fired it', async (t) => {
   const { client, read, trim } = await bank(t);
   await client.append(Timer.after(0, 'now', Sent('account/1', { amount: 1, payee: '7', name: 'Ada' })));

@@ -68,7 +68,9 @@ export class MarkedEvents {
       throw refusal(event, 'it is not a JSON object, or repeats a property');
     const matching = marks.flatMap(([field, role]) => {
       const subject = idsOf(event, stored, role).find((id) => this.subjects.has(id));
-      return subject === undefined ? [] : [{ field, role, subject }];
+      if (subject === undefined) return [];
+      for (const name of [field, role]) requireSpelling(event, stored, name);
+      return [{ field, role, subject }];
     });
     if (!matching[0]) return undefined;
     const erased = matching.map(({ field }) => field);
@@ -113,10 +115,23 @@ function marksOf(type: ReadableEventType): [string, Role][] {
   return generationsOf(type).flatMap(({ personal }) => [...(personal ?? [])]);
 }
 
+/** Returns the property with this name, or else with another spelling of it, such as `payee_name` for `payeeName`. */
+function storedName(stored: object, name: string): string | undefined {
+  const normalize = (one: string) => one.replace(/[-_]/g, '').toLowerCase();
+  return Object.hasOwn(stored, name) ? name : Object.keys(stored).find((one) => normalize(one) === normalize(name));
+}
+
+/** An optional field with another spelling reads as absent, so its value would silently stay. */
+function requireSpelling(event: RecordedEvent, stored: object, name: Role): void {
+  const spelling = name && storedName(stored, name);
+  if (spelling && spelling !== name) throw refusal(event, `'${name}' is spelled '${spelling}' in the payload`);
+}
+
 /** As in a field index, 7, 7.0 and "7" are one id, and an array has several. */
 function idsOf(event: RecordedEvent, stored: object, role: Role): string[] {
   if (role === undefined) return [event.source];
-  const value: unknown = Object.hasOwn(stored, role) ? Reflect.get(stored, role) : null;
+  const name = storedName(stored, role);
+  const value: unknown = name === undefined ? null : Reflect.get(stored, name);
   return [value].flat().flatMap((id: unknown) => {
     if (id === null || typeof id === 'string') return id ?? [];
     if (id instanceof JsonNumber) return /^-?\d+$/.test(id.digits) ? id.digits : String(Number(id.digits));

@@ -12,6 +12,7 @@ from .._collections import collection
 from .._errors import FailedPreconditionError, invalid
 from .._event_types import EventType, parse_payload
 from .._events import Event
+from .._json.classes import normalize
 from .._json.encode import to_bytes
 from .._model.known_events import KnownEvents
 from .._personal import Mark
@@ -72,13 +73,20 @@ class MarkedEvents:
         """As in a field index, 7, 7.0 and "7" are one id, and an array has several."""
         if not mark.subject_keys:
             return None, event.source
-        for key in mark.subject_keys:
-            for value in stored[key] if isinstance(stored.get(key), list) else [stored.get(key)]:
+        # A subject in another spelling would otherwise be missed silently.
+        wanted = set(map(normalize, mark.subject_keys))
+        keys = [key for key in mark.subject_keys if key in stored] or [
+            key for key in stored if normalize(key) in wanted
+        ]
+        for key in keys:
+            for value in stored[key] if isinstance(stored[key], list) else [stored[key]]:
                 if isinstance(value, bool | dict | list):
                     raise _refusal(event, f"its subject '{key}' is not a string or a number")
                 if isinstance(value, Decimal) and value == value.to_integral_value():
                     value = f"{value.to_integral_value():f}"
                 if value is not None and str(value) in self.subjects:
+                    if key not in mark.subject_keys:
+                        raise _refusal(event, f"its subject is spelled '{key}' in the payload")
                     return key, str(value)
         return None
 
