@@ -16,6 +16,18 @@ scenario('an erased event leaves the journal', async (gateway, open, root) => {
   assert.deepEqual([...source.state.keys()], ['other']);
 });
 
+scenario('an event that a restore has lost leaves the journal', async (gateway, open, root) => {
+  const journal = () => journalIn(join(root, 'a'));
+  const varve = await open('a', { keep: ['s'] });
+  gateway.append({ source: 's', type: 'T', key: 'other', data: 'stays' });
+  gateway.append({ source: 's', type: 'T', key: 'lost', data: 'secret' });
+  await eventually('both are stored', () => journal().includes('secret')).then(varve.close);
+  gateway.restore(1);
+
+  await open('a', { keep: ['s'], onError() {} });
+  await eventually('one is left', () => journal().includes('stays') && !journal().includes('secret'));
+});
+
 scenario('a copy of an older self does not take a number that is gone for its own', async (gateway, open, root) => {
   await (await open('a')).close();
   cpSync(join(root, 'a'), join(root, 'copy'), { recursive: true });

@@ -83,6 +83,14 @@ class Store extends StoredOutbox {
     });
   }
 
+  /** @param {Parameters<StoredOutbox['rotate']>[0]} rotation */
+  async rotate(rotation) {
+    const rotated = await super.rotate(rotation);
+    // What a restored log lacks may have been erased, and no notice will say so.
+    if (rotation.forgetStates) this.scrubSoon();
+    return rotated;
+  }
+
   /** Removes the traces of deleted records from the disk, in the background: that rewrites a file. */
   scrubSoon() {
     if (this.#backend?.scrub === undefined) return;
