@@ -59,7 +59,8 @@ public final class EventSelection {
       throw new UsageException("--source and --prefix exclude each other");
     }
     if ("".equals(prefix)) {
-      throw new UsageException("--prefix is empty: leave it out for all sources");
+      throw new UsageException(
+          "--prefix is empty: name the start of the sources, or select in another way");
     }
     if ("".equals(source) && !where.isEmpty()) {
       // In a filter item, an empty source would mean any source.

@@ -153,6 +153,9 @@ public final class EraseCommand extends EventsCommand {
         + (report.timerRecords() > 0
             ? "\nRecords of finished timers, which are erased whole: " + report.timerRecords() + "."
             : "")
+        + (report.summary().expired() != Erasures.Expired.NONE && report.events() > 0
+            ? "\nA changed source loses its snapshot, and is folded again without its expired events."
+            : "")
         + remarks(report.summary());
   }
 
@@ -221,8 +224,8 @@ public final class EraseCommand extends EventsCommand {
           "\nThe erasure also covers expired events. Devices before version 0.4, and handlers that"
               + " delete by position, keep their copies of those.";
       case UNIDENTIFIED ->
-          "\nExpired events may match too. They are purged from the members, but older backups and"
-              + " projections may still hold them; a restore names this erasure as one to repeat.";
+          "\nExpired events may match too. They are purged from the members, but older backups,"
+              + " projections and snapshots may still hold them; a restore names this erasure as one to repeat.";
       case NOT_COVERED ->
           "\nExpired events may match too, and are NOT fully covered before format level 5: run"
               + " 'varve cluster activate', then erase again.";

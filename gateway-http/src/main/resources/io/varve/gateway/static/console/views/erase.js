@@ -34,7 +34,7 @@ const button = (text, onclick) => h('button', { type: 'button', class: 'button',
 function inWords({ outcome, events, unprovable, sources, examples, blockedGroups, relatedLogs, unindexable, expired, matches, timerRecords }) {
   const notCovered = [
     unindexable && h('p', {}, `Not covered: events and timers that could not be indexed, up to ${grouped(unindexable)}. See `, h('a', { href: '#/indexes' }, 'Indexes'), '.'),
-    expired && expired !== 'covered' && h('p', {}, 'Not covered: expired events may match too, and older backups and projections may still hold them.'),
+    expired && expired !== 'covered' && h('p', {}, 'Not covered: expired events may match too, and older backups, projections and snapshots may still hold them.'),
   ];
   if (events === 0 && !blockedGroups && !timerRecords) return [h('p', {}, matches ? 'No selected event has these fields or tags, or all are erased already.' : 'There is no such event, or all are gone already.'), notCovered];
   return [
