@@ -43,4 +43,10 @@ public sealed interface Effect permits EffectParts {
 
   /** Returns both effects as one atomic append. If either rejects, the result does. */
   Effect and(Effect next);
+
+  /** Returns what was passed to each {@link #append}, in order, even if the effect also rejects. */
+  default List<Handled> appends() {
+    return ((EffectParts) this)
+        .parts().stream().filter(Handled.class::isInstance).map(Handled.class::cast).toList();
+  }
 }

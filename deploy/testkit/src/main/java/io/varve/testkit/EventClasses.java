@@ -5,6 +5,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.Timer;
 import io.varve.client.commands.Command;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
@@ -60,6 +61,10 @@ final class EventClasses {
   private static void add(Object named, Set<Class<?>> to) {
     if (named instanceof EventForEventSourceId event) {
       add(event.event(), to);
+    } else if (named instanceof Effect effect) {
+      effect.appends().forEach(append -> add(append.events(), to));
+    } else if (named instanceof Iterable<?> events) {
+      events.forEach(event -> add(event, to));
     } else if (named instanceof EventWith with) {
       add(with.event(), to);
     } else if (named instanceof Timer timer) {

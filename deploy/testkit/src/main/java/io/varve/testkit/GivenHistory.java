@@ -8,6 +8,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.serialization.EventCodec;
@@ -21,6 +22,12 @@ import java.util.Optional;
 
 /** Applies a specification's given events and commands to the log. */
 final class GivenHistory {
+  @Command
+  record Apply(Effect effect) {
+    Effect handle() {
+      return effect;
+    }
+  }
 
   private final VarveClient client;
   private final EventCodec codec;
@@ -64,6 +71,8 @@ final class GivenHistory {
             .advanceClock(passes.time());
       } else if (what instanceof EventForEventSourceId event) {
         append(event.eventSourceId(), event.event());
+      } else if (what instanceof Effect effect) {
+        commands.run(new Apply(effect));
       } else if (what.getClass().isAnnotationPresent(Command.class)) {
         CommandResult result = commands.execute(what);
         if (!(result instanceof CommandResult.Appended)) {

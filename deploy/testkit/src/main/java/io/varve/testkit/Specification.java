@@ -38,7 +38,8 @@ import java.util.Optional;
  * <ul>
  *   <li>an event object, which is appended without labels to the source in its only {@code
  *       EventSourceId} component;
- *   <li>an {@link EventForEventSourceId}, to choose the source explicitly;
+ *   <li>an {@link io.varve.client.commands.Effect} or an {@link EventForEventSourceId}, to choose
+ *       the source explicitly;
  *   <li>a {@link Command}, which is executed, so that its events carry its labels. Scopes match
  *       labels, so use commands for events that a scope must see;
  *   <li>a {@link NewEvent} or a {@link Share}, which is appended unchanged;

@@ -103,6 +103,23 @@ class SpecificationTest {
     assertThat(appended).extracting(Event::version).containsExactly(3L);
   }
 
+  @Test
+  void givenEffectChoosesTheSources(Specification specification) {
+    Transferred transferred = new Transferred(OTHER, ACCOUNT, 1);
+    List<Event> appended =
+        specification
+            .given(
+                Effect.append(OTHER, transferred)
+                    .and(Effect.append(ACCOUNT, List.of(transferred, transferred))))
+            .when(new Deposit(ACCOUNT, 70))
+            .thenEvents(new Deposited(ACCOUNT, 70));
+
+    assertThat(appended).extracting(Event::version).containsExactly(3L);
+    assertThatThrownBy(() -> specification.given(Effect.reject("no")).when(new Deposit(ACCOUNT, 1)))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("cannot be appended");
+  }
+
   record Bonus(long amount) {}
 
   @Command
