@@ -3,6 +3,7 @@
 #   mvn -B -DskipTests package
 #   docker build --tag varve --file deploy/Dockerfile deploy
 #   docker run --rm varve --help
+#   docker run --rm --publish 127.0.0.1:4700:4520 --publish 127.0.0.1:4709:4580 varve dev
 #
 # Where no image can be pulled: deploy/build-base-image makes a base, and
 #   docker build --build-arg BASE_IMAGE=varve-base --tag varve --file deploy/Dockerfile deploy
@@ -35,6 +36,8 @@ COPY target/packages-parts/docs /opt/varve/docs
 
 # For a shell in a node's container.
 ENV VARVE_TARGET=127.0.0.1:4520
+# Mapped ports do not reach a container's loopback address.
+ENV VARVE_DEV_HOST=0.0.0.0
 
 USER 10001:10001
 WORKDIR /var/lib/varve

@@ -59,6 +59,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -232,9 +233,10 @@ public final class VarveNode implements AutoCloseable {
             config.api().clientDomain(),
             HostAndPort.parse(config.cluster().self().clientAddress()).host(),
             config.security().tls().map(NodeTls::own));
+    UnaryOperator<String> advertised = config.api().advertise() ? addresses::advertised : any -> "";
     Supplier<NodeReport> report =
         () -> NodeReports.of(cluster, timers, operations, config.dataDirectory());
-    var administration = new ClusterAdministration(cluster, addresses::advertised, report);
+    var administration = new ClusterAdministration(cluster, advertised, report);
     var purgeStatus = new PurgeStatus(cluster, config.nodeId(), leader, purge);
     var services =
         new ApiServer.Services(
@@ -243,7 +245,7 @@ public final class VarveNode implements AutoCloseable {
             reads,
             RpcHandlers.of(
                 leader, administration, purgeStatus::get, rules, groups, schemas, validator),
-            new ClusterHeaders(router, cluster, addresses, cluster::isLagging),
+            new ClusterHeaders(router, cluster, advertised, cluster::isLagging),
             List.of(cluster.peerService(), new BackupService(gates, router, copies)),
             health.service());
     services.handlers().moveStatus().measure(metrics);

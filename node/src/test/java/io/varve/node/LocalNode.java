@@ -6,7 +6,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.varve.metrics.Metrics;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
-import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.ClusterHeaders;
 import io.varve.node.api.LogGates;
 import io.varve.node.config.MemberConfig;
@@ -145,11 +144,7 @@ public final class LocalNode implements AutoCloseable {
                     groups,
                     schemas,
                     validator),
-                new ClusterHeaders(
-                    router,
-                    new Alone(),
-                    new ClientAddresses("", "", Optional.empty()),
-                    () -> false),
+                new ClusterHeaders(router, new Alone(), address -> address, () -> false),
                 List.of(),
                 health.service()),
             Optional.empty(),

@@ -160,6 +160,7 @@ class NodeConfigOverridesTest {
         "VARVE_SKIP_BUILD",
         "VARVE_TO_TOKEN",
         "VARVE_TOKEN",
+        "VARVE_DEV_HOST",
         "VARVE_HEALTHCHECK_PORT",
         "VARVE_SERVICE_HOST",
         "VARVE_SERVICE_PORT",

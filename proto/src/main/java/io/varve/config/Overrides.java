@@ -22,6 +22,7 @@ public final class Overrides {
   private static final TreeSet<String> OTHERS =
       new TreeSet<>(
           List.of(
+              "VARVE_DEV_HOST",
               "VARVE_HEALTHCHECK_PORT",
               "VARVE_JAVA_OPTS",
               "VARVE_LOG_FORMAT",

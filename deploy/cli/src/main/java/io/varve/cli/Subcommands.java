@@ -71,6 +71,7 @@ import io.varve.cli.schemas.SchemaCommand;
 import io.varve.cli.schemas.SchemaListCommand;
 import io.varve.cli.schemas.SchemaModeCommand;
 import io.varve.cli.servers.DemoCommand;
+import io.varve.cli.servers.DevCommand;
 import io.varve.cli.servers.GatewayCommand;
 import io.varve.cli.servers.NodeCommand;
 import io.varve.cli.shares.ShareAddCommand;
@@ -135,6 +136,7 @@ final class Subcommands {
   private static List<Entry> table(GlobalOptions globals, Console console) {
     return List.of(
         new Entry(DemoCommand.class, () -> new DemoCommand(globals, console)),
+        new Entry(DevCommand.class, () -> new DevCommand(console)),
         new Entry(NodeCommand.class, () -> new NodeCommand(console)),
         new Entry(GatewayCommand.class, () -> new GatewayCommand(console)),
         new Entry(AppendCommand.class, () -> new AppendCommand(globals, console)),

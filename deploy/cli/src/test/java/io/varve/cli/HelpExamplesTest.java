@@ -16,6 +16,7 @@ class HelpExamplesTest {
   private static final List<String> WITHOUT_EXAMPLES =
       List.of(
           "demo",
+          "dev",
           "node",
           "gateway",
           "completion",

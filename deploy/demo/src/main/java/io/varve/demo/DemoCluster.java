@@ -5,15 +5,11 @@ import io.varve.demo.theatre.Theatres;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.http.Diagnosis;
-import io.varve.gateway.identity.Grants;
-import io.varve.gateway.identity.IdentityOptions;
-import io.varve.gateway.web.Access;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.monitoring.AdminOptions;
-import io.varve.sources.LogNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -22,14 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class DemoCluster implements AutoCloseable {
 
   private static final long POLL_MILLIS = 20;
-
-  /** Short, because clients are local and are asked to reconnect immediately. */
-  private static final Duration GATEWAY_DRAIN = Duration.ofSeconds(1);
 
   /** The last prefix is for a visitor's own logs. */
   private static final List<String> OTHER_LOGS = List.of(Tenants.PREFIX, Theatres.PREFIX, "my-");
@@ -140,26 +131,10 @@ public final class DemoCluster implements AutoCloseable {
 
   /** Starts the gateway with every client as an administrator, for local trials only. */
   public void startGateway(Function<GatewayConfig, Diagnosis> diagnosis) {
-    IdentityOptions identity =
-        IdentityOptions.keys(directory.signingKeys()).toBuilder()
-            .createSigningKeys(true)
-            .selfRegistration(true)
-            .administrators(Set.of(Access.EVERY_CLIENT))
-            .shareable(List.of("projects/"))
-            .defaultGrants(
-                new Grants(
-                    List.of("*"),
-                    List.of("*"),
-                    Grants.everything().appendTypes(),
-                    Stream.concat(Stream.of(LogNames.DEFAULT), OTHER_LOGS.stream()).toList()))
-            .build();
     GatewayConfig config =
-        GatewayConfig.of(addresses(ports::clientAddress), identity).toBuilder()
+        OpenGateway.config(addresses(ports::clientAddress), directory.signingKeys(), OTHER_LOGS)
             .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.httpPort()))
-            .otherLogs(OTHER_LOGS)
             .admin(addresses(ports::adminAddress))
-            .allowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
-            .drain(GATEWAY_DRAIN)
             .build();
     synchronized (this) {
       if (closed) {

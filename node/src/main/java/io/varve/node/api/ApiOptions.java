@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param gateways the tokens that authorize gateway-only operations; none = every caller may use
  *     them
  * @param clientDomain the suffix of the host names advertised to clients; empty = none
+ * @param advertise whether clients get the members' addresses. Only a single node may withhold them
  */
 public record ApiOptions(
     int maxMessageBytes,
@@ -24,7 +25,8 @@ public record ApiOptions(
     Duration drain,
     ConnectionOptions connections,
     GatewayTokens gateways,
-    String clientDomain) {
+    String clientDomain,
+    boolean advertise) {
 
   /** Returns a builder with the defaults. */
   public static Builder builder() {
@@ -35,7 +37,8 @@ public record ApiOptions(
         .drain(Duration.ofSeconds(2))
         .connections(ConnectionOptions.defaults())
         .gateways(GatewayTokens.none())
-        .clientDomain("");
+        .clientDomain("")
+        .advertise(true);
   }
 
   public static ApiOptions defaults() {
@@ -61,6 +64,8 @@ public record ApiOptions(
     Builder gateways(GatewayTokens value);
 
     Builder clientDomain(String value);
+
+    Builder advertise(boolean value);
 
     ApiOptions build();
   }

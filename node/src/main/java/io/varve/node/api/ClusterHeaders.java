@@ -10,6 +10,7 @@ import io.varve.node.membership.Administration;
 import io.varve.node.routing.AppendRouter;
 import io.varve.proto.features.Feature;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Adds the leader's and members' addresses, and whether this node lags, to the headers and trailers
@@ -41,16 +42,21 @@ public final class ClusterHeaders implements ServerInterceptor {
 
   private final AppendRouter router;
   private final Administration cluster;
-  private final ClientAddresses addresses;
+  private final UnaryOperator<String> advertised;
   private final BooleanSupplier lagging;
 
+  /**
+   * Creates the interceptor.
+   *
+   * @param advertised maps addresses to those that clients get; an empty result omits the header
+   */
   public ClusterHeaders(
       AppendRouter router,
       Administration cluster,
-      ClientAddresses addresses,
+      UnaryOperator<String> advertised,
       BooleanSupplier lagging) {
     this.lagging = lagging;
-    this.addresses = addresses;
+    this.advertised = advertised;
     this.router = router;
     this.cluster = cluster;
   }
@@ -78,14 +84,15 @@ public final class ClusterHeaders implements ServerInterceptor {
   private void addTo(Metadata metadata) {
     metadata.discardAll(LAGGING);
     metadata.put(LAGGING, Boolean.toString(lagging.getAsBoolean()));
-    metadata.discardAll(MEMBERS);
-    metadata.put(MEMBERS, addresses.advertised(cluster.memberAddresses()));
-    router
-        .leader()
-        .ifPresent(
-            leader -> {
-              metadata.discardAll(LEADER);
-              metadata.put(LEADER, addresses.advertised(leader.address()));
-            });
+    putAddresses(metadata, MEMBERS, cluster.memberAddresses());
+    router.leader().ifPresent(leader -> putAddresses(metadata, LEADER, leader.address()));
+  }
+
+  private void putAddresses(Metadata metadata, Metadata.Key<String> key, String addresses) {
+    metadata.discardAll(key);
+    String value = advertised.apply(addresses);
+    if (!value.isEmpty()) {
+      metadata.put(key, value);
+    }
   }
 }

@@ -25,7 +25,10 @@ public final class MemberNames {
             .filter(address -> !address.isEmpty())
             .map(address -> HostAndPort.parse(address).host())
             .toList();
-    return hosts.isEmpty() || hosts.stream().anyMatch(MemberNames::resolves)
+    if (hosts.isEmpty()) {
+      return Optional.of("the node advertises no address");
+    }
+    return hosts.stream().anyMatch(MemberNames::resolves)
         ? Optional.empty()
         : Optional.of(
             "the members' names, such as " + hosts.get(0) + ", do not resolve on this machine");

@@ -1,0 +1,67 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.cli.doctor.ClusterDiagnosis;
+import io.varve.demo.DevServer;
+import io.varve.testing.Ports;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Development mode without a container. {@code DevContainerIT} covers mapped ports. */
+@Tag("integration")
+class DevServerTest {
+  @TempDir private Path directory;
+
+  private final DevServer.Ports ports = freePorts();
+  private final Cli cli = new Cli().with("VARVE_TARGET", "127.0.0.1:" + ports.grpc());
+
+  private static DevServer.Ports freePorts() {
+    return new DevServer.Ports(Ports.reserve(), Ports.reserve(), Ports.reserve(), Ports.reserve());
+  }
+
+  private DevServer start(DevServer.Ports at) throws InterruptedException {
+    return DevServer.start(directory.resolve("data"), "127.0.0.1", at, ClusterDiagnosis::of);
+  }
+
+  @Test
+  @SuppressWarnings("try")
+  void commandsWorkWithoutAnAdvertisedAddress() throws Exception {
+    try (DevServer unused = start(ports)) {
+      succeeds("append", "--source", "account/1", "--type", "Opened");
+
+      assertThat(succeeds("cluster", "describe", "--json")).contains("\"clientAddress\":\"\"");
+      succeeds("doctor");
+      succeeds("backup", directory.resolve("backups").toString());
+      assertThat(cli.run("verify").err()).contains("advertises no address", "--nodes");
+      URI console = URI.create("http://127.0.0.1:" + ports.http() + "/console/");
+      assertThat(
+              HttpClient.newHttpClient()
+                  .send(HttpRequest.newBuilder(console).build(), BodyHandlers.discarding())
+                  .statusCode())
+          .isEqualTo(200);
+      assertThatThrownBy(() -> start(freePorts())).hasMessageContaining("data");
+    }
+  }
+
+  @Test
+  void otherHostsAreRefused() {
+    Cli.Result result = new Cli().with("VARVE_DEV_HOST", "example.invalid").run("dev");
+
+    assertThat(result.exit()).isEqualTo(2);
+    assertThat(result.err()).contains("VARVE_DEV_HOST must be 127.0.0.1 or 0.0.0.0");
+  }
+
+  private String succeeds(String... arguments) {
+    Cli.Result result = cli.run(arguments);
+    assertThat(result.exit()).as(result.out() + result.err()).isZero();
+    return result.out();
+  }
+}

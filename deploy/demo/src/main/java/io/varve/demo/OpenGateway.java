@@ -1,0 +1,47 @@
+package io.varve.demo;
+
+import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityOptions;
+import io.varve.gateway.web.Access;
+import io.varve.sources.LogNames;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Configures a gateway for local trials, on which every client is an administrator. */
+final class OpenGateway {
+  /** Short, because clients are local and are asked to reconnect immediately. */
+  private static final Duration DRAIN = Duration.ofSeconds(1);
+
+  private OpenGateway() {}
+
+  /**
+   * Returns the settings, except for the listen and admin addresses.
+   *
+   * @param signingKeys created if missing
+   * @param otherLogs the logs that it serves beside {@code default}
+   */
+  static GatewayConfig.Builder config(
+      List<String> targets, Path signingKeys, List<String> otherLogs) {
+    List<String> logs =
+        otherLogs.contains(Grants.EVERYTHING)
+            ? otherLogs
+            : Stream.concat(Stream.of(LogNames.DEFAULT), otherLogs.stream()).toList();
+    IdentityOptions identity =
+        IdentityOptions.keys(signingKeys).toBuilder()
+            .createSigningKeys(true)
+            .selfRegistration(true)
+            .administrators(Set.of(Access.EVERY_CLIENT))
+            .shareable(List.of("projects/"))
+            .defaultGrants(
+                new Grants(List.of("*"), List.of("*"), Grants.everything().appendTypes(), logs))
+            .build();
+    return GatewayConfig.of(targets, identity).toBuilder()
+        .otherLogs(otherLogs)
+        .allowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
+        .drain(DRAIN);
+  }
+}
