@@ -63,7 +63,8 @@ class RedactionTest {
 
   @Test
   void refusalsSayWhy() {
-    assertThatThrownBy(() -> apply("Ada", List.of("/n"))).hasMessageStartingWith("its payload is not JSON");
+    assertThatThrownBy(() -> apply("Ada", List.of("/n")))
+        .hasMessageStartingWith("its payload is not JSON");
     assertThatThrownBy(() -> apply("[{\"n\":1}]", List.of("/n"))).hasMessageContaining("put /*");
     assertThatThrownBy(() -> apply("[" + "1,".repeat(30_000) + "1]", List.of("/*")))
         .hasMessageContaining("would grow");

@@ -276,6 +276,7 @@ class TenantsTest {
           case "ListLogs", "WatchLogs" -> "prefix: 'LOG'";
           case "CreateLogs" -> "names: 'LOG'";
           case "Erase" -> "log: 'LOG' reason: 'asked' dry_run: true";
+          case "EraseFields" -> "log: 'LOG' reason: 'asked' dry_run: true fields {data: '/name'}";
           case "SetRule" -> "log: 'LOG' rule {} dry_run: true";
           case "CreateIndex" -> "log: 'LOG' definition {name: 'id' fields {id: true}}";
           case "DropIndex" -> "log: 'LOG' name: 'none'";
