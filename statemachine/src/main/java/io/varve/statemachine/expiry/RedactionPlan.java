@@ -75,7 +75,10 @@ public record RedactionPlan(
   }
 
   private static String pendingTimer(StoredEvent record) {
-    return "it sets the pending timer \"%s\" of the source \"%s\". Cancel that timer, or set it again without the value"
-        .formatted(record.key(), TimerRecords.owner(record.source()));
+    return "it sets the pending timer \""
+        + record.key()
+        + "\" of the source \""
+        + TimerRecords.owner(record.source())
+        + "\". Cancel that timer, or set it again without the value";
   }
 }
