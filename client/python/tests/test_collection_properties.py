@@ -6,6 +6,8 @@ import random
 import re
 import weakref
 from collections import deque
+from dataclasses import dataclass
+from typing import Annotated
 from uuid import UUID
 
 import pytest
@@ -22,7 +24,9 @@ from varve_client import (
     IndexField,
     InvalidArgumentError,
     NewEvent,
+    Personal,
     SourceExists,
+    event_type,
 )
 
 NAMES = ["a", "bc", "customer:7", "é"]
@@ -81,6 +85,26 @@ def typed_parameters(owner, define):
     }
 
 
+def selected_fields(name, **others):
+    def effect(client, values):
+        report = client.erase_selected_fields(**{name: values}, **others, reason="asked", dry_run=True)
+        return report.matches.items()
+
+    return effect
+
+
+@event_type("Named")
+@dataclass
+class Named:
+    name: Annotated[str | None, Personal()]
+
+
+def erased_subjects(client, values):
+    if not client.version("bc"):
+        client.append([NewEvent.of(name, Named(name)) for name in NAMES])
+    return [client.erase_fields(Named, values, reason="asked", dry_run=True).events]
+
+
 #: For each parameter, values to choose from, and a function that returns their effect.
 PARAMETERS = {
     **{f"Filter.{name}": (NAMES, filter_field(name)) for name in ("types", "tags", "except_types", "source_prefixes")},
@@ -104,12 +128,17 @@ PARAMETERS = {
         [1, 2, 3],
         lambda client, values: [client.erase(positions=values, reason="asked", dry_run=True).events],
     ),
+    "erase_selected_fields.positions": ([1, 2, 3], selected_fields("positions", data=["/a"])),
+    "erase_selected_fields.data": (["/a", "/b"], selected_fields("data", source="a")),
+    "erase_selected_fields.metadata": (["/a", "/b"], selected_fields("metadata", source="a")),
+    "erase_selected_fields.tag_names": (["a", "bc"], selected_fields("tag_names", source="a")),
+    "erase_fields.subjects": (NAMES, erased_subjects),
 }
 
 
 @pytest.mark.parametrize("name", PARAMETERS)
 def test_container_acts_like_a_list(client, name):
-    client.append([EVENT] * 3)
+    client.append([NewEvent("a", "T", {"a": 1})] * 3)
     candidates, call = PARAMETERS[name]
     choices = random.Random(name)
 
@@ -136,6 +165,7 @@ def test_container_acts_like_a_list(client, name):
 
 def test_every_collection_parameter_is_covered():
     results = {"ErasureNotice", "ErasureReport", "Event", "GroupStatus", "IndexStatus", "LogChanges", "ShareCheck"}
+    results |= {"FieldErasureNotice", "FieldErasureReport"}
     found = set()
     for name in set(varve_client.__all__) - results:
         kind = getattr(varve_client, name)
