@@ -1,15 +1,17 @@
 package io.varve.node.read;
 
 import io.varve.node.scheduling.Time;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,15 +34,29 @@ final class SegmentFiles {
   interface Opener {
     FileChannel open() throws IOException;
 
-    /** Its files are unlinked as they are opened, so that none outlives even a killed process. */
+    /**
+     * Its files are durably unlinked before they are returned, so that a crash or a power cut can
+     * leave at most an empty file, which the next call deletes.
+     */
     static Opener unlinked(Path directory) {
-      return () ->
-          FileChannel.open(
-              directory.resolve("history-cache-" + UUID.randomUUID()),
-              StandardOpenOption.CREATE_NEW,
-              StandardOpenOption.READ,
-              StandardOpenOption.WRITE,
-              StandardOpenOption.DELETE_ON_CLOSE);
+      Path path = directory.resolve("history-cache");
+      return () -> {
+        Files.deleteIfExists(path);
+        FileChannel file =
+            FileChannel.open(
+                path,
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        try {
+          FileTrees.syncDirectory(directory);
+        } catch (UncheckedIOException e) {
+          file.close();
+          throw e.getCause();
+        }
+        return file;
+      };
     }
   }
 

@@ -12,6 +12,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -262,6 +263,7 @@ class DiskHistoriesTest extends WithHistoryCache {
 
   @Test
   void filesHaveNoNameThatCouldOutliveTheProcess() throws Exception {
+    Files.createFile(directory.resolve("history-cache")); // as a crash can leave it
     append("", "a", "t", 3);
     load("a");
 

@@ -145,6 +145,14 @@ class RemovalUnderFaultsTest {
     Collections.shuffle(nodes, new Random(random.nextLong()));
     List<NodeProcess> victims = nodes.subList(0, 1 + random.nextInt(nodes.size()));
     undone = undone.plus(cluster.cutPower(victims, random));
+    for (NodeProcess victim : victims) {
+      assertThat(victim.dataDirectory())
+          .as("cached events outlive the power cut, so no purge would reach them")
+          .isDirectoryNotContaining(
+              file ->
+                  file.getFileName().toString().startsWith("history-cache")
+                      && file.toFile().length() > 0);
+    }
     victims.forEach(NodeProcess::start);
     cluster.awaitReady();
   }
