@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
@@ -74,7 +75,7 @@ public final class ByteSearch {
     try (Options options = new Options();
         ReadOptions reads = new ReadOptions();
         SstFileReader reader = new SstFileReader(options)) {
-      reader.open(table.toString());
+      openOnceComplete(reader, table);
       try (SstFileReaderIterator rows = reader.newIterator(reads)) {
         for (rows.seekToFirst(); rows.isValid(); rows.next()) {
           if (has(rows.key(), texts) || has(rows.value(), texts)) {
@@ -83,8 +84,26 @@ public final class ByteSearch {
         }
         return false;
       }
-    } catch (RocksDBException e) {
-      throw Files.exists(table) ? new IOException(e) : new NoSuchFileException(table.toString());
+    }
+  }
+
+  /** A running node may still be writing the table, or may delete it. */
+  private static void openOnceComplete(SstFileReader reader, Path table)
+      throws NoSuchFileException {
+    AtomicBoolean opened = new AtomicBoolean();
+    Eventually.holds(
+        table + " to be a complete table",
+        () -> {
+          try {
+            reader.open(table.toString());
+            opened.set(true);
+            return true;
+          } catch (RocksDBException incomplete) {
+            return !Files.exists(table);
+          }
+        });
+    if (!opened.get()) {
+      throw new NoSuchFileException(table.toString());
     }
   }
 
