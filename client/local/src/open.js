@@ -66,7 +66,7 @@ export async function openVarve(options = {}) {
   const keysOf = (store) => (signer === undefined ? ClientKeys.of(store) : signerKeys(store, signer));
   try {
     // A signer does not help an insecure page, which also lacks the locks that tabs need.
-    if (signer === undefined || globalThis.isSecureContext === false) await webCrypto();
+    if (signer === undefined || globalThis.isSecureContext === false) webCrypto();
   } catch (insecure) {
     if (insecure.code !== 'INSECURE_CONTEXT') throw insecure;
     const store = memoryStore();

@@ -5,11 +5,10 @@ const KEY_ALGORITHM = Object.freeze({ name: 'ECDSA', namedCurve: 'P-256' });
 const nodeProcess = () => /** @type {any} */ (globalThis).process;
 
 /**
- * Hidden from bundlers: Metro and Hermes refuse a computed import. Node.js has getBuiltinModule from 20.16 on.
+ * Not an import, which bundlers would follow.
  * @param {string} name
  */
-const nodeModule = async (name) =>
-  nodeProcess()?.getBuiltinModule?.(name) ?? (await new Function('id', 'return import(id)')(`node:${name}`)).default;
+const nodeModule = (name) => nodeProcess().getBuiltinModule(name);
 
 const inNode = () => typeof nodeProcess()?.versions?.node === 'string' && globalThis.document === undefined;
 

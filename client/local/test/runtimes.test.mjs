@@ -17,10 +17,4 @@ test('the substitute for TextDecoder gives the same text, wherever the bytes are
   }
 });
 
-scenario('fileStore opens without process.getBuiltinModule, as in Node.js 18', async (_gateway, open) => {
-  const { getBuiltinModule } = process;
-  process.getBuiltinModule = undefined;
-  await open('a').finally(() => (process.getBuiltinModule = getBuiltinModule));
-});
-
 scenario('fetch must be a function', (_gateway, open) => assert.rejects(open('a', { fetch: {} }), { field: 'fetch' }));

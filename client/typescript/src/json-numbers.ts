@@ -1,13 +1,14 @@
-// JSON numbers with more digits than a double holds. Node.js 20 has neither JSON.rawJSON nor a reviver's source text.
-import { randomUUID } from 'node:crypto';
+// JSON numbers with more digits than a double holds.
 import { invalid, text } from './checks.js';
 import { recognizeCopies } from './package-copies.js';
 
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-/** Marks the strings to unquote. It is random and never stored, so no payload contains it. */
-const MARK = randomUUID();
-const MARKED = new RegExp(`"${MARK}([^"]*)"`, 'g');
+
+/** What TypeScript does not declare yet. */
+declare const JSON: typeof globalThis.JSON & {
+  rawJSON(text: string): unknown;
+  parse(text: string, reviver: (key: string, value: unknown, context: { source: string }) => unknown): unknown;
+};
 
 /** A number in an event's `json` that is written digit for digit, as Java writes a `BigDecimal`. */
 export class JsonNumber {
@@ -41,8 +42,8 @@ export function stringifyExactly(root: unknown, check: (holder: object, key: str
   return JSON.stringify(root, function (this: object, key, value: unknown) {
     check(this, key, value);
     const exact = exactNumber(this, key, value);
-    return exact === undefined ? value : MARK + exact.toString();
-  }).replace(MARKED, '$1');
+    return exact === undefined ? value : JSON.rawJSON(exact.toString());
+  });
 }
 
 /** Gets `value` after any `toJSON()`. An application's `BigInt.prototype.toJSON` may write a string, but not round. */
@@ -105,12 +106,7 @@ function significantDigits(number: string): string {
 /** @internal */
 export function parseExactly(json: string, { parseNumber }: JsonOptions): unknown {
   if (typeof parseNumber !== 'function') throw invalid('parseNumber', 'must be a function');
-  JSON.parse(json); // Replacing the numbers would hide a malformed one.
-  const numbers: string[] = [];
-  const indexed = json.replace(STRING_OR_NUMBER, (token) =>
-    token.startsWith('"') ? token : String(numbers.push(token) - 1),
-  );
-  return JSON.parse(indexed, (key, value: unknown) =>
-    typeof value === 'number' ? parseNumber(numbers[value] as string, key) : value,
+  return JSON.parse(json, (key: string, value: unknown, { source }: { source: string }) =>
+    typeof value === 'number' ? parseNumber(source, key) : value,
   );
 }

@@ -1,12 +1,11 @@
 import { base64url, UTF8 } from '../encoding.js';
 import { invalid, VarveError } from '../errors.js';
-import { inNode, KEY_ALGORITHM, nodeModule } from '../runtime.js';
+import { KEY_ALGORITHM } from '../runtime.js';
 
 const SIGNATURE = Object.freeze({ name: 'ECDSA', hash: 'SHA-256' });
 
-async function webCrypto() {
+function webCrypto() {
   if (globalThis.crypto?.subtle !== undefined) return globalThis.crypto;
-  if (inNode()) return (await nodeModule('crypto')).webcrypto; // Node.js 18
   if (globalThis.isSecureContext === undefined && globalThis.document === undefined) {
     throw invalid('signer', "this runtime has no Web Crypto: give openVarve the option 'signer'");
   }
@@ -31,7 +30,7 @@ export class ClientKeys {
 
   /** The store's key pair; made now if it has none. */
   static async of(store) {
-    const crypto = await webCrypto();
+    const crypto = webCrypto();
     let keys = await store.loadKeys(crypto.subtle);
     if (keys === null) {
       const pair = await crypto.subtle.generateKey(KEY_ALGORITHM, store.extractableKeys, ['sign', 'verify']);

@@ -171,7 +171,7 @@ class FileBackend extends MemoryBackend {
   }
 
   async open() {
-    const [fs, fsp, path, os, process] = await Promise.all(['fs', 'fs/promises', 'path', 'os', 'process'].map(nodeModule));
+    const [fs, fsp, path, os, process] = ['fs', 'fs/promises', 'path', 'os', 'process'].map(nodeModule);
     this.#node = { fs, fsp, path, os, process };
     await fsp.mkdir(this.#dir, { recursive: true, mode: 0o700 });
     const lock = new DirectoryLock(this.#node, this.#dir);

@@ -82,7 +82,7 @@ export class Connections {
   private connect(address: string): Client {
     const host = address.replace(/^\[|]?:\d+$/g, '');
     if (!this.tls || !isIP(host)) return new Client(`dns:${address}`, this.credentials, CHANNEL_OPTIONS);
-    // gRPC always sends a server name (SNI), and Node.js 25 rejects an IP address there. The certificate must still name it.
+    // gRPC always sends a server name (SNI), and Node.js rejects an IP address there. The certificate must still name it.
     return new Client(
       `dns:${address}`,
       credentialsOf(this.tls, { checkServerIdentity: (_name, certificate) => checkServerIdentity(host, certificate) }),

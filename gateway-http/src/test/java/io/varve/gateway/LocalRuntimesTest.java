@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,16 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code varve-local} on SQLite, and as React Native bundles it. */
 @Tag("system")
 class LocalRuntimesTest {
-  private static final String NODE = System.getProperty("varve.node.newest", "node");
   private static final Path LOCAL = Checkout.file("client/local");
   private static final Duration LIMIT = Duration.ofMinutes(5);
-
-  @BeforeAll
-  static void requireSqlite() throws IOException, InterruptedException {
-    assertThat(ProgramRun.of(LOCAL, LIMIT, NODE, "--eval", "require('node:sqlite')").exit())
-        .as("this test needs -Dvarve.node.newest; see docs/testing.md")
-        .isZero();
-  }
 
   @Test
   void sqliteStorePassesItsTests() throws IOException, InterruptedException {
@@ -49,7 +40,7 @@ class LocalRuntimesTest {
 
   private static void assertTestsPass(Path in, String script)
       throws IOException, InterruptedException {
-    assertThat(run(in, NODE, "--test-reporter=tap", script, Checkout.ROOT.toString()))
+    assertThat(run(in, "node", "--test-reporter=tap", script, Checkout.ROOT.toString()))
         .contains("\n# fail 0\n", "\n# skipped 0\n")
         .doesNotContain("\n# pass 0\n");
   }

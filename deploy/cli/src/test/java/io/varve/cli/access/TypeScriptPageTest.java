@@ -65,7 +65,10 @@ class TypeScriptPageTest {
     Files.writeString(directory.resolve("page.mts"), examples);
     Files.writeString(directory.resolve("untyped.mts"), snippet("typescript-untyped"));
     String compiler = packed.resolve("node_modules/.bin/tsc").toString();
-    run(directory, compiler, "--strict", "--module", "node16", "--types", "node", "page.mts");
+    // The page has Node.js run the file, which only strips types.
+    String flags =
+        "--strict --erasableSyntaxOnly --verbatimModuleSyntax --module node16 --types node";
+    run(directory, "sh", "-c", "\"$0\" " + flags + " page.mts", compiler);
 
     try (TestCluster cluster = TestCluster.whole(directory.resolve("plain"), 3);
         TestCluster other = TestCluster.whole(directory.resolve("other"), 1);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Node.js and the npm packages that tests use. If they are not available, the test fails. */
 public final class NodePackages {
-  private static final int MIN_NODE = 20;
+  private static final int MIN_NODE = 26;
   private static final int TRIES = 3;
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Path INSTALLED = Checkout.ROOT.resolve("target/npm");
