@@ -42,67 +42,70 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries. The one place for their versions. -->
-    <armeria.version>1.40.0</armeria.version>
+    <armeria.version>1.44.0</armeria.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <auto-value.version>1.11.1</auto-value.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <aws-sdk.version>2.54.2</aws-sdk.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <tink.version>1.24.0</tink.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <grpc.version>1.85.1</grpc.version>
-    <h2.version>2.4.240</h2.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <grpc.version>1.86.0</grpc.version>
+    <h2.version>2.6.260</h2.version>
+    <h2-mvstore.version>2.5.252</h2-mvstore.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson-3.version>3.2.2</jackson-3.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson-3.version>3.3.1</jackson-3.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
+    <!-- 3 needs Jackson 3. The client's API has Jackson 2's types, and the distribution carries only one Jackson. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <re2j.version>1.9</re2j.version>
-    <icu4j.version>78.1</icu4j.version>
+    <icu4j.version>79.1</icu4j.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <!-- Also in deploy/tests/kafka/pom.xml. -->
     <kafka.version>4.4.0</kafka.version>
     <kubernetes.version>27.0.1</kubernetes.version>
     <logback.version>1.6.10</logback.version>
-    <!-- 9 wants Jackson 3. -->
+    <!-- 9 needs Jackson 3 too. -->
     <logstash-logback-encoder.version>8.1</logstash-logback-encoder.version>
     <metrics.version>4.2.40</metrics.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- For Armeria, and for the distribution's gRPC: see deploy/netty. -->
     <netty.version>4.2.22.Final</netty.version>
-    <conscrypt.version>2.9.0</conscrypt.version>
-    <nimbus.version>10.10</nimbus.version>
-    <okhttp-eventsource.version>4.2.0</okhttp-eventsource.version>
-    <hikari.version>7.0.2</hikari.version>
-    <mariadb.version>3.5.6</mariadb.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
+    <conscrypt.version>2.10.0</conscrypt.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <okhttp-eventsource.version>4.3.0</okhttp-eventsource.version>
+    <hikari.version>7.1.0</hikari.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- 3.3.1 stores the initial members, and refuses a restart with other roles: see RaftMember.start before upgrading. -->
     <ratis.version>3.3.0</ratis.version>
-    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
-    <selenium.version>4.52.0</selenium.version>
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- The oldest that the starter supports. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <xz.version>1.10</xz.version>
+    <xz.version>1.13</xz.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
 
     <!--
@@ -110,10 +113,10 @@
       refuses older ones.
     -->
     <protoc.version>4.33.2</protoc.version>
-    <!-- The newest generator published for linux-x86_64; its output runs on newer gRPC. -->
+    <!-- Likewise the oldest gRPC that an application may have. -->
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
 
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- The tags of the tests that run; each other tier has a profile below. See docs/testing.md. -->
     <varve.test.tags>!(integration | system | faults | kubernetes | lint) | smoke</varve.test.tags>
@@ -133,8 +136,9 @@
     <varve.test.logs>${project.build.directory}/test-logs</varve.test.logs>
     <!-- Whether to print only each module's failures and totals, and no lines per class. -->
     <varve.test.quiet>true</varve.test.quiet>
-    <!-- Set by the profiles newer-jdk and coverage. -->
-    <varve.test.jdkArgs/>
+    <!-- RocksDB is native code and Netty uses Unsafe: without these flags, every JVM warns of both. -->
+    <varve.test.jdkArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.test.jdkArgs>
+    <!-- Set by the profile coverage. -->
     <varve.test.agent/>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
@@ -358,7 +362,7 @@
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
-        <version>${h2.version}</version>
+        <version>${h2-mvstore.version}</version>
       </dependency>
       <!-- Databases for tests of projections. -->
       <dependency>
@@ -592,14 +596,14 @@
       <dependency>
         <groupId>io.fabric8</groupId>
         <artifactId>openshift-model-monitoring</artifactId>
-        <version>7.9.0</version>
+        <version>8.0.0</version>
       </dependency>
 
       <!-- What s3proxy needs to keep a store in a directory. -->
       <dependency>
         <groupId>jakarta.servlet</groupId>
         <artifactId>jakarta.servlet-api</artifactId>
-        <version>6.0.0</version>
+        <version>6.1.0</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>
@@ -611,22 +615,22 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>2.4.21</version>
+        <version>2.5.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.48.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -659,12 +663,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <!-- What programs print as their release. -->
           <configuration>
             <archive>
@@ -677,22 +681,23 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <!-- The newest for which plexus-compiler-javac-errorprone exists: see the profile lint. -->
+          <version>3.15.0</version>
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
@@ -704,7 +709,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <statelessTestsetInfoReporter>
@@ -755,7 +760,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -764,7 +769,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -774,10 +779,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -789,7 +794,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.0.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -803,16 +808,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- RocksDB is native code and Netty uses Unsafe: newer JDKs warn of both in every JVM. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <varve.test.jdkArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.test.jdkArgs>
-      </properties>
-    </profile>
     <profile>
       <!-- The slow tests that need only a JDK and Maven. -->
       <id>integration</id>
@@ -891,7 +886,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${maven.deploy.skip}</skipSource>
             </configuration>
@@ -1044,7 +1039,7 @@
                 <groupId>org.codehaus.plexus</groupId>
                 <artifactId>plexus-compiler-javac-errorprone</artifactId>
                 <!-- That of plexus-compiler in this version of the plugin. -->
-                <version>2.15.0</version>
+                <version>2.16.2</version>
               </dependency>
               <dependency>
                 <groupId>com.google.errorprone</groupId>

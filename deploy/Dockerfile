@@ -7,7 +7,7 @@
 #
 # Where no image can be pulled: deploy/build-base-image makes a base, and
 #   docker build --build-arg BASE_IMAGE=varve-base --tag varve --file deploy/Dockerfile deploy
-# takes it. A base needs Java 17 or newer, bash, and useradd.
+# takes it. A base needs Java 25 or newer, bash, and useradd.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 

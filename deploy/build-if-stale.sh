@@ -24,7 +24,7 @@ build() {
   if [ -n "${MAVEN_HOME:-}" ] && [ -x "$MAVEN_HOME/bin/mvn" ]; then
     maven=$MAVEN_HOME/bin/mvn
   else
-    maven=$(command -v mvn) || die "building needs Maven (mvn) in the PATH, and found none"
+    maven=$(command -v mvn) || die "building needs Maven 3.10 or newer (mvn) in the PATH, and found none"
   fi
   begin=$home/.varve/build.begin
   if [ -f "$stamp" ]; then

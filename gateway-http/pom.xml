@@ -166,7 +166,7 @@
                 <property name="served" location="${project.build.outputDirectory}/io/varve/gateway/static"/>
                 <copy file="${local}/src/varve-local.d.ts" todir="${served}" overwrite="true"/>
                 <!--
-                  Drops comments and indentation. The minifiers that know private fields need Node.js or Java 21.
+                  Drops comments and indentation. The minifiers that know private fields would add Node.js or a compiler to the build.
                   JavaScriptRulesTest checks that the program stays the same.
                 -->
                 <copy file="${local}/target/varve-local.js" todir="${served}" overwrite="true" encoding="UTF-8">

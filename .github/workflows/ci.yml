@@ -23,7 +23,7 @@ jobs:
         # The default steps of .ci/run for a change, and all steps nightly.
         steps: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["demo quick", "integration lint release", "site jdk", "system", "faults"]'
+          && '["demo quick", "integration lint release", "site", "system", "faults"]'
           || '["demo quick", "integration lint release", "sample"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 60 }}
@@ -43,7 +43,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -76,6 +76,10 @@ jobs:
       # Each of five machines stores two images.
       - name: Free disk space
         run: sudo rm -rf /usr/local/lib/android
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/cache@v4
         with:
           path: ~/.m2/repository

@@ -13,7 +13,7 @@
 
   <artifactId>varve-testkit</artifactId>
   <name>Varve: test kit</name>
-  <description>For users' own tests: a node in the test's process, a JUnit 5 extension, specifications of commands.</description>
+  <description>For users' own tests: a node in the test's process, a JUnit extension, specifications of commands.</description>
 
   <dependencies>
     <dependency>

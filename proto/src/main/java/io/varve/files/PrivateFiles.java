@@ -30,8 +30,7 @@ public final class PrivateFiles {
       createDirectory(parent);
       return;
     }
-    // On older JDKs, createDirectories rejects a symbolic link to a directory.
-    if (parent != null && !Files.isDirectory(parent)) {
+    if (parent != null) {
       Files.createDirectories(parent);
     }
     Files.createDirectories(directory, mode(directory, "rwxrwx---"));

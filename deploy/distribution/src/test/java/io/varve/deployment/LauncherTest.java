@@ -47,7 +47,7 @@ class LauncherTest {
     Files.writeString(tree.resolve("node/pom.xml"), "<project/>");
     Files.writeString(tree.resolve("node/src/main/java/A.java"), "class A {}");
 
-    jdk = jdk("some jdk", "17.0.15");
+    jdk = jdk("some jdk", "25.0.1");
     Path maven = Files.createDirectories(directory.resolve("maven/bin"));
     script(
         maven.resolve("mvn"),
@@ -134,7 +134,7 @@ class LauncherTest {
         .doesNotContain("-Dvarve.terminal=true")
         // This flag would disable IPv6.
         .doesNotContain("-Djava.net.preferIPv4Stack=true")
-        .noneMatch(flag -> flag.startsWith("--enable-native-access"));
+        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
     assertThat(run.exit).isZero();
   }
 
@@ -213,16 +213,14 @@ class LauncherTest {
   void classCachesAreUsedOnlyWithMatchingJarsAndJavaVersion() throws Exception {
     Path lib = Files.createDirectories(tree.resolve("deploy/target/varve/lib")).toRealPath();
     Path jar = Files.writeString(lib.resolve("varve-node-1.jar"), "");
-    String archive = "-XX:SharedArchiveFile=" + lib + "/cache/java-17/";
-    assertThat(run("head").lines()).contains(archive + "commands");
-    assertThat(run("node").lines()).contains(archive + "servers");
-
-    environment.put("JAVA_HOME", jdk("newer", "25.0.1").toString());
-    assertThat(run("head").out).doesNotContain("/cache/");
-    assertThat(run("prepare").out).startsWith("prepared for Java 25");
-    assertThat(run("node").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-25/servers");
     assertThat(run("head").lines())
         .contains("-XX:SharedArchiveFile=" + lib + "/cache/java-25/commands");
+    assertThat(run("node").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-25/servers");
+
+    environment.put("JAVA_HOME", jdk("newer", "26.0.1").toString());
+    assertThat(run("head").out).doesNotContain("/cache/");
+    assertThat(run("prepare").out).startsWith("prepared for Java 26");
+    assertThat(run("node").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-26/servers");
 
     // The jars of all builds have the same time.
     FileTime time = Files.getLastModifiedTime(jar);
@@ -240,7 +238,7 @@ class LauncherTest {
     Run run = run("head");
 
     assertThat(run.err).startsWith("varve: preparing the class caches").hasLineCount(1);
-    assertThat(run.lines()).contains("-XX:SharedArchiveFile=" + lib + "/cache/java-17/commands");
+    assertThat(run.lines()).contains("-XX:SharedArchiveFile=" + lib + "/cache/java-25/commands");
     assertThat(run("head").err).isEmpty();
     assertThat(builds()).hasSize(1);
   }
@@ -327,7 +325,7 @@ class LauncherTest {
         bin.resolve("java"),
         "[ -z \"$JAVA_HOME\" ] || exit 1",
         "echo '    java.home = " + jdk + "' >&2",
-        "echo '    java.specification.version = 17' >&2");
+        "echo '    java.specification.version = 25' >&2");
     script(
         directory.resolve("maven/bin/mvn"),
         "echo \"$JAVA_HOME\" >'" + directory + "/builds'",
@@ -352,17 +350,10 @@ class LauncherTest {
     assertThat(jvmFlags("head")).contains("-Dfor=all").doesNotContain("-Dfor=servers");
   }
 
-  @Test
-  void newerJavaGetsNativeAccessFlags() throws Exception {
-    environment.put("JAVA_HOME", jdk("newer", "25.0.1").toString());
-
-    assertThat(run("head").lines())
-        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-  }
-
-  @Test
-  void outdatedJavaHomeIsIgnored() throws Exception {
-    environment.put("JAVA_HOME", jdk("older", "1.8.0_402").toString());
+  @ParameterizedTest
+  @ValueSource(strings = {"1.8.0_402", "21.0.8"})
+  void outdatedJavaHomeIsIgnored(String version) throws Exception {
+    environment.put("JAVA_HOME", jdk("older", version).toString());
     environment.put("PATH", jdk + "/bin:" + System.getenv("PATH"));
 
     Run run = run("head");

@@ -63,7 +63,6 @@ final class Slots {
     try {
       for (long issued = 0; !stopped; issued++) {
         long due = start + (long) (issued * 1e9 / timing.rate());
-        // Java 17 rounds a sleep up to milliseconds.
         while (due - System.nanoTime() > 0 && !stopped) {
           LockSupport.parkNanos(due - System.nanoTime());
         }

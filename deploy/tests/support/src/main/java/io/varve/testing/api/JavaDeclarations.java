@@ -32,7 +32,7 @@ import javax.lang.model.util.Types;
  * own.
  */
 final class JavaDeclarations {
-  /** Only newer JDKs read type annotations from class files. */
+  /** Type annotations are no part of a baseline. */
   private static final Pattern TYPE_ANNOTATION = Pattern.compile(" @[\\w.]+ (?=\\[)|@[\\w.]+ ");
 
   private final Elements elements;
@@ -77,10 +77,9 @@ final class JavaDeclarations {
   private Stream<? extends Element> members(TypeElement type) {
     return elements.getAllMembers(type).stream()
         .filter(member -> !(member instanceof TypeElement) && JavaApi.isVisible(member))
-        .filter(
-            member ->
-                member.getEnclosingElement().equals(type)
-                    || !JavaApi.isExposed(member.getEnclosingElement()));
+        .filter(member ->
+            member.getEnclosingElement().equals(type)
+                || !JavaApi.isExposed(member.getEnclosingElement()));
   }
 
   private String member(TypeElement owner, Element member) {
@@ -150,14 +149,12 @@ final class JavaDeclarations {
         .filter(method -> method.getModifiers().contains(Modifier.ABSTRACT))
         .filter(method -> method.getDefaultValue() == null)
         .filter(method -> methods.stream().noneMatch(one -> elements.overrides(one, method, type)))
-        .filter(
-            method ->
-                type.getKind() != ElementKind.ANNOTATION_TYPE
-                    || method.getEnclosingElement().equals(type))
-        .map(
-            method ->
-                method.getSimpleName()
-                    + parameters(method, (ExecutableType) types.erasure(method.asType())))
+        .filter(method ->
+            type.getKind() != ElementKind.ANNOTATION_TYPE
+                || method.getEnclosingElement().equals(type))
+        .map(method ->
+            method.getSimpleName()
+                + parameters(method, (ExecutableType) types.erasure(method.asType())))
         .distinct()
         .sorted();
   }
