@@ -46,15 +46,14 @@ public record ErasureNotice(
   public static Optional<ErasureNotice> of(Event event) {
     return dataOf(event)
         .filter(data -> !data.has(FieldErasureNotice.CHANGED_EVENTS))
-        .map(
-            data ->
-                new ErasureNotice(
-                    event,
-                    numbers(data.path("versions")),
-                    numbers(data.path("positions")),
-                    data.path("reason").asText(),
-                    data.path("by").asText(),
-                    data.path("upToVersion").asLong()));
+        .map(data ->
+            new ErasureNotice(
+                event,
+                numbers(data.path("versions")),
+                numbers(data.path("positions")),
+                data.path("reason").asText(),
+                data.path("by").asText(),
+                data.path("upToVersion").asLong()));
   }
 
   /** The data of either kind of notice. */

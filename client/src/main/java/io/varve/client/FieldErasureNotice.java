@@ -30,14 +30,13 @@ public record FieldErasureNotice(
   public static Optional<FieldErasureNotice> of(Event event) {
     return ErasureNotice.dataOf(event)
         .filter(data -> data.has(CHANGED_EVENTS))
-        .map(
-            data ->
-                new FieldErasureNotice(
-                    event,
-                    numbers(data, "version"),
-                    numbers(data, "position"),
-                    data.path("reason").asText(),
-                    data.path("by").asText()));
+        .map(data ->
+            new FieldErasureNotice(
+                event,
+                numbers(data, "version"),
+                numbers(data, "position"),
+                data.path("reason").asText(),
+                data.path("by").asText()));
   }
 
   private static List<Long> numbers(JsonNode data, String name) {

@@ -82,18 +82,17 @@ public record Timer(
    * @throws IllegalArgumentException if the event is not a {@link NewEvent}
    */
   public Optional<NewEvent> newEvent() {
-    return event.map(
-        one -> {
-          if (one instanceof NewEvent encoded) {
-            return encoded;
-          }
-          throw new IllegalArgumentException(
-              "the timer '"
-                  + name
-                  + "' has a "
-                  + one.getClass().getName()
-                  + ": outside commands and aggregates, pass a NewEvent, such as codec.encode(source, event).build()");
-        });
+    return event.map(one -> {
+      if (one instanceof NewEvent encoded) {
+        return encoded;
+      }
+      throw new IllegalArgumentException(
+          "the timer '"
+              + name
+              + "' has a "
+              + one.getClass().getName()
+              + ": outside commands and aggregates, pass a NewEvent, such as codec.encode(source, event).build()");
+    });
   }
 
   /** Returns a copy whose encoded event, if it has one, is changed by a function. */

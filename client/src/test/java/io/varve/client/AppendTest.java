@@ -803,15 +803,14 @@ class AppendTest extends ScriptedClusterTest {
     CompletableFuture<AppendResult> chained =
         client
             .appendAsync(event("s", "a"))
-            .thenCompose(
-                first -> {
-                  try {
-                    client.append(event("s", "deadlock"));
-                  } catch (IllegalStateException expected) {
-                    refused.set(expected);
-                  }
-                  return client.appendAsync(event("s", "b"));
-                });
+            .thenCompose(first -> {
+              try {
+                client.append(event("s", "deadlock"));
+              } catch (IllegalStateException expected) {
+                refused.set(expected);
+              }
+              return client.appendAsync(event("s", "b"));
+            });
     composed.complete(null);
 
     appended(chained);
@@ -826,14 +825,13 @@ class AppendTest extends ScriptedClusterTest {
     VarveClient client = client(node);
     AtomicReference<Throwable> thrown = new AtomicReference<>();
     Thread caller =
-        new Thread(
-            () -> {
-              try {
-                client.append(event("s", "a"));
-              } catch (VarveException unknown) {
-                thrown.set(Thread.currentThread().isInterrupted() ? unknown : null);
-              }
-            });
+        new Thread(() -> {
+          try {
+            client.append(event("s", "a"));
+          } catch (VarveException unknown) {
+            thrown.set(Thread.currentThread().isInterrupted() ? unknown : null);
+          }
+        });
     caller.start();
     Eventually.holds("sent", () -> node.received.size() == 1);
     caller.interrupt();

@@ -251,9 +251,8 @@ final class FakeLog {
       events.add(recorded.build());
     }
     appended.setLastPosition(events.size());
-    touched.forEach(
-        (source, version) ->
-            appended.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
+    touched.forEach((source, version) ->
+        appended.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
     if (append.hasAppendId()) {
       appends.put(append.getAppendId().getId(), new Remembered(append, appended.build()));
     }

@@ -311,11 +311,10 @@ class JavaClientDocTest extends ScriptedClusterTest {
     CompletableFuture<EventsPage> read = client.readPageAsync(board);
 
     CompletableFuture<Void> shown =
-        read.thenAccept(
-            page -> {
-              page.events().forEach(event -> print(event.version()));
-              print("up to " + page.head()); // if page.next() is empty
-            });
+        read.thenAccept(page -> {
+          page.events().forEach(event -> print(event.version()));
+          print("up to " + page.head()); // if page.next() is empty
+        });
     // end
     get(shown);
     assertThat(printed).containsExactly("1", "2", "up to 2");

@@ -123,13 +123,12 @@ class OriginTest extends ScriptedClusterTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new Origin("c", "b", 2, List.of(3L, 3L)))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(
-            () ->
-                AppendRequest.builder()
-                    .origin(Origin.of("c", "b", 1))
-                    .event(event("s", ""))
-                    .expectVersion("s", 0)
-                    .build())
+    assertThatThrownBy(() ->
+            AppendRequest.builder()
+                .origin(Origin.of("c", "b", 1))
+                .event(event("s", ""))
+                .expectVersion("s", 0)
+                .build())
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

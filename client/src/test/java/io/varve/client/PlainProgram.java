@@ -228,10 +228,9 @@ final class PlainProgram {
           Projection.builder("failing", store)
               .filter(Filter.types("Declined"))
               .retry(RetryPolicy.defaults().withMaxAttempts(1))
-              .handler(
-                  event -> {
-                    throw new IllegalStateException("no table");
-                  });
+              .handler(event -> {
+                throw new IllegalStateException("no table");
+              });
       try (var runner = ProjectionRunner.start(client, failing.build())) {
         runner.await(client.head().position(), Duration.ofMinutes(1));
       }

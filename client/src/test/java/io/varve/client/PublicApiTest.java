@@ -99,28 +99,27 @@ class PublicApiTest {
     Constructor<?> constructor = type.getConstructors()[0];
     Object[] arguments =
         Arrays.stream(constructor.getParameterTypes())
-            .map(
-                parameter -> {
-                  if (parameter == String.class) {
-                    return "";
-                  }
-                  if (parameter == long.class) {
-                    return 0L;
-                  }
-                  if (parameter == java.time.Duration.class) {
-                    return java.time.Duration.ZERO;
-                  }
-                  if (parameter == java.util.Optional.class) {
-                    return java.util.Optional.empty();
-                  }
-                  if (parameter == List.class) {
-                    return List.of();
-                  }
-                  if (parameter == AppendResult.Conflict.class) {
-                    return new AppendResult.Conflict(List.of());
-                  }
-                  return null;
-                })
+            .map(parameter -> {
+              if (parameter == String.class) {
+                return "";
+              }
+              if (parameter == long.class) {
+                return 0L;
+              }
+              if (parameter == java.time.Duration.class) {
+                return java.time.Duration.ZERO;
+              }
+              if (parameter == java.util.Optional.class) {
+                return java.util.Optional.empty();
+              }
+              if (parameter == List.class) {
+                return List.of();
+              }
+              if (parameter == AppendResult.Conflict.class) {
+                return new AppendResult.Conflict(List.of());
+              }
+              return null;
+            })
             .toArray();
     return ((VarveException) constructor.newInstance(arguments)).code();
   }

@@ -21,10 +21,8 @@ class PythonScenariosTest {
 
   static Stream<Scenario> withoutIntents() throws IOException {
     return Scenario.all().stream()
-        .filter(
-            one ->
-                one.steps().stream()
-                    .noneMatch(step -> step.path("call").asText().equals("decide")));
+        .filter(one ->
+            one.steps().stream().noneMatch(step -> step.path("call").asText().equals("decide")));
   }
 
   @ParameterizedTest

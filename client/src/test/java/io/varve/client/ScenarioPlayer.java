@@ -188,12 +188,11 @@ final class ScenarioPlayer {
             groupingBy(
                 append -> append.getEvents(0).getData().toStringUtf8(),
                 mapping(Append::getAppendId, toSet())))
-        .forEach(
-            (data, ids) ->
-                assertThat(ids)
-                    .as("the append ids of '%s'", data)
-                    .hasSize(1)
-                    .allMatch(id -> id.hasKnownPosition()));
+        .forEach((data, ids) ->
+            assertThat(ids)
+                .as("the append ids of '%s'", data)
+                .hasSize(1)
+                .allMatch(id -> id.hasKnownPosition()));
   }
 
   private FakeNode node(String name) {

@@ -75,14 +75,12 @@ final class ScenarioWorker implements AutoCloseable {
             .concurrency(call.path("concurrency").asInt(1))
             .batchEvents(10)
             .otherwise(this::handle)
-            .onReceipt(
-                receipt ->
-                    receipt.confirmed().forEach(number -> reports.add("confirmed " + number)));
+            .onReceipt(receipt ->
+                receipt.confirmed().forEach(number -> reports.add("confirmed " + number)));
     if (call.has("notices")) {
       consumer
-          .onErased(
-              (notice, delivered) ->
-                  reports.add("erased " + notice.source() + " " + notice.reason()))
+          .onErased((notice, delivered) ->
+              reports.add("erased " + notice.source() + " " + notice.reason()))
           .onMissing(delivered -> reports.add("missing " + delivered.event().position()));
     }
     start(consumer);
@@ -94,12 +92,11 @@ final class ScenarioWorker implements AutoCloseable {
     var unused =
         consumer
             .done()
-            .handle(
-                (none, failure) ->
-                    reports.add(
-                        failure == null
-                            ? "stopped"
-                            : codeOf.apply(Objects.requireNonNull(failure.getCause()))));
+            .handle((none, failure) ->
+                reports.add(
+                    failure == null
+                        ? "stopped"
+                        : codeOf.apply(Objects.requireNonNull(failure.getCause()))));
   }
 
   /** Returns once the consumer is stopping, without waiting for its handlers. */

@@ -119,11 +119,10 @@ class SeveralClustersTest extends ScriptedClusterTest {
                 .connectTimeout(Duration.ofMillis(200))
                 .retry(RetryPolicy.none()));
     assertThat(calls(unknown, "tenant-b"))
-        .allSatisfy(
-            call ->
-                assertThatThrownBy(call::run)
-                    .isInstanceOf(UnavailableException.class)
-                    .hasMessageContaining(first.address()));
+        .allSatisfy(call ->
+            assertThatThrownBy(call::run)
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining(first.address()));
   }
 
   @Test
@@ -132,11 +131,10 @@ class SeveralClustersTest extends ScriptedClusterTest {
     second.listed.put(LOG, "");
 
     assertThat(calls(client(both()), LOG))
-        .allSatisfy(
-            call ->
-                assertThatThrownBy(call::run)
-                    .isInstanceOf(AmbiguousLogException.class)
-                    .hasMessageContainingAll(first.address(), second.address()));
+        .allSatisfy(call ->
+            assertThatThrownBy(call::run)
+                .isInstanceOf(AmbiguousLogException.class)
+                .hasMessageContainingAll(first.address(), second.address()));
     assertThat(log.head()).isZero();
   }
 

@@ -103,18 +103,17 @@ class SubscribeTest extends ScriptedClusterTest {
     VarveClient client = client(one, two);
     AtomicBoolean stop = new AtomicBoolean();
     Thread writer =
-        new Thread(
-            () -> {
-              while (!stop.get()) {
-                log.fill("s", 1);
-                Thread.onSpinWait();
-                try {
-                  TimeUnit.MICROSECONDS.sleep(200); // throttles the writer
-                } catch (InterruptedException interrupted) {
-                  return;
-                }
-              }
-            });
+        new Thread(() -> {
+          while (!stop.get()) {
+            log.fill("s", 1);
+            Thread.onSpinWait();
+            try {
+              TimeUnit.MICROSECONDS.sleep(200); // throttles the writer
+            } catch (InterruptedException interrupted) {
+              return;
+            }
+          }
+        });
     writer.start();
     int kills = 0;
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {

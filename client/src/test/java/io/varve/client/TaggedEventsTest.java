@@ -45,11 +45,10 @@ class TaggedEventsTest {
 
   @RegisterExtension
   static final RealNode NODE =
-      new RealNode(
-          config -> {
-            FoundingSettings founding = FoundingSettings.defaults();
-            config.founding(new FoundingSettings(founding.log(), founding.dedupWindow(), STEPS));
-          });
+      new RealNode(config -> {
+        FoundingSettings founding = FoundingSettings.defaults();
+        config.founding(new FoundingSettings(founding.log(), founding.dedupWindow(), STEPS));
+      });
 
   private static VarveClient client;
 
@@ -282,11 +281,9 @@ class TaggedEventsTest {
           .addAnyOfBuilder()
           .addTags("half:0")
           .addTags("half:1");
-      assertThatThrownBy(
-              () ->
-                  LogServiceGrpc.newBlockingStub(channel)
-                      .append(
-                          io.varve.proto.v1.AppendRequest.newBuilder().setAppend(append).build()))
+      assertThatThrownBy(() ->
+              LogServiceGrpc.newBlockingStub(channel)
+                  .append(io.varve.proto.v1.AppendRequest.newBuilder().setAppend(append).build()))
           .isInstanceOf(StatusRuntimeException.class)
           .hasMessageContaining("takes more than " + STEPS + " steps");
     } finally {

@@ -63,13 +63,12 @@ class TlsTest extends ScriptedClusterTest {
             .withCertificate(otherCertificate, directory.resolve("other.key"));
 
     client(builder(node).tls(tls)).append(event("s", "a")).orThrow();
-    assertThatThrownBy(
-            () ->
-                client(
-                        builder(node)
-                            .tls(TlsOptions.trusting(certificate))
-                            .deadline(Duration.ofSeconds(1)))
-                    .head())
+    assertThatThrownBy(() ->
+            client(
+                    builder(node)
+                        .tls(TlsOptions.trusting(certificate))
+                        .deadline(Duration.ofSeconds(1)))
+                .head())
         .isInstanceOf(UnavailableException.class);
   }
 

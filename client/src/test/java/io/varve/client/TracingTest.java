@@ -139,13 +139,12 @@ class TracingTest {
 
       assertThat(node.received)
           .hasSizeGreaterThanOrEqualTo(3)
-          .allMatch(
-              sent ->
-                  sent.getAppend()
-                      .getEvents(0)
-                      .getMetadata()
-                      .toStringUtf8()
-                      .contains(failed.getSpanId()));
+          .allMatch(sent ->
+              sent.getAppend()
+                  .getEvents(0)
+                  .getMetadata()
+                  .toStringUtf8()
+                  .contains(failed.getSpanId()));
     }
   }
 
@@ -157,18 +156,15 @@ class TracingTest {
         .extracting(SpanData::getName)
         .containsExactly("request");
 
-    inRequest(
-        () ->
-            client.append(
-                AppendRequest.builder().event(event).appendId(client.newAppendId()).build()));
+    inRequest(() ->
+        client.append(AppendRequest.builder().event(event).appendId(client.newAppendId()).build()));
     Instant last =
-        inRequest(
-                () ->
-                    client.append(
-                        AppendRequest.builder()
-                            .event(event)
-                            .origin(Origin.of(source, "buffer", 1))
-                            .build()))
+        inRequest(() ->
+                client.append(
+                    AppendRequest.builder()
+                        .event(event)
+                        .origin(Origin.of(source, "buffer", 1))
+                        .build()))
             .orThrow()
             .recorded();
     inRequest(() -> client.append(AppendRequest.builder().event(event).recorded(last).build()));
@@ -187,12 +183,11 @@ class TracingTest {
 
     GroupConsumer.builder(log, "g")
         .createIfMissing(GroupSettings.defaults().withFilter(Filter.types("Happened")))
-        .otherwise(
-            delivered -> {
-              if (!delivered.append(event.toBuilder().type("Reacted").build()).doneBefore()) {
-                throw new IOException("secret");
-              }
-            })
+        .otherwise(delivered -> {
+          if (!delivered.append(event.toBuilder().type("Reacted").build()).doneBefore()) {
+            throw new IOException("secret");
+          }
+        })
         .untilIdle()
         .start()
         .done()

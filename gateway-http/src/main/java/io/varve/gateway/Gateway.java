@@ -231,13 +231,12 @@ public final class Gateway implements AutoCloseable {
             .build());
     // Armeria flushes response headers and body separately, which costs two packets and two system
     // calls.
-    server.childChannelPipelineCustomizer(
-        pipeline ->
-            pipeline.replace(
-                FlushConsolidationHandler.class,
-                null,
-                new FlushConsolidationHandler(
-                    FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true)));
+    server.childChannelPipelineCustomizer(pipeline ->
+        pipeline.replace(
+            FlushConsolidationHandler.class,
+            null,
+            new FlushConsolidationHandler(
+                FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true)));
     RapidResetGuard.allowFor(server, config.streams().maxStreams());
     parts.addTo(server, router);
     // Added last, because static pages are the fallback route.

@@ -359,14 +359,13 @@ public final class GatewayConfigFile {
     return Stream.of(all)
         .filter(one -> word(one).equals(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                section.refused(
-                    key,
-                    "'"
-                        + text
-                        + "' is not one of "
-                        + Stream.of(all).map(GatewayConfigFile::word).toList()));
+        .orElseThrow(() ->
+            section.refused(
+                key,
+                "'"
+                    + text
+                    + "' is not one of "
+                    + Stream.of(all).map(GatewayConfigFile::word).toList()));
   }
 
   private static String word(Enum<?> one) {

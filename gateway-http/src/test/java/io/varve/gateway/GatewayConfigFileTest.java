@@ -93,17 +93,16 @@ class GatewayConfigFileTest {
     StringBuilder yaml = new StringBuilder();
     for (String section : List.of("", "tls", "cluster", "identity", "streams", "limits")) {
       yaml.append(section.isEmpty() ? "" : section + ":\n");
-      ALL_SETTINGS.forEach(
-          (key, value) -> {
-            int dot = key.indexOf('.');
-            if (key.substring(0, Math.max(dot, 0)).equals(section)) {
-              yaml.append(section.isEmpty() ? "" : "  ")
-                  .append(key.substring(dot + 1))
-                  .append(": \"")
-                  .append(value)
-                  .append("\"\n");
-            }
-          });
+      ALL_SETTINGS.forEach((key, value) -> {
+        int dot = key.indexOf('.');
+        if (key.substring(0, Math.max(dot, 0)).equals(section)) {
+          yaml.append(section.isEmpty() ? "" : "  ")
+              .append(key.substring(dot + 1))
+              .append(": \"")
+              .append(value)
+              .append("\"\n");
+        }
+      });
     }
 
     assertHasAllSettings(load(yaml.toString(), GatewayConfigFile.overrides()));
@@ -277,10 +276,9 @@ class GatewayConfigFileTest {
     assertThatThrownBy(() -> load("identity: {mode: open}\n", GatewayConfigFile.overrides()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("'targets' is required; set it there, or with VARVE_TARGETS");
-    assertThatThrownBy(
-            () ->
-                GatewayConfigFile.load(
-                    directory.resolve("none.yaml"), GatewayConfigFile.overrides(), MEMORY))
+    assertThatThrownBy(() ->
+            GatewayConfigFile.load(
+                directory.resolve("none.yaml"), GatewayConfigFile.overrides(), MEMORY))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("cannot read " + directory.resolve("none.yaml"));
   }

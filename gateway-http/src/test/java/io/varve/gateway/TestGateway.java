@@ -47,11 +47,10 @@ public final class TestGateway implements AutoCloseable {
   private TestGateway(
       Function<GatewayParts.Maker, Gateway> start, BiFunction<ServedLogs, Metrics, Parts> factory) {
     gateway =
-        start.apply(
-            (logs, metrics) -> {
-              parts = factory.apply(logs, metrics);
-              return parts;
-            });
+        start.apply((logs, metrics) -> {
+          parts = factory.apply(logs, metrics);
+          return parts;
+        });
   }
 
   /** Starts a gateway without the identity and stream routes. */

@@ -47,17 +47,12 @@ final class NodeMonitoring implements AutoCloseable {
         config
             .admin()
             .listen()
-            .map(
-                listen ->
-                    AdminServer.start(
-                        listen, config.admin(), config.security().tls(), health, metrics::text));
+            .map(listen ->
+                AdminServer.start(
+                    listen, config.admin(), config.security().tls(), health, metrics::text));
     Optional<HostAndPort> address =
-        admin.flatMap(
-            server ->
-                config
-                    .admin()
-                    .listen()
-                    .map(listen -> new HostAndPort(listen.host(), server.port())));
+        admin.flatMap(server ->
+            config.admin().listen().map(listen -> new HostAndPort(listen.host(), server.port())));
     address.ifPresent(
         at -> LOG.info("Node {} serves its admin port at {}", config.nodeId(), at.text()));
     return new NodeMonitoring(

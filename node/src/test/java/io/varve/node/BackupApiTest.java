@@ -85,18 +85,17 @@ class BackupApiTest {
   /** Opens a copy, retrying until the node has released cancelled ones. */
   private Opened open(String node) {
     AtomicReference<Opened> opened = new AtomicReference<>();
-    Eventually.holds(
-        () -> {
-          try {
-            var call = begin(node, TOKEN);
-            opened.set(new Opened(call, call.read().getCopy()));
-            return true;
-          } catch (StatusException e) {
-            return false;
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    Eventually.holds(() -> {
+      try {
+        var call = begin(node, TOKEN);
+        opened.set(new Opened(call, call.read().getCopy()));
+        return true;
+      } catch (StatusException e) {
+        return false;
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+    });
     return opened.get();
   }
 
@@ -117,16 +116,15 @@ class BackupApiTest {
 
   /** Returns the error that ends the call. */
   private static Error refusal(BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call) {
-    return errorOf(
-        () -> {
-          try {
-            var unused = call.read();
-          } catch (StatusException e) {
-            throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    return errorOf(() -> {
+      try {
+        var unused = call.read();
+      } catch (StatusException e) {
+        throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 
   @Test
@@ -223,13 +221,12 @@ class BackupApiTest {
   }
 
   private Error note(String node, String token, NoteBackupRequest.Builder request) {
-    return errorOf(
-        () -> {
-          try {
-            var unused = stub(node, token).noteBackup(request.build());
-          } catch (StatusException e) {
-            throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
-          }
-        });
+    return errorOf(() -> {
+      try {
+        var unused = stub(node, token).noteBackup(request.build());
+      } catch (StatusException e) {
+        throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
+      }
+    });
   }
 }

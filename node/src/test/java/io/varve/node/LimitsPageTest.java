@@ -26,11 +26,10 @@ class LimitsPageTest {
   void statedDefaultsMatchParser() throws IOException {
     assertThat(DEFAULT.matcher(page()).results())
         .isNotEmpty()
-        .allSatisfy(
-            stated ->
-                assertThat(stated.group(1).replaceAll("[, ]", ""))
-                    .as(key(stated))
-                    .isEqualTo(defaults.get(key(stated))));
+        .allSatisfy(stated ->
+            assertThat(stated.group(1).replaceAll("[, ]", ""))
+                .as(key(stated))
+                .isEqualTo(defaults.get(key(stated))));
   }
 
   @Test

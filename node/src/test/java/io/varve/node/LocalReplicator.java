@@ -132,12 +132,11 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     }
     handedOver.incrementAndGet();
     CompletableFuture<List<AppendOutcome>> answer = new CompletableFuture<>();
-    apply.execute(
-        () -> {
-          gate.acquireUninterruptibly();
-          gate.release();
-          replicate(command, fate, answer);
-        });
+    apply.execute(() -> {
+      gate.acquireUninterruptibly();
+      gate.release();
+      replicate(command, fate, answer);
+    });
     return answer;
   }
 

@@ -91,10 +91,9 @@ class MembershipApiTest {
     for (Error error :
         List.of(
             errorOf(() -> stub(cluster.follower()).removeMember(remove("").build())),
-            errorOf(
-                () ->
-                    stub(cluster.follower())
-                        .promoteMember(PromoteMemberRequest.getDefaultInstance())))) {
+            errorOf(() ->
+                stub(cluster.follower())
+                    .promoteMember(PromoteMemberRequest.getDefaultInstance())))) {
       assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
       assertThat(error.getField()).isEqualTo("id");
     }

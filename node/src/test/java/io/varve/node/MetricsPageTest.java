@@ -113,13 +113,12 @@ class MetricsPageTest {
     assertThat(documented.keySet()).isEqualTo(new TreeSet<>(served.families().keySet()));
     served
         .families()
-        .forEach(
-            (name, family) -> {
-              assertThat(documented.get(name).type()).as(name).isEqualTo(family.type());
-              if (family.samples() > 0) {
-                assertThat(documented.get(name).labels()).as(name).isEqualTo(family.labels());
-              }
-            });
+        .forEach((name, family) -> {
+          assertThat(documented.get(name).type()).as(name).isEqualTo(family.type());
+          if (family.samples() > 0) {
+            assertThat(documented.get(name).labels()).as(name).isEqualTo(family.labels());
+          }
+        });
   }
 
   @Test

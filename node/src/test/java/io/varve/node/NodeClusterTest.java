@@ -245,11 +245,10 @@ class NodeClusterTest {
       }
       certain += acknowledged ? 1 : 0;
       boolean committed = acknowledged;
-      checks.add(
-          () -> {
-            assertLookupMatchesRetry(follower, append, committed);
-            return null;
-          });
+      checks.add(() -> {
+        assertLookupMatchesRetry(follower, append, committed);
+        return null;
+      });
     }
     // Run concurrently: each check needs a heartbeat round, so serial checks take minutes.
     ExecutorService checkers = Executors.newFixedThreadPool(32);

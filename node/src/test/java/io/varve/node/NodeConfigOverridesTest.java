@@ -188,11 +188,10 @@ class NodeConfigOverridesTest {
         .hasMessageStartingWith("line 7: 'tuning.readWorkers' must be a whole number");
     assertThat(parse(file, Map.of("VARVE_TUNING_READ_WORKERS", "9")).reads().workers())
         .isEqualTo(9);
-    assertThatThrownBy(
-            () ->
-                parse(
-                    FILE.replace("tuning:\n  readWorkers: 3\n  drain: 7s", "tuning: 7"),
-                    Map.of("VARVE_TUNING_READ_WORKERS", "9")))
+    assertThatThrownBy(() ->
+            parse(
+                FILE.replace("tuning:\n  readWorkers: 3\n  drain: 7s", "tuning: 7"),
+                Map.of("VARVE_TUNING_READ_WORKERS", "9")))
         .hasMessageStartingWith("line 6: 'tuning' must be a section");
     assertThatThrownBy(() -> parse(FILE + "---\nnodeId: n2\n", Map.of()))
         .hasMessage("line 10: found a second YAML document; only one is allowed");

@@ -70,23 +70,22 @@ public final class Overrides {
     Map<String, String> paths = new TreeMap<>();
     keys.forEach(key -> paths.put(key.variable(), key.path()));
     new TreeMap<>(environment)
-        .forEach(
-            (variable, text) -> {
-              if (paths.containsKey(variable)) {
-                if (!text.isBlank()) {
-                  overrides.add(new Given(paths.get(variable), text.strip(), variable));
-                }
-              } else if (variable.startsWith(ConfigKey.PREFIX)
-                  && !OTHERS.contains(variable)
-                  && !SERVICE_LINK.matcher(variable).matches()) {
-                throw new ConfigException(
-                    variable
-                        + ": unknown environment variable"
-                        + NameSuggestions.to(variable, paths.keySet())
-                            .map(near -> "; did you mean " + near + "?")
-                            .orElse("; docs/configuration.md lists the valid ones"));
-              }
-            });
+        .forEach((variable, text) -> {
+          if (paths.containsKey(variable)) {
+            if (!text.isBlank()) {
+              overrides.add(new Given(paths.get(variable), text.strip(), variable));
+            }
+          } else if (variable.startsWith(ConfigKey.PREFIX)
+              && !OTHERS.contains(variable)
+              && !SERVICE_LINK.matcher(variable).matches()) {
+            throw new ConfigException(
+                variable
+                    + ": unknown environment variable"
+                    + NameSuggestions.to(variable, paths.keySet())
+                        .map(near -> "; did you mean " + near + "?")
+                        .orElse("; docs/configuration.md lists the valid ones"));
+          }
+        });
     return this;
   }
 

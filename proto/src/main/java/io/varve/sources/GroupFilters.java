@@ -52,10 +52,9 @@ public final class GroupFilters {
     }
     return item.getTypesList().stream()
         .filter(type -> !narrowExcepts.contains(type))
-        .allMatch(
-            type ->
-                !wideExcepts.contains(type)
-                    && (anyType || typeLists.stream().anyMatch(types -> types.contains(type))));
+        .allMatch(type ->
+            !wideExcepts.contains(type)
+                && (anyType || typeLists.stream().anyMatch(types -> types.contains(type))));
   }
 
   /** Compares everything but the types. */

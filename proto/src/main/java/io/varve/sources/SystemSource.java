@@ -170,11 +170,8 @@ public enum SystemSource {
 
   private static Optional<SystemSource> named(String source) {
     return Stream.of(values())
-        .filter(
-            own ->
-                own.source.endsWith("/")
-                    ? source.startsWith(own.source)
-                    : own.source.equals(source))
+        .filter(own ->
+            own.source.endsWith("/") ? source.startsWith(own.source) : own.source.equals(source))
         .findFirst();
   }
 }

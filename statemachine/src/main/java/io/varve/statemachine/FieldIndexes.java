@@ -74,12 +74,9 @@ public final class FieldIndexes {
   public FieldIndex ready(String name) {
     FieldIndex index =
         find(name)
-            .orElseThrow(
-                () ->
-                    new IndexNotReadyException(
-                        "the log has no index \""
-                            + name
-                            + "\": create it, or see 'varve index list'"));
+            .orElseThrow(() ->
+                new IndexNotReadyException(
+                    "the log has no index \"" + name + "\": create it, or see 'varve index list'"));
     if (index.isBuilding()) {
       throw new IndexNotReadyException(
           "the index \""

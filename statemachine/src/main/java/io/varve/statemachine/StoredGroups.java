@@ -37,16 +37,14 @@ public final class StoredGroups {
     String log = LogNames.decode(reaction.getLog());
     return logs.find(LogNames.GROUPS)
         .map(logs::reader)
-        .flatMap(
-            records ->
-                delivering(records, log)
-                    .filter(
-                        group ->
-                            reaction.getGroupId().equals(group.getId())
-                                || reaction
-                                    .getGroupId()
-                                    .equals(markId(records, progressPrefix(group) + log)))
-                    .findFirst());
+        .flatMap(records ->
+            delivering(records, log)
+                .filter(group ->
+                    reaction.getGroupId().equals(group.getId())
+                        || reaction
+                            .getGroupId()
+                            .equals(markId(records, progressPrefix(group) + log)))
+                .findFirst());
   }
 
   private static Stream<Group> delivering(LogReader records, String log) {
@@ -54,12 +52,11 @@ public final class StoredGroups {
             Stream.of(keyPrefix(log, false)),
             IntStream.rangeClosed(1, log.length())
                 .mapToObj(length -> keyPrefix(log.substring(0, length), true)))
-        .flatMap(
-            prefix ->
-                Stream.iterate(
-                    page(records, prefix, ""),
-                    Objects::nonNull,
-                    page -> page.lastKey().map(after -> page(records, prefix, after)).orElse(null)))
+        .flatMap(prefix ->
+            Stream.iterate(
+                page(records, prefix, ""),
+                Objects::nonNull,
+                page -> page.lastKey().map(after -> page(records, prefix, after)).orElse(null)))
         .flatMap(page -> page.events().stream())
         .filter(record -> !record.tombstone())
         .map(record -> parse(Group.parser(), record));

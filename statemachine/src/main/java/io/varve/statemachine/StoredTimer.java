@@ -20,11 +20,9 @@ public record StoredTimer(TimerSlot slot, NewEvent request) {
   public static Optional<StoredTimer> of(Lookup found) {
     return found instanceof StoredEvent record && is(record, TimerRecords.SET)
         ? TimerRecords.parse(record.data())
-            .map(
-                request ->
-                    new StoredTimer(
-                        slot(request.getTimer(), record.recordedMicros(), record.position()),
-                        request))
+            .map(request ->
+                new StoredTimer(
+                    slot(request.getTimer(), record.recordedMicros(), record.position()), request))
         : Optional.empty();
   }
 

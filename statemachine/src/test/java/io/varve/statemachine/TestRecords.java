@@ -72,10 +72,9 @@ public final class TestRecords {
     RecordedEvent.Builder recorded = RecordedEvent.newBuilder();
     event
         .getAllFields()
-        .forEach(
-            (field, value) ->
-                recorded.setField(
-                    RecordedEvent.getDescriptor().findFieldByName(field.getName()), value));
+        .forEach((field, value) ->
+            recorded.setField(
+                RecordedEvent.getDescriptor().findFieldByName(field.getName()), value));
     return recorded
         .setPosition(position)
         .setVersion(version)

@@ -85,11 +85,10 @@ final class LogReaders implements AutoCloseable {
         changed.forEach(log -> readers.get(log.name()).report(log, pool));
         changes.dropped().stream()
             .filter(isAssigned)
-            .forEach(
-                name ->
-                    LOG.warn(
-                        "The log {} was dropped, or is no longer accessible. Its records stay in Kafka",
-                        name));
+            .forEach(name ->
+                LOG.warn(
+                    "The log {} was dropped, or is no longer accessible. Its records stay in Kafka",
+                    name));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -71,11 +71,10 @@ enum PayloadFormat {
       case TEXT -> textOf(event.data()).map(text -> new SchemaAndValue(Schema.STRING_SCHEMA, text));
       case JSON ->
           jsonOf(event)
-              .or(
-                  () -> {
-                    headers.addString("varve_encoding", "base64");
-                    return Optional.of(bytesOf(event));
-                  });
+              .or(() -> {
+                headers.addString("varve_encoding", "base64");
+                return Optional.of(bytesOf(event));
+              });
     };
   }
 

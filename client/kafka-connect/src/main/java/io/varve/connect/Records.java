@@ -73,12 +73,11 @@ final class Records {
       value =
           format
               .convert(event, headers)
-              .orElseThrow(
-                  () ->
-                      stop(
-                          offset,
-                          "the payload is not UTF-8 text",
-                          "Use the ByteArrayConverter as " + Settings.VALUE_CONVERTER + "."));
+              .orElseThrow(() ->
+                  stop(
+                      offset,
+                      "the payload is not UTF-8 text",
+                      "Use the ByteArrayConverter as " + Settings.VALUE_CONVERTER + "."));
     }
     long timestamp = event.recorded().toEpochMilli();
     return new SourceRecord(

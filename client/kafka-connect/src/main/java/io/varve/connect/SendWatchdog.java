@@ -31,12 +31,11 @@ final class SendWatchdog implements AutoCloseable {
     this.connector = connector;
     this.nanoTime = nanoTime;
     timer =
-        Executors.newSingleThreadScheduledExecutor(
-            work -> {
-              Thread thread = new Thread(work, "varve-connect-watchdog-" + connector);
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(work -> {
+          Thread thread = new Thread(work, "varve-connect-watchdog-" + connector);
+          thread.setDaemon(true);
+          return thread;
+        });
     var unused = timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
   }
 

@@ -71,13 +71,12 @@ public final class VarveSourceConnector extends SourceConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> properties, Map<Map<String, ?>, Map<String, ?>> offsets) {
-    offsets.forEach(
-        (partition, offset) -> {
-          // Any offset may be deleted, even a malformed one.
-          if (offset != null) {
-            LogOffset.parse(partition, offset);
-          }
-        });
+    offsets.forEach((partition, offset) -> {
+      // Any offset may be deleted, even a malformed one.
+      if (offset != null) {
+        LogOffset.parse(partition, offset);
+      }
+    });
     return true;
   }
 

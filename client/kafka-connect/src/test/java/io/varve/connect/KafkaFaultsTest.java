@@ -246,42 +246,39 @@ class KafkaFaultsTest {
     writing = false;
     writer.join();
     Map<String, List<String>> expected = new TreeMap<>();
-    starts.forEach(
-        (log, start) -> {
-          try (EventStream events =
-              client.log(log).read(ReadOptions.builder().fromPosition(start + 1).build())) {
-            for (Event event : events) {
-              if (!event.source().startsWith("_varve/")) {
-                add(expected, log, event.source(), event.position(), event.data().toUtf8());
-              }
-            }
+    starts.forEach((log, start) -> {
+      try (EventStream events =
+          client.log(log).read(ReadOptions.builder().fromPosition(start + 1).build())) {
+        for (Event event : events) {
+          if (!event.source().startsWith("_varve/")) {
+            add(expected, log, event.source(), event.position(), event.data().toUtf8());
           }
-        });
+        }
+      }
+    });
     Eventually.holds(
         "every source's last event",
         TIMEOUT,
         () -> {
           committed.readToEnd();
           return expected.entrySet().stream()
-              .allMatch(
-                  source ->
-                      committed
-                          .bySource
-                          .getOrDefault(source.getKey(), List.of())
-                          .contains(source.getValue().get(source.getValue().size() - 1)));
+              .allMatch(source ->
+                  committed
+                      .bySource
+                      .getOrDefault(source.getKey(), List.of())
+                      .contains(source.getValue().get(source.getValue().size() - 1)));
         });
     assertThat(committed.bySource.keySet()).isEqualTo(expected.keySet());
     List<String> differences = new ArrayList<>();
-    expected.forEach(
-        (source, events) -> {
-          List<String> copied = committed.bySource.get(source);
-          if (new HashSet<>(copied).size() < copied.size()) {
-            differences.add("duplicates in " + source);
-          }
-          if (!copied.stream().distinct().toList().equals(events)) {
-            differences.add("lost, altered or reordered events in " + source);
-          }
-        });
+    expected.forEach((source, events) -> {
+      List<String> copied = committed.bySource.get(source);
+      if (new HashSet<>(copied).size() < copied.size()) {
+        differences.add("duplicates in " + source);
+      }
+      if (!copied.stream().distinct().toList().equals(events)) {
+        differences.add("lost, altered or reordered events in " + source);
+      }
+    });
     return differences;
   }
 

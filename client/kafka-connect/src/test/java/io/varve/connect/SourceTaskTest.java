@@ -192,12 +192,8 @@ class SourceTaskTest {
 
       connector.pause(Duration.ofSeconds(30));
 
-      Eventually.holds(
-          () ->
-              logged
-                  .lines(SendWatchdog.class)
-                  .toString()
-                  .contains("for the topics [" + name + "]"));
+      Eventually.holds(() ->
+          logged.lines(SendWatchdog.class).toString().contains("for the topics [" + name + "]"));
     }
   }
 

@@ -195,10 +195,8 @@ class ValidationTest {
       assertThatThrownBy(() -> connector.alterOffsets(Map.of(), Map.of(Map.of("log", "a"), offset)))
           .hasMessageContaining("offset of the log a");
     }
-    assertThatThrownBy(
-            () ->
-                connector.alterOffsets(
-                    Map.of(), Map.of(Map.of("topic", "a"), Map.of("position", 7))))
+    assertThatThrownBy(() ->
+            connector.alterOffsets(Map.of(), Map.of(Map.of("topic", "a"), Map.of("position", 7))))
         .hasMessageContaining("a partition must be");
   }
 
@@ -206,9 +204,8 @@ class ValidationTest {
   void referenceListsEverySetting() {
     String rows =
         connector.config().configKeys().values().stream()
-            .map(
-                key ->
-                    "| `%s` | %s | %s |\n".formatted(key.name, defaultOf(key), key.documentation))
+            .map(key ->
+                "| `%s` | %s | %s |\n".formatted(key.name, defaultOf(key), key.documentation))
             .collect(joining());
 
     assertThat(Checkout.file("docs/kafka-connect-reference.md")).content().contains(rows);

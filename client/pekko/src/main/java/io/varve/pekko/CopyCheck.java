@@ -69,13 +69,12 @@ final class CopyCheck {
         EventStream here =
             store.log.read(ReadOptions.builder().filter(Filter.tags(tag)).tellMissing().build())) {
       Iterator<Event> copies = here.iterator();
-      there.forEachOrdered(
-          event ->
-              require(
-                  advanceTo(copies, event),
-                  () ->
-                      "event %d of '%s' lacks the tag %s, or is out of order"
-                          .formatted(event.sequenceNr(), event.persistenceId(), tag)));
+      there.forEachOrdered(event ->
+          require(
+              advanceTo(copies, event),
+              () ->
+                  "event %d of '%s' lacks the tag %s, or is out of order"
+                      .formatted(event.sequenceNr(), event.persistenceId(), tag)));
     }
   }
 

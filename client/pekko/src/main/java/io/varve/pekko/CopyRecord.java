@@ -68,14 +68,13 @@ record CopyRecord(Optional<Long> position, Set<String> tags) {
                 Futures.explain(failure) instanceof PermissionDeniedException
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : CompletableFuture.failedFuture(failure))
-        .thenAccept(
-            copy -> {
-              if (copy.equals(Optional.of(STARTED))) {
-                throw new IllegalStateException(
-                    "the log '%s' has an unfinished copy of another journal. Run CopyJournal until it succeeds"
-                        .formatted(store.log.logName()));
-              }
-            });
+        .thenAccept(copy -> {
+          if (copy.equals(Optional.of(STARTED))) {
+            throw new IllegalStateException(
+                "the log '%s' has an unfinished copy of another journal. Run CopyJournal until it succeeds"
+                    .formatted(store.log.logName()));
+          }
+        });
   }
 
   /**

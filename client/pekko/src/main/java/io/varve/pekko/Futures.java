@@ -15,14 +15,13 @@ final class Futures {
 
   static <T> Future<T> toScala(CompletionStage<T> stage) {
     Promise<T> promise = Promise.apply();
-    stage.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            promise.success(value);
-          } else {
-            promise.failure(explain(failure));
-          }
-        });
+    stage.whenComplete((value, failure) -> {
+      if (failure == null) {
+        promise.success(value);
+      } else {
+        promise.failure(explain(failure));
+      }
+    });
     return promise.future();
   }
 

@@ -254,10 +254,9 @@ final class JournalCopy {
         };
     CompletableFuture.allOf(
             IntStream.range(0, THREADS)
-                .mapToObj(
-                    i ->
-                        CompletableFuture.runAsync(
-                            worker, task -> new Thread(task, "varve-copy-" + i).start()))
+                .mapToObj(i ->
+                    CompletableFuture.runAsync(
+                        worker, task -> new Thread(task, "varve-copy-" + i).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -58,13 +58,12 @@ final class Queries {
   }
 
   Source<EventEnvelope, NotUsed> byPersistenceId(Mode mode, String id, long from, long to) {
-    return deferred(
-        () ->
-            head()
-                .thenCombine(
-                    store.deletedEvents(id).thenApply(DeletedEvents::deleted),
-                    (head, deleted) ->
-                        ofEntity(mode, id, Math.max(Math.max(from, 1) - 1, deleted), to, head)));
+    return deferred(() ->
+        head()
+            .thenCombine(
+                store.deletedEvents(id).thenApply(DeletedEvents::deleted),
+                (head, deleted) ->
+                    ofEntity(mode, id, Math.max(Math.max(from, 1) - 1, deleted), to, head)));
   }
 
   private Source<EventEnvelope, NotUsed> ofEntity(
@@ -77,25 +76,22 @@ final class Queries {
             ? follow(id, after)
             : upTo(head, Pages.events(this::page, Pages.after(id, after))))
         .takeWhile(event -> event.version() < to, true)
-        .mapConcat(
-            event -> {
-              if (event.isMissing()) {
-                throw new EventsGoneException(
-                    event, "Pekko has not deleted them. Query later events");
-              }
-              return envelopes.of(event, start);
-            });
+        .mapConcat(event -> {
+          if (event.isMissing()) {
+            throw new EventsGoneException(event, "Pekko has not deleted them. Query later events");
+          }
+          return envelopes.of(event, start);
+        });
   }
 
   /** A subscription cannot start after a version that the source has not reached. */
   private Source<Event, NotUsed> follow(String id, long after) {
     return Source.completionStage(log.sourceAsync(id, ReadConsistency.linearizable()))
-        .flatMapConcat(
-            source ->
-                subscribe(
-                    SubscribeOptions.builder()
-                        .source(id)
-                        .afterVersion(Math.min(after, source.version()))))
+        .flatMapConcat(source ->
+            subscribe(
+                SubscribeOptions.builder()
+                    .source(id)
+                    .afterVersion(Math.min(after, source.version()))))
         .filter(event -> event.version() > after);
   }
 
@@ -103,25 +99,23 @@ final class Queries {
     if (!CopyRecord.isForeign(offset)) {
       return matching(mode, Filter.tags(tag), ofEntities(event -> true), offset);
     }
-    return deferred(
-        () ->
-            CopyRecord.read(store)
-                .thenApply(
-                    copy -> {
-                      CopyRecord finished =
-                          copy.filter(found -> found.position().isPresent())
-                              .orElseThrow(() -> notFromVarve(offset));
-                      if (!finished.tags().contains(tag)) {
-                        throw new IllegalArgumentException(
-                            "the offset %s is not from Varve, and CopyJournal was not given the tag %s. If the projection had caught up, keep its rows, and set its offset to the one that the copy has printed. Otherwise copy again with that tag"
-                                .formatted(offset, tag));
-                      }
-                      return matching(
-                          mode,
-                          Filter.tags(tag),
-                          ofEntities(event -> finished.follows(event, offset)),
-                          Offset.noOffset());
-                    }));
+    return deferred(() ->
+        CopyRecord.read(store)
+            .thenApply(copy -> {
+              CopyRecord finished =
+                  copy.filter(found -> found.position().isPresent())
+                      .orElseThrow(() -> notFromVarve(offset));
+              if (!finished.tags().contains(tag)) {
+                throw new IllegalArgumentException(
+                    "the offset %s is not from Varve, and CopyJournal was not given the tag %s. If the projection had caught up, keep its rows, and set its offset to the one that the copy has printed. Otherwise copy again with that tag"
+                        .formatted(offset, tag));
+              }
+              return matching(
+                  mode,
+                  Filter.tags(tag),
+                  ofEntities(event -> finished.follows(event, offset)),
+                  Offset.noOffset());
+            }));
   }
 
   <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> bySlices(
@@ -173,16 +167,14 @@ final class Queries {
 
   private Source<EventEnvelope, NotUsed> matching(
       Mode mode, Filter filter, Predicate<Event> wanted, Offset offset) {
-    return deferred(
-        () ->
-            head()
-                .thenApply(
-                    head -> {
-                      VarveOffset start = start(offset, head);
-                      return events(mode, filter, start.position(), head)
-                          .filter(event -> event.isMissing() ? skipGap(event) : wanted.test(event))
-                          .mapConcat(event -> envelopes.of(event, start));
-                    }));
+    return deferred(() ->
+        head()
+            .thenApply(head -> {
+              VarveOffset start = start(offset, head);
+              return events(mode, filter, start.position(), head)
+                  .filter(event -> event.isMissing() ? skipGap(event) : wanted.test(event))
+                  .mapConcat(event -> envelopes.of(event, start));
+            }));
   }
 
   private Source<Event, NotUsed> events(Mode mode, Filter filter, long after, Head head) {

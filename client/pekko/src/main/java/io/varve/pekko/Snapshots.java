@@ -126,21 +126,19 @@ final class Snapshots {
   CompletableFuture<Optional<Event>> findIfAny(
       String persistenceId, SnapshotSelectionCriteria criteria) {
     return log.sourceAsync(persistenceId, ReadConsistency.linearizable())
-        .thenCompose(
-            source ->
-                source.exists()
-                    ? find(persistenceId, criteria)
-                    : CompletableFuture.completedFuture(Optional.empty()));
+        .thenCompose(source ->
+            source.exists()
+                ? find(persistenceId, criteria)
+                : CompletableFuture.completedFuture(Optional.empty()));
   }
 
   /** An application with another snapshot store, or with none, has no log of snapshots. */
   CompletableFuture<Optional<Event>> newestIfAnyLog(String persistenceId) {
     return find(persistenceId, SnapshotSelectionCriteria.latest())
-        .exceptionallyCompose(
-            failure ->
-                Futures.explain(failure) instanceof LogNotFoundException
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Futures.explain(failure) instanceof LogNotFoundException
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
   }
 
   CompletableFuture<SelectedSnapshot> decode(Event snapshot) {
@@ -175,15 +173,14 @@ final class Snapshots {
               }
               return hasState(chunk);
             })
-        .thenApply(
-            done -> {
-              if (data.size() != metadata.get("bytes").asInt()) {
-                throw new IllegalStateException(
-                    "the snapshot of '%s' at sequence number %d lacks chunks, which were deleted or have expired"
-                        .formatted(snapshot.source(), sequenceNr(snapshot)));
-              }
-              return data.toByteArray();
-            });
+        .thenApply(done -> {
+          if (data.size() != metadata.get("bytes").asInt()) {
+            throw new IllegalStateException(
+                "the snapshot of '%s' at sequence number %d lacks chunks, which were deleted or have expired"
+                    .formatted(snapshot.source(), sequenceNr(snapshot)));
+          }
+          return data.toByteArray();
+        });
   }
 
   /**
@@ -193,41 +190,39 @@ final class Snapshots {
     boolean fromStart = criteria.minSequenceNr() <= 1;
     boolean atAnyTime = criteria.minTimestamp() <= 0 && criteria.maxTimestamp() == Long.MAX_VALUE;
     return find(persistenceId, SnapshotSelectionCriteria.latest())
-        .thenCompose(
-            newest -> {
-              // After a failed save, Pekko deletes that snapshot. That must not discard what a lost
-              // one replaced.
-              boolean mayBeLast =
-                  newest.map(event -> matches(event, criteria)).orElse(fromStart && atAnyTime);
-              Map<String, Long> versions = new LinkedHashMap<>();
-              AtomicBoolean allEarlier = new AtomicBoolean(fromStart);
-              return scan(
-                      persistenceId,
-                      criteria,
-                      FIRST_KEYS_TO_DELETE,
-                      event -> {
-                        if (hasState(event) && matches(event, criteria)) {
-                          versions.put(event.key(), event.version());
-                        } else if (hasState(event)) {
-                          allEarlier.set(false);
-                        }
-                        // What a second instance has saved out of order must not become the newest.
-                        return mayBeLast
-                            || !DeletedSnapshot.of(event)
-                                .map(DeletedSnapshot::allEarlier)
-                                .orElse(false);
-                      })
-                  .thenCompose(done -> markDeleted(persistenceId, versions, allEarlier.get()))
-                  .thenApply(done -> mayBeLast);
-            });
+        .thenCompose(newest -> {
+          // After a failed save, Pekko deletes that snapshot. That must not discard what a lost
+          // one replaced.
+          boolean mayBeLast =
+              newest.map(event -> matches(event, criteria)).orElse(fromStart && atAnyTime);
+          Map<String, Long> versions = new LinkedHashMap<>();
+          AtomicBoolean allEarlier = new AtomicBoolean(fromStart);
+          return scan(
+                  persistenceId,
+                  criteria,
+                  FIRST_KEYS_TO_DELETE,
+                  event -> {
+                    if (hasState(event) && matches(event, criteria)) {
+                      versions.put(event.key(), event.version());
+                    } else if (hasState(event)) {
+                      allEarlier.set(false);
+                    }
+                    // What a second instance has saved out of order must not become the newest.
+                    return mayBeLast
+                        || !DeletedSnapshot.of(event)
+                            .map(DeletedSnapshot::allEarlier)
+                            .orElse(false);
+                  })
+              .thenCompose(done -> markDeleted(persistenceId, versions, allEarlier.get()))
+              .thenApply(done -> mayBeLast);
+        });
   }
 
   private CompletableFuture<Void> markDeleted(
       String persistenceId, Map<String, Long> versionsByKey, boolean allEarlier) {
     List<NewEvent> records = new ArrayList<>();
-    versionsByKey.forEach(
-        (key, version) ->
-            records.add(new DeletedSnapshot(version, allEarlier).toRecord(persistenceId, key)));
+    versionsByKey.forEach((key, version) ->
+        records.add(new DeletedSnapshot(version, allEarlier).toRecord(persistenceId, key)));
     return append(records, DELETIONS_PER_APPEND);
   }
 

@@ -78,18 +78,15 @@ final class Store {
     long sequenceNr = Snapshots.sequenceNr(snapshot);
     CompletableFuture<DeletedEvents> deletions = deletedEvents(persistenceId);
     return notices(persistenceId)
-        .thenCompose(
-            notices ->
-                deletions.thenCompose(
-                    deleted -> {
-                      if (notices.ofEvents() > sequenceNr || deleted.outdates(sequenceNr)) {
-                        return none();
-                      }
-                      return notices.ofFields() > sequenceNr
-                          ? requireReplayable(persistenceId, notices, deleted)
-                              .thenCompose(done -> none())
-                          : snapshots.decode(snapshot).thenApply(Optional::of);
-                    }));
+        .thenCompose(notices ->
+            deletions.thenCompose(deleted -> {
+              if (notices.ofEvents() > sequenceNr || deleted.outdates(sequenceNr)) {
+                return none();
+              }
+              return notices.ofFields() > sequenceNr
+                  ? requireReplayable(persistenceId, notices, deleted).thenCompose(done -> none())
+                  : snapshots.decode(snapshot).thenApply(Optional::of);
+            }));
   }
 
   private static <T> CompletableFuture<Optional<T>> none() {
@@ -100,22 +97,21 @@ final class Store {
   private CompletableFuture<Void> requireReplayable(
       String persistenceId, Notices notices, DeletedEvents deleted) {
     return log.sourceAsync(persistenceId, ReadConsistency.linearizable())
-        .thenAccept(
-            source -> {
-              if (source.expiredUpToVersion() > Math.max(notices.ofEvents(), deleted.discarded())) {
-                throw new IncompleteHistoryException(
-                    persistenceId,
-                    "its snapshot predates an erasure of fields, and events that it replaces have expired",
-                    "Erase the whole source, so that the entity starts empty");
-              }
-              if (deleted.discarded() > notices.ofEvents()) {
-                throw new IncompleteHistoryException(
-                    persistenceId,
-                    "its snapshot predates an erasure of fields, and may include the events up to %d, which Pekko had deleted before"
-                        .formatted(deleted.discarded()),
-                    "To recover without those events, erase its source in the snapshots' log");
-              }
-            });
+        .thenAccept(source -> {
+          if (source.expiredUpToVersion() > Math.max(notices.ofEvents(), deleted.discarded())) {
+            throw new IncompleteHistoryException(
+                persistenceId,
+                "its snapshot predates an erasure of fields, and events that it replaces have expired",
+                "Erase the whole source, so that the entity starts empty");
+          }
+          if (deleted.discarded() > notices.ofEvents()) {
+            throw new IncompleteHistoryException(
+                persistenceId,
+                "its snapshot predates an erasure of fields, and may include the events up to %d, which Pekko had deleted before"
+                    .formatted(deleted.discarded()),
+                "To recover without those events, erase its source in the snapshots' log");
+          }
+        });
   }
 
   /**
@@ -191,29 +187,23 @@ final class Store {
     String source = DeletedEvents.PREFIX + persistenceId;
     return scans
         .newest(log, source)
-        .thenCompose(
-            newest -> {
-              DeletedEvents old = deletedEvents(newest);
-              long deleted = Math.max(old.deleted(), upTo);
-              long version = Math.max(minVersion, newest.map(Event::version).orElse(0L));
-              return validSnapshot(persistenceId, old, deleted)
-                  .thenApply(snapshot -> old.upTo(deleted, snapshot))
-                  .thenCompose(
-                      now ->
-                          now.equals(old)
-                              ? Futures.DONE
-                              : log.appendAsync(
-                                      now.toRecord(persistenceId),
-                                      ExpectedVersion.exactly(source, version))
-                                  .thenCompose(
-                                      result ->
-                                          result instanceof AppendResult.Conflict conflict
-                                              ? record(
-                                                  persistenceId,
-                                                  upTo,
-                                                  conflict.failed().get(0).foundVersion())
-                                              : Futures.DONE));
-            });
+        .thenCompose(newest -> {
+          DeletedEvents old = deletedEvents(newest);
+          long deleted = Math.max(old.deleted(), upTo);
+          long version = Math.max(minVersion, newest.map(Event::version).orElse(0L));
+          return validSnapshot(persistenceId, old, deleted)
+              .thenApply(snapshot -> old.upTo(deleted, snapshot))
+              .thenCompose(now ->
+                  now.equals(old)
+                      ? Futures.DONE
+                      : log.appendAsync(
+                              now.toRecord(persistenceId), ExpectedVersion.exactly(source, version))
+                          .thenCompose(result ->
+                              result instanceof AppendResult.Conflict conflict
+                                  ? record(
+                                      persistenceId, upTo, conflict.failed().get(0).foundVersion())
+                                  : Futures.DONE));
+        });
   }
 
   /**
@@ -225,17 +215,13 @@ final class Store {
       String persistenceId, DeletedEvents old, long deleted) {
     return snapshots
         .newestIfAnyLog(persistenceId)
-        .thenCompose(
-            found -> {
-              long sequenceNr = found.map(Snapshots::sequenceNr).orElse(0L);
-              return found.isEmpty() || sequenceNr >= deleted
-                  ? CompletableFuture.completedFuture(sequenceNr)
-                  : notices(persistenceId)
-                      .thenApply(
-                          notices ->
-                              notices.ofEvents() > sequenceNr || old.outdates(sequenceNr)
-                                  ? 0
-                                  : sequenceNr);
-            });
+        .thenCompose(found -> {
+          long sequenceNr = found.map(Snapshots::sequenceNr).orElse(0L);
+          return found.isEmpty() || sequenceNr >= deleted
+              ? CompletableFuture.completedFuture(sequenceNr)
+              : notices(persistenceId)
+                  .thenApply(notices ->
+                      notices.ofEvents() > sequenceNr || old.outdates(sequenceNr) ? 0 : sequenceNr);
+        });
   }
 }

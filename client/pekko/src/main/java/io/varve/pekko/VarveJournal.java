@@ -117,15 +117,14 @@ public final class VarveJournal extends AsyncWriteJournal {
     List<List<NewEvent>> rest = writes.subList(taken, writes.size());
     return log.appendAsync(
             AppendRequest.builder().events(events).expectVersion(source, version).build())
-        .thenCompose(
-            result -> {
-              if (result instanceof AppendResult.Conflict conflict) {
-                throw conflict(source, version, conflict.failed().get(0).foundVersion());
-              }
-              return rest.isEmpty()
-                  ? CompletableFuture.completedFuture(null)
-                  : append(source, version + events.size(), rest);
-            });
+        .thenCompose(result -> {
+          if (result instanceof AppendResult.Conflict conflict) {
+            throw conflict(source, version, conflict.failed().get(0).foundVersion());
+          }
+          return rest.isEmpty()
+              ? CompletableFuture.completedFuture(null)
+              : append(source, version + events.size(), rest);
+        });
   }
 
   private static IllegalStateException conflict(String source, long expected, long found) {
@@ -145,19 +144,15 @@ public final class VarveJournal extends AsyncWriteJournal {
     return Futures.toScala(
         pending
             .read(persistenceId, () -> checked.thenCompose(done -> state(persistenceId)))
-            .thenApply(
-                source -> {
-                  if (source.version() < snapshotSequenceNr) {
-                    throw new IllegalStateException(
-                        "'%s' has a snapshot at sequence number %d, but only %d events in the log '%s'. Delete that snapshot, or restore the events"
-                            .formatted(
-                                persistenceId,
-                                snapshotSequenceNr,
-                                source.version(),
-                                log.logName()));
-                  }
-                  return source.version();
-                }));
+            .thenApply(source -> {
+              if (source.version() < snapshotSequenceNr) {
+                throw new IllegalStateException(
+                    "'%s' has a snapshot at sequence number %d, but only %d events in the log '%s'. Delete that snapshot, or restore the events"
+                        .formatted(
+                            persistenceId, snapshotSequenceNr, source.version(), log.logName()));
+              }
+              return source.version();
+            }));
   }
 
   private CompletableFuture<SourceState> state(String persistenceId) {
@@ -173,30 +168,27 @@ public final class VarveJournal extends AsyncWriteJournal {
     return Futures.toScala(
         store
             .deletedEvents(persistenceId)
-            .thenCompose(
-                deleted -> {
-                  long after = deleted.replayAfter(snapshot);
-                  if (after >= to || max == 0) {
-                    return Futures.DONE;
-                  }
-                  HistoryCheck check = new HistoryCheck(persistenceId, snapshot > 0);
-                  AtomicLong left = new AtomicLong(max);
-                  Predicate<Event> replay =
-                      event -> {
-                        if (check.accept(event) && !deleted.skips(event.version())) {
-                          entity.accept(mapping.decode(event));
-                          left.decrementAndGet();
-                        }
-                        return event.version() < to && left.get() > 0;
-                      };
-                  return store
-                      .scans
-                      .events(
-                          log,
-                          after == snapshot ? likelyPage : firstPage(persistenceId, after),
-                          replay)
-                      .thenRun(check::finish);
-                }));
+            .thenCompose(deleted -> {
+              long after = deleted.replayAfter(snapshot);
+              if (after >= to || max == 0) {
+                return Futures.DONE;
+              }
+              HistoryCheck check = new HistoryCheck(persistenceId, snapshot > 0);
+              AtomicLong left = new AtomicLong(max);
+              Predicate<Event> replay =
+                  event -> {
+                    if (check.accept(event) && !deleted.skips(event.version())) {
+                      entity.accept(mapping.decode(event));
+                      left.decrementAndGet();
+                    }
+                    return event.version() < to && left.get() > 0;
+                  };
+              return store
+                  .scans
+                  .events(
+                      log, after == snapshot ? likelyPage : firstPage(persistenceId, after), replay)
+                  .thenRun(check::finish);
+            }));
   }
 
   private CompletableFuture<EventsPage> firstPage(String persistenceId, long afterVersion) {
@@ -209,8 +201,7 @@ public final class VarveJournal extends AsyncWriteJournal {
     return Futures.toScala(
         pending
             .write(persistenceId, () -> state(persistenceId))
-            .thenCompose(
-                entity ->
-                    store.deleteEvents(persistenceId, Math.min(toSequenceNr, entity.version()))));
+            .thenCompose(entity ->
+                store.deleteEvents(persistenceId, Math.min(toSequenceNr, entity.version()))));
   }
 }

@@ -116,12 +116,9 @@ public final class VarveReadJournal
     return queries
         .<E>one(persistenceId, sequenceNr)
         .runWith(Sink.headOption(), system)
-        .thenApply(
-            found ->
-                found.orElseThrow(
-                    () ->
-                        new NoSuchElementException(
-                            "'" + persistenceId + "' has no event " + sequenceNr)));
+        .thenApply(found ->
+            found.orElseThrow(() ->
+                new NoSuchElementException("'" + persistenceId + "' has no event " + sequenceNr)));
   }
 
   @Override

@@ -273,10 +273,9 @@ class CopyJournalTest extends OnOneNode {
             EventSourcedProvider.eventsByTag(typed, VarveReadJournal.IDENTIFIER, "all"),
             () -> new Session(rows),
             () ->
-                JdbcHandler.fromFunction(
-                    (session, envelope) -> {
-                      handled.add(envelope.event().toString());
-                    }),
+                JdbcHandler.fromFunction((session, envelope) -> {
+                  handled.add(envelope.event().toString());
+                }),
             typed);
     Adapter.spawnAnonymous(system, ProjectionBehavior.create(projection));
     new Entity(system, "A|wiped").persist(new Tagged("new", Set.of("all")));
@@ -295,17 +294,16 @@ class CopyJournalTest extends OnOneNode {
   void interruptedCopyStopsEntitiesUntilItIsRunAgain() {
     ActorSystem system = start(plugins);
     for (Object failsAt : List.of(301, new Account.Deposited(3))) {
-      assertThatThrownBy(
-              () ->
-                  CopyJournal.run(
-                      copyConfig(""),
-                      "varve.pekko",
-                      (id, event) -> {
-                        if (event.equals(failsAt)) {
-                          throw new IllegalStateException("interrupted");
-                        }
-                        return Set.of();
-                      }))
+      assertThatThrownBy(() ->
+              CopyJournal.run(
+                  copyConfig(""),
+                  "varve.pekko",
+                  (id, event) -> {
+                    if (event.equals(failsAt)) {
+                      throw new IllegalStateException("interrupted");
+                    }
+                    return Set.of();
+                  }))
           .hasMessageContaining("interrupted");
       assertThat(log.head().position()).isGreaterThan(1);
       assertThatThrownBy(new Entity(system, "B|1")::state).hasMessageContaining("unfinished copy");
@@ -327,10 +325,9 @@ class CopyJournalTest extends OnOneNode {
 
   @Test
   void copyThatWouldLoseEntitiesOrTagsOrMixHistoriesIsRefused() throws IOException {
-    assertThatThrownBy(
-            () ->
-                CopyJournal.run(
-                    copyConfig("varve.pekko.copy.persistence-ids-file = \"\""), "varve.pekko"))
+    assertThatThrownBy(() ->
+            CopyJournal.run(
+                copyConfig("varve.pekko.copy.persistence-ids-file = \"\""), "varve.pekko"))
         .hasMessageContaining("does not list entities whose events are all deleted");
     assertThatThrownBy(
             () -> CopyJournal.run(copyConfig("varve.pekko.copy.tags-file = \"\""), "varve.pekko"))
@@ -360,17 +357,15 @@ class CopyJournalTest extends OnOneNode {
       statement.execute(
           "CREATE TABLE replica AS SELECT * FROM event_journal WHERE persistence_id <> 'A|adapted' OR sequence_number = 1");
     }
-    assertThatThrownBy(
-            () ->
-                CopyJournal.run(
-                    copyConfig("jdbc-snapshot-store.tables.snapshot.tableName = no_snapshots"),
-                    "varve.pekko"))
+    assertThatThrownBy(() ->
+            CopyJournal.run(
+                copyConfig("jdbc-snapshot-store.tables.snapshot.tableName = no_snapshots"),
+                "varve.pekko"))
         .hasMessageContaining("has no snapshot of any entity");
-    assertThatThrownBy(
-            () ->
-                CopyJournal.run(
-                    copyConfig("jdbc-read-journal.tables.event_journal.tableName = replica"),
-                    "varve.pekko"))
+    assertThatThrownBy(() ->
+            CopyJournal.run(
+                copyConfig("jdbc-read-journal.tables.event_journal.tableName = replica"),
+                "varve.pekko"))
         .hasMessageContaining("at 'A|adapted': jdbc-journal has events after sequence number 1");
 
     CopyJournal.run(copyConfig(""), "varve.pekko");

@@ -85,11 +85,10 @@ final class Entity {
   long lastSequenceNr() {
     AtomicLong sequenceNr = new AtomicLong();
     await(
-        call(
-            (self, done) -> {
-              sequenceNr.set(self.lastSequenceNr());
-              done.run();
-            }));
+        call((self, done) -> {
+          sequenceNr.set(self.lastSequenceNr());
+          done.run();
+        }));
     return sequenceNr.get();
   }
 
@@ -99,44 +98,40 @@ final class Entity {
   }
 
   CompletableFuture<String> persistAsync(Object... events) {
-    return call(
-        (self, done) -> {
-          self.persistAll(List.of(events), self::apply);
-          self.defer("", deferred -> done.run());
-        });
+    return call((self, done) -> {
+      self.persistAll(List.of(events), self::apply);
+      self.defer("", deferred -> done.run());
+    });
   }
 
   /** Persists the events in batches of separate writes. */
   String persistEach(List<?> events) {
     return await(
-        call(
-            (self, done) -> {
-              events.forEach(event -> self.persistAsync(event, self::apply));
-              self.deferAsync("", deferred -> done.run());
-            }));
+        call((self, done) -> {
+          events.forEach(event -> self.persistAsync(event, self::apply));
+          self.deferAsync("", deferred -> done.run());
+        }));
   }
 
   /** Saves a snapshot, and returns its sequence number. */
   long snapshot() {
     AtomicLong sequenceNr = new AtomicLong();
     await(
-        call(
-            (self, done) -> {
-              sequenceNr.set(self.snapshotSequenceNr());
-              self.waiting.add(done);
-              self.saveSnapshot(self.state.toString());
-            }));
+        call((self, done) -> {
+          sequenceNr.set(self.snapshotSequenceNr());
+          self.waiting.add(done);
+          self.saveSnapshot(self.state.toString());
+        }));
     return sequenceNr.get();
   }
 
   /** Persists events that the journal rejects. Their handler never runs. */
   void persistRejected(Object... events) {
     await(
-        call(
-            (self, done) -> {
-              self.persistAll(List.of(events), self::apply);
-              done.run();
-            }));
+        call((self, done) -> {
+          self.persistAll(List.of(events), self::apply);
+          done.run();
+        }));
   }
 
   void stop() {
@@ -149,11 +144,10 @@ final class Entity {
 
   void deleteSnapshots(long from, long upTo) {
     await(
-        call(
-            (self, done) -> {
-              self.waiting.add(done);
-              self.deleteSnapshots(new SnapshotSelectionCriteria(upTo, Long.MAX_VALUE, from, 0));
-            }));
+        call((self, done) -> {
+          self.waiting.add(done);
+          self.deleteSnapshots(new SnapshotSelectionCriteria(upTo, Long.MAX_VALUE, from, 0));
+        }));
   }
 
   void deleteEvents(long upTo) {
@@ -161,23 +155,21 @@ final class Entity {
   }
 
   CompletableFuture<String> deleteEventsAsync(long upTo) {
-    return call(
-        (self, done) -> {
-          self.waiting.add(done);
-          self.deleteMessages(upTo);
-        });
+    return call((self, done) -> {
+      self.waiting.add(done);
+      self.deleteMessages(upTo);
+    });
   }
 
   /** Deletes all events and snapshots, without waiting between the two. */
   void deleteAll() {
     await(
-        call(
-            (self, done) -> {
-              self.waiting.add(() -> {});
-              self.waiting.add(done);
-              self.deleteMessages(self.lastSequenceNr());
-              self.deleteSnapshots(SnapshotSelectionCriteria.latest());
-            }));
+        call((self, done) -> {
+          self.waiting.add(() -> {});
+          self.waiting.add(done);
+          self.deleteMessages(self.lastSequenceNr());
+          self.deleteSnapshots(SnapshotSelectionCriteria.latest());
+        }));
   }
 
   private CompletableFuture<String> call(BiConsumer<Actor, Runnable> work) {

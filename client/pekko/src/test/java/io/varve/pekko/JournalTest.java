@@ -75,9 +75,8 @@ class JournalTest extends OnOneNode {
     writers.forEach(Entity::state);
     new Entity(system, "a").persist("1");
 
-    writers.forEach(
-        late ->
-            assertThatThrownBy(() -> late.persist("2")).hasMessageContaining("another instance"));
+    writers.forEach(late ->
+        assertThatThrownBy(() -> late.persist("2")).hasMessageContaining("another instance"));
 
     assertThat(new Entity(system, "b").persist("1")).isEqualTo("1");
   }

@@ -124,10 +124,9 @@ class QueriesTest extends OnOneNode {
       var envelopes = all(journal.currentEventsBySlices("A", range.first(), range.second(), START));
 
       assertThat(envelopes)
-          .allMatch(
-              e ->
-                  e.entityType().equals("A")
-                      && e.slice() == journal.sliceForPersistenceId(e.persistenceId()))
+          .allMatch(e ->
+              e.entityType().equals("A")
+                  && e.slice() == journal.sliceForPersistenceId(e.persistenceId()))
           .map(e -> (String) e.getEvent())
           .containsExactlyInAnyOrderElementsOf(
               ids.stream()

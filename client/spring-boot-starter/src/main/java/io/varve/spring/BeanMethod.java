@@ -79,10 +79,9 @@ record BeanMethod(Object bean, Method method) {
   private static boolean isDeferred(@Nullable Object bean, Method method) {
     return bean instanceof Advised proxy
         && (Stream.of(proxy.getAdvisors())
-                .anyMatch(
-                    advisor ->
-                        advisor.getAdvice() instanceof AsyncExecutionInterceptor
-                            && applies(advisor, method, AopUtils.getTargetClass(bean)))
+                .anyMatch(advisor ->
+                    advisor.getAdvice() instanceof AsyncExecutionInterceptor
+                        && applies(advisor, method, AopUtils.getTargetClass(bean)))
             || isDeferred(AopProxyUtils.getSingletonTarget(bean), method));
   }
 

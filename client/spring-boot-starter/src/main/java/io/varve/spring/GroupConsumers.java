@@ -194,9 +194,8 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     // The consumer would refuse two handlers for one class only as it starts.
     for (List<HandlerMethod> some : byRole(methods)) {
       TypedHandlers.Builder<Delivered> typed = TypedHandlers.builder(codec);
-      some.forEach(
-          method ->
-              method.eventClass().ifPresent(type -> typed.on(type, (event, delivered) -> {})));
+      some.forEach(method ->
+          method.eventClass().ifPresent(type -> typed.on(type, (event, delivered) -> {})));
       var unused = typed.build();
     }
     return new Consume(group, options, groups, settings, builder);

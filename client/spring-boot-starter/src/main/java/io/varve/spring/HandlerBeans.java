@@ -90,12 +90,10 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
     if (!runsConsumers(child)) {
       declaredIn(child).keySet().stream()
           .findFirst()
-          .ifPresent(
-              name -> {
-                throw refused(
-                    name,
-                    "is in a child context without auto-configuration: move it to the parent");
-              });
+          .ifPresent(name -> {
+            throw refused(
+                name, "is in a child context without auto-configuration: move it to the parent");
+          });
     }
   }
 
@@ -117,23 +115,21 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
   private static List<HandlerMethod> handlers(
       ConfigurableListableBeanFactory beans, Map<String, Class<?>> types) {
     List<HandlerMethod> handlers = new ArrayList<>();
-    types.forEach(
-        (name, type) -> {
-          if (!beans.containsBean(name)) {
-            throw refused(name, "is an inner bean: declare it on its own");
-          }
-          // Other scopes, such as "refresh", work behind a proxy.
-          String target = ScopedProxyUtils.getTargetBeanName(name);
-          if (beans.containsBeanDefinition(target)
-              ? hasWebScope(beans, target)
-              : !beans.isSingleton(name)) {
-            throw refused(name, "has a scope in which no consumer runs: make it a singleton");
-          }
-          Object bean = beans.getBean(name);
-          HandlerMethod.declaredBy(type)
-              .forEach(
-                  (method, group) -> handlers.add(HandlerMethod.of(group, bean, method, beans)));
-        });
+    types.forEach((name, type) -> {
+      if (!beans.containsBean(name)) {
+        throw refused(name, "is an inner bean: declare it on its own");
+      }
+      // Other scopes, such as "refresh", work behind a proxy.
+      String target = ScopedProxyUtils.getTargetBeanName(name);
+      if (beans.containsBeanDefinition(target)
+          ? hasWebScope(beans, target)
+          : !beans.isSingleton(name)) {
+        throw refused(name, "has a scope in which no consumer runs: make it a singleton");
+      }
+      Object bean = beans.getBean(name);
+      HandlerMethod.declaredBy(type)
+          .forEach((method, group) -> handlers.add(HandlerMethod.of(group, bean, method, beans)));
+    });
     return handlers;
   }
 
@@ -144,10 +140,9 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
   private void createHiddenBeans() {
     List<String> hidden =
         Stream.of(beans.getBeanNamesForType(Object.class, true, false))
-            .filter(
-                name ->
-                    !ScopedProxyUtils.isScopedTarget(name)
-                        && (!beans.containsSingleton(name) || beans.isFactoryBean(name)))
+            .filter(name ->
+                !ScopedProxyUtils.isScopedTarget(name)
+                    && (!beans.containsSingleton(name) || beans.isFactoryBean(name)))
             .toList();
     if (hidden.isEmpty()) {
       return;

@@ -85,12 +85,11 @@ final class NamedProperties<P> {
       }
     }
     Map<String, P> bound = new HashMap<>();
-    sources.forEach(
-        (owner, own) ->
-            bound.put(
-                owner,
-                new Binder(own, new PropertySourcesPlaceholdersResolver(environment))
-                    .bindOrCreate(prefix(owner), type)));
+    sources.forEach((owner, own) ->
+        bound.put(
+            owner,
+            new Binder(own, new PropertySourcesPlaceholdersResolver(environment))
+                .bindOrCreate(prefix(owner), type)));
     return bound;
   }
 

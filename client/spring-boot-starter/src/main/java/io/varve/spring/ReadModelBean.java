@@ -88,13 +88,12 @@ final class ReadModelBean {
   private List<BeanMethod> methods(Class<? extends Annotation> role) {
     return BeanMethod.annotated(type, role).stream()
         .filter(method -> role != OnFieldsErased.class || !HandlerMethod.isHandler(type, method))
-        .map(
-            method -> {
-              checkSignature(method, role);
-              checkTransaction(method, role);
-              return BeanMethod.of(
-                  bean, method, role, "Set the read model's partitions instead", beans);
-            })
+        .map(method -> {
+          checkSignature(method, role);
+          checkTransaction(method, role);
+          return BeanMethod.of(
+              bean, method, role, "Set the read model's partitions instead", beans);
+        })
         .toList();
   }
 
@@ -200,11 +199,10 @@ final class ReadModelBean {
       }
       onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
       switchOver()
-          .ifPresent(
-              own ->
-                  builder
-                      .onSwitchOver(own.generation(), unused -> onSwitchOver.orElseThrow().call())
-                      .resetBeforeSwitchOver(own.reset()));
+          .ifPresent(own ->
+              builder
+                  .onSwitchOver(own.generation(), unused -> onSwitchOver.orElseThrow().call())
+                  .resetBeforeSwitchOver(own.reset()));
       Optional.ofNullable(options.rebuildForLog()).ifPresent(builder::rebuildForLog);
       return new ReadModelRunner(
           options.log() == null ? client : client.log(options.log()), builder.build());

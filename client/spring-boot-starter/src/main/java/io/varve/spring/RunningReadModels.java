@@ -71,13 +71,12 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     Map<String, ReadModelProperties> given =
         NamedProperties.READ_MODELS.bind(environment, declared.keySet());
     Map<Class<?>, Optional<Running>> created = new LinkedHashMap<>();
-    declared.forEach(
-        (name, one) ->
-            created.put(
-                one.type,
-                Optional.of(given.get(name))
-                    .filter(ReadModelProperties::enabled)
-                    .map(options -> create(one, options))));
+    declared.forEach((name, one) ->
+        created.put(
+            one.type,
+            Optional.of(given.get(name))
+                .filter(ReadModelProperties::enabled)
+                .map(options -> create(one, options))));
     return created;
   }
 
@@ -98,13 +97,12 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
         new SpringTransactions(bean.transactionManager, (int) seconds);
     transactions
         .schemaWithoutCheckpoints()
-        .ifPresent(
-            schema ->
-                Warnings.warn(
-                    LoggerFactory.getLogger(ReadModel.class),
-                    "The checkpoint of the read model {} is outside Hibernate's default schema '{}'. A read model of that name in another schema would share it, and each would get only some events: give the connections that schema, as with spring.datasource.hikari.schema",
-                    declared.annotation.name(),
-                    schema));
+        .ifPresent(schema ->
+            Warnings.warn(
+                LoggerFactory.getLogger(ReadModel.class),
+                "The checkpoint of the read model {} is outside Hibernate's default schema '{}'. A read model of that name in another schema would share it, and each would get only some events: give the connections that schema, as with spring.datasource.hikari.schema",
+                declared.annotation.name(),
+                schema));
     return new Running(bean.runner(client, transactions, options), transactions);
   }
 
@@ -182,10 +180,9 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
     }
     return known
         .get(type)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "the read model " + type.getName() + " is disabled in this instance"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "the read model " + type.getName() + " is disabled in this instance"));
   }
 
   @Override
@@ -211,13 +208,12 @@ final class RunningReadModels implements ReadModels, SmartLifecycle {
 
   private static Class<?> caller() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-        .walk(
-            frames ->
-                frames
-                    .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
-                    .filter(type -> type != RunningReadModels.class && type != Optional.class)
-                    .findFirst()
-                    .orElseThrow());
+        .walk(frames ->
+            frames
+                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                .filter(type -> type != RunningReadModels.class && type != Optional.class)
+                .findFirst()
+                .orElseThrow());
   }
 
   @Override

@@ -51,16 +51,14 @@ public final class SpringTransactions {
     this.jpa = HAS_JPA ? JpaSessions.of(target) : Optional.empty();
     this.dataSource =
         jpa.map(JpaSessions::dataSource)
-            .or(
-                () ->
-                    target instanceof DataSourceTransactionManager jdbc
-                        ? Optional.ofNullable(jdbc.getDataSource())
-                        : Optional.empty())
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "checkpoints need a JdbcTransactionManager, or a JpaTransactionManager with a DataSource, not a "
-                            + target.getClass().getName()));
+            .or(() ->
+                target instanceof DataSourceTransactionManager jdbc
+                    ? Optional.ofNullable(jdbc.getDataSource())
+                    : Optional.empty())
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "checkpoints need a JdbcTransactionManager, or a JpaTransactionManager with a DataSource, not a "
+                        + target.getClass().getName()));
     definition.setName("varve-projection");
     definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     definition.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
@@ -126,10 +124,8 @@ public final class SpringTransactions {
   /** Hibernate's default schema, unless it is the connections', which has the checkpoints. */
   Optional<String> schemaWithoutCheckpoints() {
     return jpa.flatMap(JpaSessions::defaultSchema)
-        .filter(
-            schema ->
-                !schema.equalsIgnoreCase(
-                    new JdbcTemplate(dataSource).execute(Connection::getSchema)));
+        .filter(schema ->
+            !schema.equalsIgnoreCase(new JdbcTemplate(dataSource).execute(Connection::getSchema)));
   }
 
   /**

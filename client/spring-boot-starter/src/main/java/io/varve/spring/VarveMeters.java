@@ -75,22 +75,20 @@ final class VarveMeters implements ApplicationListener<ContextRefreshedEvent> {
       R runner,
       Function<R, Optional<ProjectionMetrics>> metrics) {
     Tags tags = Tags.of("projection", name);
-    COUNTERS.forEach(
-        (meter, value) ->
-            registry
-                .more()
-                .counter(
-                    "varve.projection." + meter,
-                    tags,
-                    runner,
-                    one -> metrics.apply(one).map(value::applyAsDouble).orElse(0.0)));
-    GAUGES.forEach(
-        (meter, value) ->
-            registry.gauge(
+    COUNTERS.forEach((meter, value) ->
+        registry
+            .more()
+            .counter(
                 "varve.projection." + meter,
                 tags,
                 runner,
-                one -> metrics.apply(one).map(value::applyAsDouble).orElse(Double.NaN)));
+                one -> metrics.apply(one).map(value::applyAsDouble).orElse(0.0)));
+    GAUGES.forEach((meter, value) ->
+        registry.gauge(
+            "varve.projection." + meter,
+            tags,
+            runner,
+            one -> metrics.apply(one).map(value::applyAsDouble).orElse(Double.NaN)));
   }
 
   private void register(MeterRegistry registry, String group, GroupMetrics metrics) {

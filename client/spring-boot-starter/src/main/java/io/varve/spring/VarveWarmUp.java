@@ -45,12 +45,11 @@ final class VarveWarmUp implements SmartLifecycle {
       unavailable("no response within varve.warm-up.timeout, " + timeout, late);
       // The client reports the cause at its own deadline.
       var unused =
-          connected.whenComplete(
-              (done, failure) -> {
-                if (failure != null && running) {
-                  LOG.warn("The Varve cluster is still not available: {}", failure.getMessage());
-                }
-              });
+          connected.whenComplete((done, failure) -> {
+            if (failure != null && running) {
+              LOG.warn("The Varve cluster is still not available: {}", failure.getMessage());
+            }
+          });
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
       // A token for other logs has connected all the same.

@@ -74,15 +74,14 @@ class GroupHandlerTest {
     shop.groups().delete("receipts");
     application
         .withPropertyValues("varve.groups.receipts.create=false")
-        .run(
-            context -> {
-              HealthCheck health =
-                  new HealthCheck(shop, new VarveProperties.Health(Eventually.TIMEOUT), context);
-              Eventually.holds(() -> !health.ask().up());
-              assertThat(health.ask().details().get("endedConsumers"))
-                  .asString()
-                  .contains("receipts", "there is no group");
-            });
+        .run(context -> {
+          HealthCheck health =
+              new HealthCheck(shop, new VarveProperties.Health(Eventually.TIMEOUT), context);
+          Eventually.holds(() -> !health.ask().up());
+          assertThat(health.ask().details().get("endedConsumers"))
+              .asString()
+              .contains("receipts", "there is no group");
+        });
   }
 
   @Test
@@ -102,15 +101,14 @@ class GroupHandlerTest {
     VarveClient log = logWithOrders(varve, "deferring");
     log.append(NewEvent.builder("eu/1", "OrderPaid").build());
     receipts(varve, "deferring", "defer-unknown-types=true filter.source-prefixes=eu/")
-        .run(
-            context -> {
-              HealthCheck health =
-                  new HealthCheck(log, new VarveProperties.Health(Eventually.TIMEOUT), context);
-              Eventually.holds(() -> health.ask().details().containsKey("deferredTypes"));
-              assertThat(health.ask().details())
-                  .containsEntry("deferredTypes", Map.of("receipts", Set.of("OrderPaid")));
-              assertThat(health.ask().up()).isTrue();
-            });
+        .run(context -> {
+          HealthCheck health =
+              new HealthCheck(log, new VarveProperties.Health(Eventually.TIMEOUT), context);
+          Eventually.holds(() -> health.ask().details().containsKey("deferredTypes"));
+          assertThat(health.ask().details())
+              .containsEntry("deferredTypes", Map.of("receipts", Set.of("OrderPaid")));
+          assertThat(health.ask().up()).isTrue();
+        });
   }
 
   @Tag("integration")
@@ -121,29 +119,23 @@ class GroupHandlerTest {
           List.of(logWithOrders(varve, "spread-a"), logWithOrders(other, "spread-b"));
       receipts(varve, "default", "log-prefix=spread-")
           .withPropertyValues("varve.other-clusters[0].target=" + other.target())
-          .run(
-              context ->
-                  Eventually.holds(
-                      () -> logs.stream().allMatch(log -> log.version("receipts") == 3)));
+          .run(context ->
+              Eventually.holds(() -> logs.stream().allMatch(log -> log.version("receipts") == 3)));
     }
   }
 
   @Test
   void invalidHandlerOrUnknownGroupPropertyFailsStartup(EmbeddedVarve varve) {
     application(varve, Wrong.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("cannot be a @GroupHandler"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("cannot be a @GroupHandler"));
     application(varve, Receipts.class)
         .withPropertyValues("varve.groups.reciepts.concurrency=2")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining(
-                        "varve.groups.reciepts.concurrency is set, but no method"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(
+                    "varve.groups.reciepts.concurrency is set, but no method"));
   }
 
   private static ApplicationContextRunner receipts(
@@ -189,11 +181,10 @@ class GroupHandlerTest {
     VarveClient log = logWithOrders(varve, "at-head");
 
     receipts(varve, "at-head", "start=head")
-        .run(
-            context -> {
-              log.append(NewEvent.builder("eu/3", "OrderPlaced").data("{\"total\":1}").build());
-              AwaitGroup.done(log, "receipts");
-            });
+        .run(context -> {
+          log.append(NewEvent.builder("eu/3", "OrderPlaced").data("{\"total\":1}").build());
+          AwaitGroup.done(log, "receipts");
+        });
 
     assertThat(log.version("receipts")).isOne();
   }
@@ -263,16 +254,15 @@ class GroupHandlerTest {
               "varve.target=127.0.0.1:" + proxy.port(),
               "varve.warm-up.timeout=0",
               "varve.deadline=2s")
-          .run(
-              context -> {
-                GroupConsumers consumers = context.getBean(GroupConsumers.class);
-                proxy.forward();
-                if (same) {
-                  AwaitGroup.done(log, "receipts");
-                } else {
-                  Eventually.holds(() -> consumers.ended().toString().contains("Widen it first"));
-                }
-              });
+          .run(context -> {
+            GroupConsumers consumers = context.getBean(GroupConsumers.class);
+            proxy.forward();
+            if (same) {
+              AwaitGroup.done(log, "receipts");
+            } else {
+              Eventually.holds(() -> consumers.ended().toString().contains("Widen it first"));
+            }
+          });
     }
     assertThat(log.version("receipts")).isEqualTo(same ? 3 : 0);
   }
@@ -281,11 +271,10 @@ class GroupHandlerTest {
   void nonDaemonThreadRunsUntilTheContextCloses(EmbeddedVarve varve) {
     VarveClient log = logWithOrders(varve, "worker");
     receipts(varve, "worker", "enabled=true")
-        .run(
-            context -> {
-              AwaitGroup.done(log, "receipts");
-              assertThat(isKeptAlive()).isTrue();
-            });
+        .run(context -> {
+          AwaitGroup.done(log, "receipts");
+          assertThat(isKeptAlive()).isTrue();
+        });
     Eventually.holds(() -> !isKeptAlive());
   }
 

@@ -214,11 +214,10 @@ class HandlerBeansTest {
     log.append(NewEvent.builder("order", "Placed").build());
     application
         .withPropertyValues("varve.log=" + name)
-        .run(
-            context -> {
-              assertThat(context).hasNotFailed();
-              Eventually.holds(() -> log.version("mails") == 1);
-            });
+        .run(context -> {
+          assertThat(context).hasNotFailed();
+          Eventually.holds(() -> log.version("mails") == 1);
+        });
   }
 
   @ParameterizedTest
@@ -266,20 +265,15 @@ class HandlerBeansTest {
       assertWorks(varve, "parent", application(varve).withParent(parent));
     }
     application(varve)
-        .run(
-            context -> {
-              assertThatThrownBy(
-                      () -> context.getAutowireCapableBeanFactory().createBean(Plain.class))
-                  .hasStackTraceContaining("after the consumers have started");
-              new ApplicationContextRunner()
-                  .withParent(context)
-                  .withUserConfiguration(Plain.class)
-                  .run(
-                      child ->
-                          assertThat(child)
-                              .getFailure()
-                              .hasStackTraceContaining("in a child context"));
-            });
+        .run(context -> {
+          assertThatThrownBy(() -> context.getAutowireCapableBeanFactory().createBean(Plain.class))
+              .hasStackTraceContaining("after the consumers have started");
+          new ApplicationContextRunner()
+              .withParent(context)
+              .withUserConfiguration(Plain.class)
+              .run(child ->
+                  assertThat(child).getFailure().hasStackTraceContaining("in a child context"));
+        });
   }
 
   private static Map<String, GroupProperties> bind(

@@ -63,30 +63,28 @@ class TracingPropertyTest {
         .withUserConfiguration(Receipts.class)
         .withBean(OpenTelemetry.class, () -> openTelemetry)
         .withPropertyValues("varve.tracing.enabled=true")
-        .run(
-            context -> {
-              Commands.of(context.getBean(VarveClient.class)).execute(new Order());
+        .run(context -> {
+          Commands.of(context.getBean(VarveClient.class)).execute(new Order());
 
-              List<SpanData> spans =
-                  Eventually.value(
-                      exporter::getFinishedSpanItems,
-                      all ->
-                          all.stream().filter(span -> span.getName().equals("append")).count() == 2
-                              && all.size() >= 4);
-              assertThat(spans)
-                  .allMatch(span -> span.getTraceId().equals(spans.get(0).getTraceId()))
-                  .extracting(SpanData::getName)
-                  .contains("execute Order", "process traced");
-            });
+          List<SpanData> spans =
+              Eventually.value(
+                  exporter::getFinishedSpanItems,
+                  all ->
+                      all.stream().filter(span -> span.getName().equals("append")).count() == 2
+                          && all.size() >= 4);
+          assertThat(spans)
+              .allMatch(span -> span.getTraceId().equals(spans.get(0).getTraceId()))
+              .extracting(SpanData::getName)
+              .contains("execute Order", "process traced");
+        });
   }
 
   @Test
   void beanAloneDoesNotEnableTracing(EmbeddedVarve varve) {
     application(varve)
         .withBean(OpenTelemetry.class, () -> openTelemetry)
-        .run(
-            context ->
-                assertThat(context.getBean(VarveClient.class).tracing()).isSameAs(Tracing.none()));
+        .run(context ->
+            assertThat(context.getBean(VarveClient.class).tracing()).isSameAs(Tracing.none()));
   }
 
   @Test
@@ -98,11 +96,8 @@ class TracingPropertyTest {
             .withPropertyValues("varve.target=" + varve.target(), "varve.tracing.enabled=true");
     for (ApplicationContextRunner runner :
         List.of(enabled, enabled.withClassLoader(new FilteredClassLoader("io.opentelemetry")))) {
-      runner.run(
-          context ->
-              assertThat(context)
-                  .getFailure()
-                  .hasMessageContaining("there is no OpenTelemetry bean"));
+      runner.run(context ->
+          assertThat(context).getFailure().hasMessageContaining("there is no OpenTelemetry bean"));
     }
   }
 }

@@ -56,13 +56,12 @@ class VarveStarterTest {
   @Test
   void clientConnectsAtStartupAndClosesWithContext() {
     AtomicReference<VarveClient> seen = new AtomicReference<>();
-    application.run(
-        context -> {
-          VarveClient client = context.getBean(VarveClient.class);
-          assertThat(client.knownHead()).isPresent();
-          client.append(NewEvent.builder("starter", "Happened").build()).orThrow();
-          seen.set(client);
-        });
+    application.run(context -> {
+      VarveClient client = context.getBean(VarveClient.class);
+      assertThat(client.knownHead()).isPresent();
+      client.append(NewEvent.builder("starter", "Happened").build()).orThrow();
+      seen.set(client);
+    });
     assertThat(seen.get().headAsync(io.varve.client.ReadConsistency.local()))
         .failsWithin(Duration.ofMinutes(1))
         .withThrowableThat()
@@ -74,9 +73,8 @@ class VarveStarterTest {
     VarveClient own = varve.client();
     application
         .withBean("own", VarveClient.class, () -> own, bean -> bean.setDestroyMethodName(""))
-        .run(
-            context ->
-                assertThat(context).hasSingleBean(VarveClient.class).getBean("own").isSameAs(own));
+        .run(context ->
+            assertThat(context).hasSingleBean(VarveClient.class).getBean("own").isSameAs(own));
   }
 
   @Test
@@ -89,12 +87,10 @@ class VarveStarterTest {
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining("token must be"));
     application
         .withPropertyValues("varve.tls.private-key=key.pem")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining(
-                        "a certificate and its private key must be set together"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("a certificate and its private key must be set together"));
     application
         .withBean(VarveClientCustomizer.class, () -> builder -> builder.target("nowhere"))
         .run(context -> assertThat(context).getFailure().hasStackTraceContaining("nowhere"));
@@ -112,58 +108,55 @@ class VarveStarterTest {
   void failedProjectionTurnsHealthDownUnlessExcluded() {
     for (boolean counted : List.of(true, false)) {
       (counted ? application : application.withPropertyValues("varve.health.projections=false"))
-          .run(
-              context -> {
-                VarveClient client = context.getBean(VarveClient.class);
-                Projection<?> projection =
-                    Projection.builder("broken", new MemoryCheckpointStore())
-                        .filter(Filter.types(""))
-                        .handler(event -> {})
-                        .build();
-                try (ProjectionRunner<?> runner = ProjectionRunner.start(client, projection)) {
-                  assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
-                }
-                assertThat(health(context))
-                    .startsWith(counted ? "DOWN" : "UP")
-                    .contains("endedProjections={broken=io.varve.client.InvalidArgumentException");
-              });
+          .run(context -> {
+            VarveClient client = context.getBean(VarveClient.class);
+            Projection<?> projection =
+                Projection.builder("broken", new MemoryCheckpointStore())
+                    .filter(Filter.types(""))
+                    .handler(event -> {})
+                    .build();
+            try (ProjectionRunner<?> runner = ProjectionRunner.start(client, projection)) {
+              assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
+            }
+            assertThat(health(context))
+                .startsWith(counted ? "DOWN" : "UP")
+                .contains("endedProjections={broken=io.varve.client.InvalidArgumentException");
+          });
     }
   }
 
   @Test
   void deferringProjectionIsReportedButHealthStaysUp() {
-    application.run(
-        context -> {
-          VarveClient client = context.getBean(VarveClient.class);
-          client.append(NewEvent.builder("deferring/a", "Invented").build()).orThrow();
-          var handlers =
-              TypedHandlers.builder(EventCodec.json(EventTypes.none())).deferUnknownTypes().build();
-          var older =
-              Projection.builder("view", new MemoryCheckpointStore())
-                  .filter(handlers.filter().under("deferring/"))
-                  .handler(handlers);
-          try (ProjectionRunner<?> runner = ProjectionRunner.start(client, older.build())) {
-            assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
-          }
-          assertThat(health(context))
-              .startsWith("UP")
-              .contains("deferredProjections={view=", "'Invented'");
-        });
+    application.run(context -> {
+      VarveClient client = context.getBean(VarveClient.class);
+      client.append(NewEvent.builder("deferring/a", "Invented").build()).orThrow();
+      var handlers =
+          TypedHandlers.builder(EventCodec.json(EventTypes.none())).deferUnknownTypes().build();
+      var older =
+          Projection.builder("view", new MemoryCheckpointStore())
+              .filter(handlers.filter().under("deferring/"))
+              .handler(handlers);
+      try (ProjectionRunner<?> runner = ProjectionRunner.start(client, older.build())) {
+        assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
+      }
+      assertThat(health(context))
+          .startsWith("UP")
+          .contains("deferredProjections={view=", "'Invented'");
+    });
   }
 
   @Test
   void failedRebuildIsReportedButHealthStaysUp() {
-    application.run(
-        context -> {
-          VarveClient client = context.getBean(VarveClient.class);
-          var live = Projection.builder("view", new MemoryCheckpointStore()).handler(event -> {});
-          ProjectionRunner.start(client, live.build()).close();
-          var broken = live.generation(2).filter(Filter.types("")).build();
-          try (ProjectionRunner<?> runner = ProjectionRunner.start(client, broken)) {
-            assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
-          }
-          assertThat(health(context)).startsWith("UP").contains("failedRebuilds={view=");
-        });
+    application.run(context -> {
+      VarveClient client = context.getBean(VarveClient.class);
+      var live = Projection.builder("view", new MemoryCheckpointStore()).handler(event -> {});
+      ProjectionRunner.start(client, live.build()).close();
+      var broken = live.generation(2).filter(Filter.types("")).build();
+      try (ProjectionRunner<?> runner = ProjectionRunner.start(client, broken)) {
+        assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
+      }
+      assertThat(health(context)).startsWith("UP").contains("failedRebuilds={view=");
+    });
   }
 
   @Test
@@ -192,11 +185,10 @@ class VarveStarterTest {
         .withClassLoader(
             new FilteredClassLoader(
                 "org.springframework.boot.health", "org.springframework.boot.actuate"))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(VarveClient.class)
-                    .doesNotHaveBean("varveHealthIndicator"));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(VarveClient.class)
+                .doesNotHaveBean("varveHealthIndicator"));
   }
 
   @Test
@@ -206,17 +198,15 @@ class VarveStarterTest {
             "varve.target=127.0.0.1:" + Ports.reserve(),
             "varve.warm-up.timeout=100ms",
             "varve.health.timeout=100ms");
-    alone.run(
-        context -> {
-          assertThat(context).hasNotFailed();
-          assertThat(health(context)).startsWith("DOWN").contains("varve.health.timeout");
-        });
+    alone.run(context -> {
+      assertThat(context).hasNotFailed();
+      assertThat(health(context)).startsWith("DOWN").contains("varve.health.timeout");
+    });
     alone
         .withPropertyValues("varve.warm-up.required=true")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("the Varve cluster is not available"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("the Varve cluster is not available"));
   }
 }

@@ -62,14 +62,15 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
    */
   public static String ddl() {
     return """
-        CREATE TABLE IF NOT EXISTS varve_snapshot (
-          id           VARCHAR(64) NOT NULL PRIMARY KEY,
-          log_identity VARCHAR(36) NOT NULL,
-          version      BIGINT      NOT NULL,
-          log_position BIGINT      NOT NULL,
-          fold_version INTEGER     NOT NULL,
-          state        TEXT
-        )""";
+    CREATE TABLE IF NOT EXISTS varve_snapshot (
+      id           VARCHAR(64) NOT NULL PRIMARY KEY,
+      log_identity VARCHAR(36) NOT NULL,
+      version      BIGINT      NOT NULL,
+      log_position BIGINT      NOT NULL,
+      fold_version INTEGER     NOT NULL,
+      state        TEXT
+    )\
+    """;
   }
 
   /** Creates the table if it is missing, and returns this store. */
@@ -174,12 +175,11 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
         .handler(event -> {})
         .onErased((notice, connection) -> erase(connection, log, notice.event()))
         .onFieldErasureNotice((notice, connection) -> erase(connection, log, notice.event()))
-        .onMissing(
-            gap ->
-                LoggerFactory.getLogger(JdbcSnapshotStore.class)
-                    .warn(
-                        "erasure notices of the log {} may have expired unseen; call forget for their sources",
-                        log))
+        .onMissing(gap ->
+            LoggerFactory.getLogger(JdbcSnapshotStore.class)
+                .warn(
+                    "erasure notices of the log {} may have expired unseen; call forget for their sources",
+                    log))
         .build();
   }
 

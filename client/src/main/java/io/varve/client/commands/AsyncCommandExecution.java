@@ -59,11 +59,10 @@ final class AsyncCommandExecution {
   private CompletableFuture<CommandResult> runOnce(Execution it, AppendId appendId) {
     CompletableFuture<CommandResult> outcome = run(it);
     return outcome
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? CommandAppend.mayHideCommit(result)
-                    : CommandAppend.mayHideCommit(unwrap(failure)))
+        .handle((result, failure) ->
+            failure == null
+                ? CommandAppend.mayHideCommit(result)
+                : CommandAppend.mayHideCommit(unwrap(failure)))
         .thenCompose(doubtful -> doubtful ? committedOr(appendId, () -> outcome) : outcome);
   }
 
@@ -82,12 +81,10 @@ final class AsyncCommandExecution {
     return boundary
         .getAsync(it.model, it.attempts.isRepeated())
         .thenCompose(position -> threads.submit(() -> it.context.call(() -> decide(it, position))))
-        .thenCompose(
-            run ->
-                run instanceof Run.Append<CommandResult> append
-                    ? appendOrRepeat(it, append)
-                    : CompletableFuture.completedFuture(
-                        ((Run.Settled<CommandResult>) run).result()));
+        .thenCompose(run ->
+            run instanceof Run.Append<CommandResult> append
+                ? appendOrRepeat(it, append)
+                : CompletableFuture.completedFuture(((Run.Settled<CommandResult>) run).result()));
   }
 
   private Run<CommandResult> decide(Execution it, OptionalLong position) {
@@ -104,17 +101,12 @@ final class AsyncCommandExecution {
         CompletableFuture.completedFuture(request)
             .thenCompose(unused -> it.context.call(() -> client.appendAsync(request)));
     return response
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? it.attempts.after(result)
-                    : it.attempts.afterFailure(unwrap(failure)))
-        .thenCompose(
-            next ->
-                next == Attempts.Next.RETURN
-                    ? response.thenApply(
-                        result -> append.result().apply(result, it.attempts.number()))
-                    : repeat(it, next, request));
+        .handle((result, failure) ->
+            failure == null ? it.attempts.after(result) : it.attempts.afterFailure(unwrap(failure)))
+        .thenCompose(next ->
+            next == Attempts.Next.RETURN
+                ? response.thenApply(result -> append.result().apply(result, it.attempts.number()))
+                : repeat(it, next, request));
   }
 
   private CompletableFuture<CommandResult> repeat(
@@ -127,25 +119,23 @@ final class AsyncCommandExecution {
       AppendId appendId, Supplier<CompletableFuture<CommandResult>> otherwise) {
     return client
         .getAppendAsync(appendId)
-        .thenCompose(
-            found ->
-                CommandAppend.committed(found, client.logName())
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(otherwise));
+        .thenCompose(found ->
+            CommandAppend.committed(found, client.logName())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(otherwise));
   }
 
   /** Returns a future that fails with the cause instead of a {@link CompletionException}. */
   private static CompletableFuture<CommandResult> unwrapped(CompletableFuture<CommandResult> from) {
     CompletableFuture<CommandResult> result = new CompletableFuture<>();
     CompletableFuture<CommandResult> unused =
-        from.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                result.complete(done);
-              } else {
-                result.completeExceptionally(unwrap(failure));
-              }
-            });
+        from.whenComplete((done, failure) -> {
+          if (failure == null) {
+            result.complete(done);
+          } else {
+            result.completeExceptionally(unwrap(failure));
+          }
+        });
     return result;
   }
 

@@ -126,14 +126,13 @@ final class CommandAppend {
   static Optional<CommandResult> committed(AppendLookup found, String log) {
     return found
         .appended()
-        .map(
-            appended ->
-                appended(
-                    appended,
-                    List.of(),
-                    List.of(),
-                    appended.versions().keySet().stream().findFirst().map(EventSourceId::of),
-                    log));
+        .map(appended ->
+            appended(
+                appended,
+                List.of(),
+                List.of(),
+                appended.versions().keySet().stream().findFirst().map(EventSourceId::of),
+                log));
   }
 
   private static CommandResult appended(

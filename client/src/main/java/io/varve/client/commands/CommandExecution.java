@@ -47,10 +47,9 @@ final class CommandExecution {
 
   private CommandResult run(CommandModel model, Object command, Optional<AppendId> appendId) {
     try (Attempts attempts = decisions.newAttempts()) {
-      return attempts.execute(
-          () ->
-              decisions.decide(
-                  model, command, appendId, boundary.get(model, attempts.isRepeated()), attempts));
+      return attempts.execute(() ->
+          decisions.decide(
+              model, command, appendId, boundary.get(model, attempts.isRepeated()), attempts));
     }
   }
 

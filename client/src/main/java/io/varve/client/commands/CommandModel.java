@@ -256,10 +256,9 @@ final class CommandModel {
   private boolean isKey(RecordComponent component) {
     return component.isAnnotationPresent(Key.class)
         || Arrays.stream(type.getDeclaredFields())
-            .anyMatch(
-                field ->
-                    field.getName().equals(component.getName())
-                        && field.isAnnotationPresent(Key.class));
+            .anyMatch(field ->
+                field.getName().equals(component.getName())
+                    && field.isAnnotationPresent(Key.class));
   }
 
   private static List<String> names(List<RecordComponent> components) {

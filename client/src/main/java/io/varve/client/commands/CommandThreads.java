@@ -42,14 +42,13 @@ final class CommandThreads {
   <T> CompletableFuture<T> submit(Supplier<T> work) {
     CompletableFuture<T> done = new CompletableFuture<>();
     try {
-      executor.execute(
-          () -> {
-            try {
-              done.complete(work.get());
-            } catch (Throwable failure) {
-              done.completeExceptionally(failure);
-            }
-          });
+      executor.execute(() -> {
+        try {
+          done.complete(work.get());
+        } catch (Throwable failure) {
+          done.completeExceptionally(failure);
+        }
+      });
       return done;
     } catch (RejectedExecutionException full) {
       return CompletableFuture.failedFuture(

@@ -76,12 +76,10 @@ final class DecisionMaker {
       Optional<AppendId> appendId,
       OptionalLong position,
       Attempts attempts) {
-    return attempts.decide(
-        states -> {
-          UnitOfWork unit =
-              new UnitOfWork(client, position, model, attempts, states, settings.loaders);
-          return CommandAppend.of(model, run(unit, model, command, position), appendId, reaction);
-        });
+    return attempts.decide(states -> {
+      UnitOfWork unit = new UnitOfWork(client, position, model, attempts, states, settings.loaders);
+      return CommandAppend.of(model, run(unit, model, command, position), appendId, reaction);
+    });
   }
 
   private Decided run(UnitOfWork unit, CommandModel model, Object command, OptionalLong position) {
@@ -217,14 +215,13 @@ final class DecisionMaker {
     unit.enter(model);
     try {
       Object[] arguments = settings.collaborators.arguments(model, decision, commands);
-      return decision.activate(
-          () -> {
-            Object value = model.handle(command, arguments);
-            // While the decision is active, because lazily computed events are part of it.
-            return model.returnsNothing()
-                ? ReturnedEvents.nothing(model)
-                : ReturnedEvents.of(model, value);
-          });
+      return decision.activate(() -> {
+        Object value = model.handle(command, arguments);
+        // While the decision is active, because lazily computed events are part of it.
+        return model.returnsNothing()
+            ? ReturnedEvents.nothing(model)
+            : ReturnedEvents.of(model, value);
+      });
     } catch (RejectedException rejected) {
       // Usually from a nested command's run(). Commands of other return types pass it on.
       if (!model.returnsEffect()) {

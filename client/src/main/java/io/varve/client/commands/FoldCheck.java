@@ -105,11 +105,10 @@ final class FoldCheck {
     AccessProbe probe = new AccessProbe();
     AtomicBoolean hasEvents = new AtomicBoolean();
     S result =
-        fold.apply(
-            (state, event) -> {
-              hasEvents.compareAndSet(false, event instanceof DecodedEvent.Known);
-              return probe.watch(() -> step.apply(state, event));
-            });
+        fold.apply((state, event) -> {
+          hasEvents.compareAndSet(false, event instanceof DecodedEvent.Known);
+          return probe.watch(() -> step.apply(state, event));
+        });
     var change = before.change();
     if (change.isPresent()
         && (result == initial || change.get().kind() == StateContents.Kind.OWN_ELEMENTS)) {

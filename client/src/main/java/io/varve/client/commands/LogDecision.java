@@ -376,11 +376,9 @@ final class LogDecision extends ActiveDecision implements Decision {
     ShareCheck check = client.checkShare(caller, source);
     check
         .conditions()
-        .forEach(
-            condition ->
-                checks.version(
-                    condition.source(),
-                    ((ExpectedVersion.Exactly) condition.expected()).version()));
+        .forEach(condition ->
+            checks.version(
+                condition.source(), ((ExpectedVersion.Exactly) condition.expected()).version()));
     return check.access();
   }
 

@@ -207,10 +207,9 @@ public final class Delivered {
     }
     return delivery
         .reactionTo(event)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "cannot react to a gap marker: it has no source, so the reaction cannot be"
-                        + " deduplicated"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "cannot react to a gap marker: it has no source, so the reaction cannot be"
+                    + " deduplicated"));
   }
 }

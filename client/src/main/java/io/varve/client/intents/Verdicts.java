@@ -70,15 +70,14 @@ final class Verdicts {
     List<NewEvent> events = new ArrayList<>();
     decided.forEach(event -> events.add(event.toBuilder().tags(Intents.TAG + intent.id()).build()));
     String data =
-        Json.object(
-            out -> {
-              out.writeNumberField("intentPosition", intent.position());
-              if (rejection.isEmpty()) {
-                out.writeNumberField("events", decided.size());
-              } else {
-                writeReason(out, rejection.get());
-              }
-            });
+        Json.object(out -> {
+          out.writeNumberField("intentPosition", intent.position());
+          if (rejection.isEmpty()) {
+            out.writeNumberField("events", decided.size());
+          } else {
+            writeReason(out, rejection.get());
+          }
+        });
     events.add(
         NewEvent.builder(
                 Intents.verdictSource(intent.source()),

@@ -31,10 +31,8 @@ record BlockingCalls(
   }
 
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return waiter.await(
-        () ->
-            unary()
-                .call(
-                    method, () -> request, response -> response, true, shared.settings.deadline()));
+    return waiter.await(() ->
+        unary()
+            .call(method, () -> request, response -> response, true, shared.settings.deadline()));
   }
 }

@@ -73,12 +73,11 @@ final class DefaultClusterAdmin implements ClusterAdmin {
   public void addStandby(String id, String peerAddress, String clientAddress) {
     // An older node would add a plain listener.
     int level =
-        waiter.await(
-            () ->
-                call(
-                    ClusterServiceGrpc.getDescribeMethod(),
-                    DescribeRequest.getDefaultInstance(),
-                    DescribeResponse::getFormatLevel));
+        waiter.await(() ->
+            call(
+                ClusterServiceGrpc.getDescribeMethod(),
+                DescribeRequest.getDefaultInstance(),
+                DescribeResponse::getFormatLevel));
     if (!Capability.STANDBYS.isIn(level)) {
       throw new FailedPreconditionException(Capability.STANDBYS.inactiveMessage(level));
     }

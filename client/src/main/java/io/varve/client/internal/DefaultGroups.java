@@ -299,24 +299,21 @@ final class DefaultGroups implements Groups {
                 response -> GroupMessages.deliveries(response.getDeliveriesList()),
                 true,
                 deadline)
-            .whenComplete(
-                (deliveries, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else if (deliveries.isEmpty()
-                      && !result.isDone()
-                      && untilNanos - System.nanoTime() > 0) {
-                    poll(request, untilNanos, result);
-                  } else if (!result.complete(deliveries) && !deliveries.isEmpty()) {
-                    // The caller is gone. If handing back fails too, the deliveries time out.
-                    var unusedReceipt =
-                        answerAsync(
-                            request.getJoin().getGroup().getName(),
-                            deliveries.stream()
-                                .map(one -> Answer.handBack(one.number(), 0))
-                                .toList());
-                  }
-                });
+            .whenComplete((deliveries, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (deliveries.isEmpty()
+                  && !result.isDone()
+                  && untilNanos - System.nanoTime() > 0) {
+                poll(request, untilNanos, result);
+              } else if (!result.complete(deliveries) && !deliveries.isEmpty()) {
+                // The caller is gone. If handing back fails too, the deliveries time out.
+                var unusedReceipt =
+                    answerAsync(
+                        request.getJoin().getGroup().getName(),
+                        deliveries.stream().map(one -> Answer.handBack(one.number(), 0)).toList());
+              }
+            });
   }
 
   @Override

@@ -80,10 +80,9 @@ final class DefaultIndexes implements Indexes {
     return list().stream()
         .filter(status -> status.state() != State.DROPPING && status.definition().equals(index))
         .findAny()
-        .orElseThrow(
-            () ->
-                new FailedPreconditionException(
-                    "the index '" + index.name() + "' was dropped while it was building"));
+        .orElseThrow(() ->
+            new FailedPreconditionException(
+                "the index '" + index.name() + "' was dropped while it was building"));
   }
 
   @Override

@@ -31,15 +31,14 @@ final class DefaultRules implements Rules {
             ListRulesRequest.newBuilder().setLog(log.name()).build())
         .getRulesList()
         .stream()
-        .map(
-            rule ->
-                new Rule(
-                    rule.getPrefix(),
-                    rule.hasMaxAge()
-                        ? Optional.of(Duration.ofSeconds(rule.getMaxAge().getSeconds()))
-                        : Optional.empty(),
-                    rule.getMaxCount(),
-                    rule.getNewestPerKey()))
+        .map(rule ->
+            new Rule(
+                rule.getPrefix(),
+                rule.hasMaxAge()
+                    ? Optional.of(Duration.ofSeconds(rule.getMaxAge().getSeconds()))
+                    : Optional.empty(),
+                rule.getMaxCount(),
+                rule.getNewestPerKey()))
         .toList();
   }
 
@@ -71,13 +70,12 @@ final class DefaultRules implements Rules {
         .setMaxCount(rule.maxCount())
         .setNewestPerKey(rule.newestPerKey());
     rule.maxAge()
-        .ifPresent(
-            age ->
-                request
-                    .getRuleBuilder()
-                    .getMaxAgeBuilder()
-                    .setSeconds(age.getSeconds())
-                    .setNanos(age.getNano()));
+        .ifPresent(age ->
+            request
+                .getRuleBuilder()
+                .getMaxAgeBuilder()
+                .setSeconds(age.getSeconds())
+                .setNanos(age.getNano()));
     return request;
   }
 

@@ -154,13 +154,12 @@ final class DefaultSchemas implements Schemas {
         response.getInvalid(),
         response.getWithoutSchema(),
         response.getExamplesList().stream()
-            .map(
-                one ->
-                    new SchemaCheck.InvalidEvent(
-                        one.getPosition(),
-                        one.getSource(),
-                        one.getType(),
-                        Convert.violation(one.getViolation())))
+            .map(one ->
+                new SchemaCheck.InvalidEvent(
+                    one.getPosition(),
+                    one.getSource(),
+                    one.getType(),
+                    Convert.violation(one.getViolation())))
             .toList(),
         response.getNextAfter() == 0
             ? OptionalLong.empty()

@@ -242,19 +242,18 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
     long start = System.nanoTime();
     CompletableFuture<Head> unused =
         headAsync(ReadConsistency.linearizable())
-            .whenComplete(
-                (head, failure) -> {
-                  if (failure == null) {
-                    // Only now, so that a failed read can report its address and cause.
-                    deadlines.failAfter(
-                        connected,
-                        settings.deadline().minusNanos(System.nanoTime() - start),
-                        "the cluster did not respond");
-                    appender.connect(connected);
-                  } else {
-                    connected.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((head, failure) -> {
+              if (failure == null) {
+                // Only now, so that a failed read can report its address and cause.
+                deadlines.failAfter(
+                    connected,
+                    settings.deadline().minusNanos(System.nanoTime() - start),
+                    "the cluster did not respond");
+                appender.connect(connected);
+              } else {
+                connected.completeExceptionally(failure);
+              }
+            });
     return connected;
   }
 
@@ -356,14 +355,13 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
     CompletableFuture<Head> unused =
         headReads
             .join()
-            .whenComplete(
-                (head, failure) -> {
-                  if (failure == null) {
-                    recent.complete(Math.max(head.position(), log.knownHead()));
-                  } else {
-                    recent.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((head, failure) -> {
+              if (failure == null) {
+                recent.complete(Math.max(head.position(), log.knownHead()));
+              } else {
+                recent.completeExceptionally(failure);
+              }
+            });
     return recent;
   }
 

@@ -47,32 +47,30 @@ public final class FilterCheck {
   private void check(CompletableFuture<?> done, int retrySeconds) {
     var unused =
         first(Filter.anyOf(FilterItem.builder().types(types).build()))
-            .thenAccept(
-                events -> {
-                  if (!events.isEmpty()) {
-                    compare(events.get(0));
-                  } else if (!done.isDone()) {
-                    CompletableFuture.delayedExecutor(retrySeconds, TimeUnit.SECONDS)
-                        .execute(() -> check(done, Math.min(retrySeconds + 1, MAX_RETRY_SECONDS)));
-                  }
-                });
+            .thenAccept(events -> {
+              if (!events.isEmpty()) {
+                compare(events.get(0));
+              } else if (!done.isDone()) {
+                CompletableFuture.delayedExecutor(retrySeconds, TimeUnit.SECONDS)
+                    .execute(() -> check(done, Math.min(retrySeconds + 1, MAX_RETRY_SECONDS)));
+              }
+            });
   }
 
   private void compare(Event event) {
     var unused =
         first(filter)
-            .thenAccept(
-                matching -> {
-                  if (matching.isEmpty()) {
-                    Warnings.warn(
-                        LOG,
-                        "the filter of {} matches no event so far, although source '{}' has a {}. If that is a mistake, correct the filter, and rebuild the projection or rewind the group: {}",
-                        reader,
-                        Printable.line(event.source()),
-                        event.type(),
-                        FilterJson.text(filter));
-                  }
-                });
+            .thenAccept(matching -> {
+              if (matching.isEmpty()) {
+                Warnings.warn(
+                    LOG,
+                    "the filter of {} matches no event so far, although source '{}' has a {}. If that is a mistake, correct the filter, and rebuild the projection or rewind the group: {}",
+                    reader,
+                    Printable.line(event.source()),
+                    event.type(),
+                    FilterJson.text(filter));
+              }
+            });
   }
 
   private CompletableFuture<List<Event>> first(Filter matching) {

@@ -192,12 +192,11 @@ public final class StateContents {
   public boolean isFrozen() {
     return partsByObject.keySet().stream()
         .map(Object::getClass)
-        .allMatch(
-            type ->
-                (!hasElements(type) || IMMUTABLE_COLLECTION.matcher(type.getName()).matches())
-                    && !PRINTED.contains(type)
-                    && FIELDS.get(type).stream()
-                        .allMatch(field -> Modifier.isFinal(field.getModifiers())));
+        .allMatch(type ->
+            (!hasElements(type) || IMMUTABLE_COLLECTION.matcher(type.getName()).matches())
+                && !PRINTED.contains(type)
+                && FIELDS.get(type).stream()
+                    .allMatch(field -> Modifier.isFinal(field.getModifiers())));
   }
 
   /**

@@ -47,9 +47,8 @@ final class SubjectFilter {
     List<FilterItem> items = new ArrayList<>(items(scanned, FilterItem::builder));
     for (String subject : subjects) {
       items.addAll(items(bySource, () -> FilterItem.builder().source(subject)));
-      byIndex.forEach(
-          (index, types) ->
-              items.addAll(items(types, () -> FilterItem.builder().field(index, subject))));
+      byIndex.forEach((index, types) ->
+          items.addAll(items(types, () -> FilterItem.builder().field(index, subject))));
       if (items.size() > MAX_ITEMS) {
         return new Filter(items(types(marks), FilterItem::builder));
       }
@@ -89,9 +88,8 @@ final class SubjectFilter {
       List<IndexStatus> indexes, String pointer, String type) {
     return indexes.stream()
         .filter(index -> index.state() == IndexStatus.State.READY && index.unindexableEvents() == 0)
-        .filter(
-            index ->
-                index.definition().fields().stream().anyMatch(field -> has(field, pointer, type)))
+        .filter(index ->
+            index.definition().fields().stream().anyMatch(field -> has(field, pointer, type)))
         .map(IndexStatus::name)
         .findFirst();
   }

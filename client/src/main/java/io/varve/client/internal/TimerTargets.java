@@ -31,12 +31,11 @@ final class TimerTargets {
 
   void add(Event record) {
     TimerRecords.parse(ByteString.copyFrom(record.data().asByteBuffer()))
-        .ifPresent(
-            timer -> {
-              records.add(record);
-              events.add(Convert.newEvent(TimerRecords.fired(timer)));
-              bytes += record.data().size();
-            });
+        .ifPresent(timer -> {
+          records.add(record);
+          events.add(Convert.newEvent(TimerRecords.fired(timer)));
+          bytes += record.data().size();
+        });
     if (records.size() == FieldMatcher.BATCH_EVENTS || bytes >= FieldMatcher.BATCH_BYTES) {
       flush();
     }

@@ -51,12 +51,11 @@ public final class Json {
 
   /** Returns a single-line JSON object with the fields that {@code fields} writes. */
   public static String object(Writing fields) {
-    return text(
-        out -> {
-          out.writeStartObject();
-          fields.to(out);
-          out.writeEndObject();
-        });
+    return text(out -> {
+      out.writeStartObject();
+      fields.to(out);
+      out.writeEndObject();
+    });
   }
 
   /** Formats a time in UTC with microseconds. */

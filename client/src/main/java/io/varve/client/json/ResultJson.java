@@ -18,25 +18,23 @@ public final class ResultJson {
 
   /** One append's outcome on one line. */
   public static String write(AppendResult result) {
-    return Json.object(
-        out -> {
-          if (result instanceof Appended appended) {
-            appended(out, appended);
-          } else if (result instanceof Conflict conflict) {
-            conflict(out, conflict);
-          }
-        });
+    return Json.object(out -> {
+      if (result instanceof Appended appended) {
+        appended(out, appended);
+      } else if (result instanceof Conflict conflict) {
+        conflict(out, conflict);
+      }
+    });
   }
 
   /** An error on one line; {@code field} is empty when no one field is at fault. */
   public static String error(String code, String message, String field) {
-    return Json.object(
-        out -> {
-          out.writeStringField("outcome", "error");
-          out.writeStringField("code", code);
-          out.writeStringField("message", message);
-          out.writeStringField("field", field);
-        });
+    return Json.object(out -> {
+      out.writeStringField("outcome", "error");
+      out.writeStringField("code", code);
+      out.writeStringField("message", message);
+      out.writeStringField("field", field);
+    });
   }
 
   private static void appended(JsonGenerator out, Appended appended) throws IOException {

@@ -263,13 +263,12 @@ final class BufferStore implements AutoCloseable {
 
   private static <K, V> void copy(MVMap<K, V> map, MVStore into) {
     MVMap<K, V> copy = into.openMap(map.getName(), types(map.getKeyType(), map.getValueType()));
-    map.forEach(
-        (key, value) -> {
-          copy.put(key, value);
-          if (copy.sizeAsLong() % COPIED_PER_COMMIT == 0) {
-            into.commit();
-          }
-        });
+    map.forEach((key, value) -> {
+      copy.put(key, value);
+      if (copy.sizeAsLong() % COPIED_PER_COMMIT == 0) {
+        into.commit();
+      }
+    });
   }
 
   // --- the buffer ---
@@ -391,11 +390,10 @@ final class BufferStore implements AutoCloseable {
   /** The reasons for permanent rejections, by sequence number. */
   Map<Long, LocalProblem> problems() {
     Map<Long, LocalProblem> all = new TreeMap<>();
-    problems.forEach(
-        (number, text) -> {
-          String[] parts = text.split("\n", 2);
-          all.put(number, new LocalProblem(parts[0], parts[1]));
-        });
+    problems.forEach((number, text) -> {
+      String[] parts = text.split("\n", 2);
+      all.put(number, new LocalProblem(parts[0], parts[1]));
+    });
     return all;
   }
 
@@ -417,21 +415,20 @@ final class BufferStore implements AutoCloseable {
     LocalProblem problem = event.problem();
     invalid.put(
         event.clientSequence(),
-        Json.object(
-            out -> {
-              out.writeStringField("event", EventJson.writeExactly(event.event()));
-              out.writeStringField("code", problem.code());
-              out.writeStringField("detail", problem.detail());
-              out.writeStringField("pointer", problem.pointer().orElse(""));
-              out.writeStringField("rule", problem.rule().orElse(""));
-              if (one.sentAs().isPresent()) {
-                out.writeStringField("buffer", one.sentAs().get().bufferId());
-                out.writeNumberField("number", one.sentAs().get().number());
-              }
-              if (one.superseded()) {
-                out.writeBooleanField("superseded", true);
-              }
-            }));
+        Json.object(out -> {
+          out.writeStringField("event", EventJson.writeExactly(event.event()));
+          out.writeStringField("code", problem.code());
+          out.writeStringField("detail", problem.detail());
+          out.writeStringField("pointer", problem.pointer().orElse(""));
+          out.writeStringField("rule", problem.rule().orElse(""));
+          if (one.sentAs().isPresent()) {
+            out.writeStringField("buffer", one.sentAs().get().bufferId());
+            out.writeNumberField("number", one.sentAs().get().number());
+          }
+          if (one.superseded()) {
+            out.writeBooleanField("superseded", true);
+          }
+        }));
   }
 
   void supersedeInvalid(long number) {
@@ -498,11 +495,10 @@ final class BufferStore implements AutoCloseable {
   /** Returns the committed events by position. */
   Map<Long, Committed> committed() {
     Map<Long, Committed> all = new LinkedHashMap<>();
-    committed.forEach(
-        (position, text) -> {
-          String[] parts = text.split("\n", 3);
-          all.put(position, new Committed(parts[0], Long.parseLong(parts[1]), parts[2]));
-        });
+    committed.forEach((position, text) -> {
+      String[] parts = text.split("\n", 3);
+      all.put(position, new Committed(parts[0], Long.parseLong(parts[1]), parts[2]));
+    });
     return all;
   }
 

@@ -66,11 +66,10 @@ final class ExpiryChecks {
     if (state.byName().containsKey("expiredUpToVersion")) {
       UUID log = state.logIdentity();
       long version = state.number("expiredUpToVersion");
-      sync.change(
-          ledger -> {
-            ledger.sources().expired(log, source, version);
-            return true;
-          });
+      sync.change(ledger -> {
+        ledger.sources().expired(log, source, version);
+        return true;
+      });
     }
   }
 }

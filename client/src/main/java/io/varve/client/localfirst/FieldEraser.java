@@ -133,12 +133,11 @@ final class FieldEraser {
 
   private static List<List<String>> paths(JsonNode pointers) {
     return texts(pointers).stream()
-        .map(
-            pointer ->
-                Arrays.stream(pointer.split("/", -1))
-                    .skip(1)
-                    .map(name -> name.replace("~1", "/").replace("~0", "~"))
-                    .toList())
+        .map(pointer ->
+            Arrays.stream(pointer.split("/", -1))
+                .skip(1)
+                .map(name -> name.replace("~1", "/").replace("~0", "~"))
+                .toList())
         .toList();
   }
 

@@ -93,23 +93,21 @@ final class Gateways implements AutoCloseable {
   /** Posts JSON; {@code timeout} limits the wait for the response headers. */
   String post(String path, String json, Duration timeout)
       throws GatewayException, InterruptedException {
-    return authorized(
-        base ->
-            request(base, path)
-                .timeout(timeout)
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(json)));
+    return authorized(base ->
+        request(base, path)
+            .timeout(timeout)
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(json)));
   }
 
   /** Opens an event stream; the caller closes it. */
   ByteQueue stream(String pathAndQuery) throws GatewayException, InterruptedException {
     HttpResponse<ByteQueue> response =
-        withToken(
-            base ->
-                request(base, pathAndQuery)
-                    .setHeader("Accept", "text/event-stream")
-                    .header("Cache-Control", "no-cache")
-                    .GET());
+        withToken(base ->
+            request(base, pathAndQuery)
+                .setHeader("Accept", "text/event-stream")
+                .header("Cache-Control", "no-cache")
+                .GET());
     String type = response.headers().firstValue("Content-Type").orElse("");
     if (!type.toLowerCase(Locale.ROOT).startsWith("text/event-stream")) {
       response.body().close();
@@ -199,12 +197,11 @@ final class Gateways implements AutoCloseable {
         plain(
             json(
                 request(base, "/v1/identity/token"),
-                Json.object(
-                    out -> {
-                      key.writePublicKey(out);
-                      out.writeStringField("challenge", text);
-                      out.writeStringField("signature", signature);
-                    })));
+                Json.object(out -> {
+                  key.writePublicKey(out);
+                  out.writeStringField("challenge", text);
+                  out.writeStringField("signature", signature);
+                })));
     if (!answer.text("clientId").equals(key.clientId())) {
       throw GatewayException.invalidAnswer(
           "the token belongs to another client: " + answer.text("clientId"));

@@ -65,11 +65,10 @@ final class GrantsChecks {
         if (isDenied(source)) {
           // The source's position is reset, so this stream must not advance it.
           reopen = true;
-          sync.changeDurably(
-              ledger -> {
-                ledger.sources().delete(source);
-                return true;
-              });
+          sync.changeDurably(ledger -> {
+            ledger.sources().delete(source);
+            return true;
+          });
         }
       }
       // Poll while the tags differ: the stream would not report a change back to its own.

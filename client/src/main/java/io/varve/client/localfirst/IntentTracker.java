@@ -53,12 +53,11 @@ final class IntentTracker implements Fold<Boolean> {
     this.clientId = clientId;
     store
         .intents()
-        .forEach(
-            (number, json) -> {
-              StoredIntent intent = parse(json, StoredIntent.class);
-              kept.put(number, intent);
-              numbers.put(intent.id, number);
-            });
+        .forEach((number, json) -> {
+          StoredIntent intent = parse(json, StoredIntent.class);
+          kept.put(number, intent);
+          numbers.put(intent.id, number);
+        });
     // Outstanding verdict lookups are not persisted, so schedule them again.
     reset();
   }
@@ -147,11 +146,10 @@ final class IntentTracker implements Fold<Boolean> {
   /** Records the position at which an intent committed. */
   void committed(String id, long position) {
     pending(id)
-        .ifPresent(
-            intent -> {
-              intent.position = position;
-              save(intent);
-            });
+        .ifPresent(intent -> {
+          intent.position = position;
+          save(intent);
+        });
   }
 
   /** Handles an intent that the log has lost, as in a restore. Returns the event to push again. */
@@ -163,11 +161,10 @@ final class IntentTracker implements Fold<Boolean> {
 
   void refused(String id, String reason) {
     pending(id)
-        .ifPresent(
-            intent -> {
-              intent.reason = reason;
-              decided(intent, LocalIntent.State.REFUSED);
-            });
+        .ifPresent(intent -> {
+          intent.reason = reason;
+          decided(intent, LocalIntent.State.REFUSED);
+        });
   }
 
   /** Applies the result of a verdict lookup. */
@@ -198,14 +195,11 @@ final class IntentTracker implements Fold<Boolean> {
   public void apply(Event verdict) {
     Optional<StoredIntent> of =
         pending(verdict.key())
-            .or(
-                () ->
-                    kept.values().stream()
-                        .filter(
-                            one ->
-                                one.isPending()
-                                    && Intents.keyAt(one.position).equals(verdict.key()))
-                        .findFirst());
+            .or(() ->
+                kept.values().stream()
+                    .filter(
+                        one -> one.isPending() && Intents.keyAt(one.position).equals(verdict.key()))
+                    .findFirst());
     if (of.isEmpty()) {
       if (!Intents.isId(verdict.key())) {
         // The verdict is keyed by a position that no push response has reported yet.
@@ -236,10 +230,9 @@ final class IntentTracker implements Fold<Boolean> {
             ? notice.event().position()
             : 0;
     kept.values().stream()
-        .filter(
-            intent ->
-                positions.contains(intent.verdictPosition)
-                    || (intent.verdictPosition > 0 && intent.verdictPosition < allBefore))
+        .filter(intent ->
+            positions.contains(intent.verdictPosition)
+                || (intent.verdictPosition > 0 && intent.verdictPosition < allBefore))
         .map(intent -> intent.id)
         .toList()
         .forEach(this::forget);
@@ -260,15 +253,13 @@ final class IntentTracker implements Fold<Boolean> {
     for (String tag : event.tags()) {
       if (tag.startsWith(Intents.TAG)) {
         find(tag.substring(Intents.TAG.length()))
-            .filter(
-                intent ->
-                    !intent.wish.isEmpty()
-                        && EventJson.read(intent.wish).source().equals(event.source()))
-            .ifPresent(
-                intent -> {
-                  intent.replaced = true;
-                  save(intent);
-                });
+            .filter(intent ->
+                !intent.wish.isEmpty()
+                    && EventJson.read(intent.wish).source().equals(event.source()))
+            .ifPresent(intent -> {
+              intent.replaced = true;
+              save(intent);
+            });
       }
     }
   }

@@ -28,14 +28,13 @@ final class ListenerThread implements AutoCloseable {
   /** Runs a task asynchronously and logs any exception. */
   void run(Runnable notification) {
     try {
-      executor.execute(
-          () -> {
-            try {
-              notification.run();
-            } catch (RuntimeException e) {
-              LOG.error("a listener failed", e);
-            }
-          });
+      executor.execute(() -> {
+        try {
+          notification.run();
+        } catch (RuntimeException e) {
+          LOG.error("a listener failed", e);
+        }
+      });
     } catch (RejectedExecutionException e) {
       LOG.debug("listener notification dropped: the executor was shut down", e);
     }

@@ -36,12 +36,11 @@ final class Listeners<T> {
   /** Delivers the newest value, coalescing changes made before the listeners run. */
   void changed(Supplier<? extends T> newest) {
     if (!all.isEmpty() && scheduled.compareAndSet(false, true)) {
-      thread.run(
-          () -> {
-            scheduled.set(false);
-            T value = newest.get();
-            all.forEach(listener -> listener.accept(value));
-          });
+      thread.run(() -> {
+        scheduled.set(false);
+        T value = newest.get();
+        all.forEach(listener -> listener.accept(value));
+      });
     }
   }
 

@@ -297,11 +297,10 @@ public final class LocalBuffer implements AutoCloseable {
     var unused =
         storeThread
             .submit(false, () -> true)
-            .exceptionally(
-                error -> {
-                  landed.completeExceptionally(error);
-                  return false;
-                });
+            .exceptionally(error -> {
+              landed.completeExceptionally(error);
+              return false;
+            });
     return landed;
   }
 
@@ -382,18 +381,16 @@ public final class LocalBuffer implements AutoCloseable {
     }
     verdictWaiters
         .entrySet()
-        .removeIf(
-            waiter -> {
-              Optional<StoredIntent> intent = intents.find(waiter.getKey());
-              return intent.isEmpty()
-                  ? waiter
-                      .getValue()
-                      .completeExceptionally(
-                          new IllegalArgumentException(
-                              "id: this buffer has no intent " + waiter.getKey()))
-                  : !intent.get().isPending()
-                      && waiter.getValue().complete(intent.get().snapshot());
-            });
+        .removeIf(waiter -> {
+          Optional<StoredIntent> intent = intents.find(waiter.getKey());
+          return intent.isEmpty()
+              ? waiter
+                  .getValue()
+                  .completeExceptionally(
+                      new IllegalArgumentException(
+                          "id: this buffer has no intent " + waiter.getKey()))
+              : !intent.get().isPending() && waiter.getValue().complete(intent.get().snapshot());
+        });
     if (intents.question().isPresent()) {
       status.push().signal().raise();
     }

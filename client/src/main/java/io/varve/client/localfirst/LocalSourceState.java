@@ -103,12 +103,11 @@ final class LocalSourceState<S> {
   }
 
   void reset() {
-    change(
-        () -> {
-          fold.reset();
-          position = 0;
-          caughtUp = false;
-        });
+    change(() -> {
+      fold.reset();
+      position = 0;
+      caughtUp = false;
+    });
   }
 
   /** Clears only the merged state, before it is rebuilt. */
@@ -117,11 +116,10 @@ final class LocalSourceState<S> {
   }
 
   void clearOverlay() {
-    change(
-        () -> {
-          committed.clear();
-          queued.clear();
-        });
+    change(() -> {
+      committed.clear();
+      queued.clear();
+    });
   }
 
   void apply(Event event) {

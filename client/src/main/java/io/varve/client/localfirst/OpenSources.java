@@ -153,14 +153,13 @@ final class OpenSources {
     source.clearOverlay();
     store
         .committed()
-        .forEach(
-            (position, committed) -> {
-              NewEvent event = EventJson.read(committed.json());
-              if (event.source().equals(source.name()) && position > source.position()) {
-                source.committed(
-                    position, identity.own(event, committed.bufferId(), committed.number()));
-              }
-            });
+        .forEach((position, committed) -> {
+          NewEvent event = EventJson.read(committed.json());
+          if (event.source().equals(source.name()) && position > source.position()) {
+            source.committed(
+                position, identity.own(event, committed.bufferId(), committed.number()));
+          }
+        });
     Cursor<Long, String> queue = store.queuedFrom(1);
     while (queue.hasNext()) {
       long number = queue.next();
@@ -250,16 +249,15 @@ final class OpenSources {
     // The log takes a retry with another body only if it has changed that very event.
     store
         .seenNumbers()
-        .forEach(
-            (position, number) -> {
-              if (changed.contains(position)) {
-                store
-                    .queued(number)
-                    .filter(json -> !json.isEmpty())
-                    .map(json -> EventJson.writeExactly(eraser.erase(EventJson.read(json))))
-                    .ifPresent(json -> store.enqueue(number, json));
-              }
-            });
+        .forEach((position, number) -> {
+          if (changed.contains(position)) {
+            store
+                .queued(number)
+                .filter(json -> !json.isEmpty())
+                .map(json -> EventJson.writeExactly(eraser.erase(EventJson.read(json))))
+                .ifPresent(json -> store.enqueue(number, json));
+          }
+        });
     source.resetMerged();
     store.states(
         source.number(),
@@ -404,12 +402,11 @@ final class OpenSources {
     names.removeIf(grants::isWriteOnly);
     store
         .sources()
-        .forEach(
-            (name, kept) -> {
-              if (kept.position() > 0) {
-                names.add(name);
-              }
-            });
+        .forEach((name, kept) -> {
+          if (kept.position() > 0) {
+            names.add(name);
+          }
+        });
     names.remove(intents.verdictSource());
     names.removeIf(grants::mayRead);
     return names;
@@ -422,22 +419,20 @@ final class OpenSources {
     store.source(name, new Kept(kept.number(), kept.kind(), 0));
     store
         .committed()
-        .forEach(
-            (position, committed) -> {
-              if (EventJson.read(committed.json()).source().equals(name)) {
-                store.clearCommitted(position);
-              }
-            });
-    store.scrubAtClose();
-    together(
-        () -> {
-          intents.acceptedWithOverlay().getOrDefault(name, List.of()).forEach(intents::dropOverlay);
-          LocalSourceState<?> source = open.get(name);
-          if (source != null) {
-            source.reset();
-            overlay(source);
+        .forEach((position, committed) -> {
+          if (EventJson.read(committed.json()).source().equals(name)) {
+            store.clearCommitted(position);
           }
         });
+    store.scrubAtClose();
+    together(() -> {
+      intents.acceptedWithOverlay().getOrDefault(name, List.of()).forEach(intents::dropOverlay);
+      LocalSourceState<?> source = open.get(name);
+      if (source != null) {
+        source.reset();
+        overlay(source);
+      }
+    });
   }
 
   void notCaughtUp() {
@@ -448,11 +443,10 @@ final class OpenSources {
   void rereadFromStart() {
     store
         .sources()
-        .forEach(
-            (name, kept) -> {
-              store.clearStates(kept.number());
-              store.source(name, new Kept(kept.number(), kept.kind(), 0));
-            });
+        .forEach((name, kept) -> {
+          store.clearStates(kept.number());
+          store.source(name, new Kept(kept.number(), kept.kind(), 0));
+        });
     open.values().forEach(LocalSourceState::reset);
   }
 }

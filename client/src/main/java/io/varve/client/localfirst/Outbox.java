@@ -156,12 +156,11 @@ final class Outbox {
       return false;
     }
     supersedeThrough(run.last());
-    sources.together(
-        () -> {
-          for (long number = run.first(); number <= Math.min(through, run.last()); number++) {
-            committed(number, positions.getOrDefault(number, 0L));
-          }
-        });
+    sources.together(() -> {
+      for (long number = run.first(); number <= Math.min(through, run.last()); number++) {
+        committed(number, positions.getOrDefault(number, 0L));
+      }
+    });
     return through > identity.lastNumber();
   }
 
@@ -191,11 +190,9 @@ final class Outbox {
     } else if (problem.rule().isPresent()) {
       // Schema violation: push a void instead, so that later events are not blocked.
       makeVoid(number)
-          .ifPresent(
-              event ->
-                  putInvalid(
-                      new Invalid(
-                          new RejectedEvent(number, event, problem), false, Optional.empty())));
+          .ifPresent(event ->
+              putInvalid(
+                  new Invalid(new RejectedEvent(number, event, problem), false, Optional.empty())));
     } else {
       rejected.put(number, problem);
       store.problem(number, problem);
@@ -248,12 +245,10 @@ final class Outbox {
   List<RejectedEvent> rejected() {
     List<RejectedEvent> all = new ArrayList<>();
     store.invalid().forEach(invalid -> all.add(invalid.rejected()));
-    rejected.forEach(
-        (number, problem) ->
-            store
-                .queued(number)
-                .ifPresent(
-                    json -> all.add(new RejectedEvent(number, EventJson.read(json), problem))));
+    rejected.forEach((number, problem) ->
+        store
+            .queued(number)
+            .ifPresent(json -> all.add(new RejectedEvent(number, EventJson.read(json), problem))));
     all.sort(Comparator.comparingLong(RejectedEvent::clientSequence));
     return all;
   }

@@ -35,11 +35,10 @@ final class PulledPages {
     if (latestOnly) {
       return latest(source);
     }
-    sync.change(
-        ledger -> {
-          ledger.sources().reread(source);
-          return true;
-        });
+    sync.change(ledger -> {
+      ledger.sources().reread(source);
+      return true;
+    });
     // Send "missing" only after the gateway has reported missing events: others may not support it.
     return events(source, 0, Optional.of(true));
   }
@@ -77,9 +76,8 @@ final class PulledPages {
   boolean latest(String source) throws GatewayException, InterruptedException {
     Optional<UUID> log = sync.logIdentity();
     begun =
-        begun.filter(
-            earlier ->
-                earlier.source().equals(source) && log.orElse(earlier.log()).equals(earlier.log()));
+        begun.filter(earlier ->
+            earlier.source().equals(source) && log.orElse(earlier.log()).equals(earlier.log()));
     List<Pulled.Recorded> events = begun.map(Begun::events).orElseGet(ArrayList::new);
     Optional<UUID> begunIn = log.or(() -> begun.map(Begun::log));
     Optional<Long> asOf = begun.map(Begun::asOf);

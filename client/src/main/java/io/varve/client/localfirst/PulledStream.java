@@ -212,10 +212,9 @@ final class PulledStream {
       throw GatewayException.of(
           0, "RESET", "the gateway's head is behind the events already pulled");
     }
-    sync.change(
-        ledger -> {
-          ledger.sources().rereadFromStart();
-          return true;
-        });
+    sync.change(ledger -> {
+      ledger.sources().rereadFromStart();
+      return true;
+    });
   }
 }

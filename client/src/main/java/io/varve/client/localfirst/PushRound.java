@@ -69,11 +69,10 @@ final class PushRound implements SyncLoop.Round {
         answer.byName().containsKey("uncomparedThrough") ? answer.number("uncomparedThrough") : 0;
     if (uncompared > sent) {
       // The log has numbers that this file never sent, so the file is an outdated copy.
-      sync.change(
-          ledger -> {
-            ledger.outbox().partlyCommitted(run, sent + 1, uncompared);
-            return true;
-          });
+      sync.change(ledger -> {
+        ledger.outbox().partlyCommitted(run, sent + 1, uncompared);
+        return true;
+      });
       sync.changeBuffer(run, "ORIGIN_DIVERGED", sent);
     } else if (sync.change(ledger -> ledger.outbox().committed(run, through, positions))) {
       sync.changeBuffer(run, "ORIGIN_DIVERGED", run.last());
@@ -96,21 +95,20 @@ final class PushRound implements SyncLoop.Round {
   }
 
   private String body(PushRun run) {
-    return Json.object(
-        out -> {
-          if (run.logIdentity().isPresent()) {
-            out.writeStringField("logIdentity", run.logIdentity().get().toString());
-          }
-          out.writeStringField("clientId", sync.clientId());
-          out.writeStringField("bufferId", run.bufferId());
-          out.writeArrayFieldStart("events");
-          long number = run.first();
-          for (String json : run.events()) {
-            out.writeRawValue(element(number, json));
-            number++;
-          }
-          out.writeEndArray();
-        });
+    return Json.object(out -> {
+      if (run.logIdentity().isPresent()) {
+        out.writeStringField("logIdentity", run.logIdentity().get().toString());
+      }
+      out.writeStringField("clientId", sync.clientId());
+      out.writeStringField("bufferId", run.bufferId());
+      out.writeArrayFieldStart("events");
+      long number = run.first();
+      for (String json : run.events()) {
+        out.writeRawValue(element(number, json));
+        number++;
+      }
+      out.writeEndArray();
+    });
   }
 
   private static String element(long number, String json) {
@@ -168,11 +166,10 @@ final class PushRound implements SyncLoop.Round {
       return;
     }
     renewedToken = false;
-    sync.change(
-        ledger -> {
-          ledger.outbox().reject(run, e.problem());
-          return true;
-        });
+    sync.change(ledger -> {
+      ledger.outbox().reject(run, e.problem());
+      return true;
+    });
     limit = MAX_EVENTS;
   }
 
@@ -209,15 +206,14 @@ final class PushRound implements SyncLoop.Round {
       Optional<Event> verdict =
           Optional.ofNullable(answer.byName().get("verdict"))
               .map(json -> EventJson.readRecorded(json.toString()));
-      sync.changeDurably(
-          ledger -> {
-            IntentTracker intents = ledger.sources().intents();
-            if (answer.byName().containsKey("lost")) {
-              intents.lost(id).ifPresent(ledger.outbox()::requeue);
-            }
-            ledger.sources().together(() -> intents.answered(id, decided, verdict));
-            return true;
-          });
+      sync.changeDurably(ledger -> {
+        IntentTracker intents = ledger.sources().intents();
+        if (answer.byName().containsKey("lost")) {
+          intents.lost(id).ifPresent(ledger.outbox()::requeue);
+        }
+        ledger.sources().together(() -> intents.answered(id, decided, verdict));
+        return true;
+      });
     }
     return true;
   }
@@ -231,11 +227,10 @@ final class PushRound implements SyncLoop.Round {
     loop.link(GatewayConnectivity.UP);
     long through = origin.number("landedThrough");
     boolean another =
-        sync.read(
-            ledger ->
-                ledger.identity().bufferId().equals(run.bufferId())
-                    && ledger.outbox().pending() == 0
-                    && through > ledger.identity().lastNumber());
+        sync.read(ledger ->
+            ledger.identity().bufferId().equals(run.bufferId())
+                && ledger.outbox().pending() == 0
+                && through > ledger.identity().lastNumber());
     if (another) {
       sync.changeBuffer(run, "ORIGIN_DIVERGED", through);
     }

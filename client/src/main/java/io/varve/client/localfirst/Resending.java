@@ -59,10 +59,8 @@ final class Resending {
     for (Invalid invalid : store.invalid()) {
       invalid
           .sentAs()
-          .filter(
-              sent ->
-                  sent.number()
-                      <= Objects.requireNonNull(buffers.get(sent.bufferId())).keptThrough())
+          .filter(sent ->
+              sent.number() <= Objects.requireNonNull(buffers.get(sent.bufferId())).keptThrough())
           .ifPresent(sent -> backInLog.add(invalid.rejected().clientSequence()));
     }
     long lacking = identity.lastNumber() - current.keptThrough();
@@ -140,9 +138,8 @@ final class Resending {
         !own.tombstone()
             && store
                 .source(own.source())
-                .filter(
-                    source ->
-                        source.kind().equals(LatestFold.KIND) && source.position() >= position)
+                .filter(source ->
+                    source.kind().equals(LatestFold.KIND) && source.position() >= position)
                 .filter(source -> store.state(source.number(), own.key()).isEmpty())
                 .isPresent();
     return !own.key().isEmpty()

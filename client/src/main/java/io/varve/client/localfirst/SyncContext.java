@@ -66,11 +66,10 @@ final class SyncContext {
    * @param names the sources that the items cover completely
    */
   void take(UUID identity, Set<String> names, List<Pulled> items) throws InterruptedException {
-    change(
-        ledger -> {
-          ledger.sources().pulled(identity, names, items);
-          return true;
-        });
+    change(ledger -> {
+      ledger.sources().pulled(identity, names, items);
+      return true;
+    });
   }
 
   /** Applies a change asynchronously. */
@@ -132,11 +131,10 @@ final class SyncContext {
    */
   boolean requireSameLog(UUID identity) throws GatewayException, InterruptedException {
     Optional<UUID> known =
-        change(
-            ledger -> {
-              ledger.identity().learn(identity);
-              return ledger.identity().logIdentity();
-            });
+        change(ledger -> {
+          ledger.identity().learn(identity);
+          return ledger.identity().logIdentity();
+        });
     if (known.equals(Optional.of(identity))) {
       return true;
     }

@@ -179,20 +179,18 @@ final class BatchApplier<T> {
       if (source.isEmpty() || event.isErasureNotice()) {
         toApply.add(i);
       }
-      source.ifPresent(
-          before ->
-              extended.put(event.source(), before.extended(event, before.error()).after(event)));
+      source.ifPresent(before ->
+          extended.put(event.source(), before.extended(event, before.error()).after(event)));
       if (source.isPresent() && event.isErasureNotice()) {
         noticed.add(event.source());
       }
     }
     List<Change> changes =
         extended.values().stream()
-            .<Change>map(
-                source ->
-                    noticed.contains(source.source())
-                        ? new Park(source, ParkedAction.NONE)
-                        : new Extend(source.source(), source.lastPosition(), source.events()))
+            .<Change>map(source ->
+                noticed.contains(source.source())
+                    ? new Park(source, ParkedAction.NONE)
+                    : new Extend(source.source(), source.lastPosition(), source.events()))
             .toList();
     try {
       handler.commit(to, changes, events, handle ? toApply : List.of());

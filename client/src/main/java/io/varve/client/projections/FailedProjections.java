@@ -112,11 +112,10 @@ final class FailedProjections {
   static Map<String, Throwable> of(VarveClient client, Kind kind) {
     boolean rebuilds = kind == Kind.REBUILD;
     List<Failure> all = all(client);
-    all.removeIf(
-        failure ->
-            rebuilds
-                ? failure.key.generation <= failure.live.get()
-                : failure.deferral != (kind == Kind.DEFERRED));
+    all.removeIf(failure ->
+        rebuilds
+            ? failure.key.generation <= failure.live.get()
+            : failure.deferral != (kind == Kind.DEFERRED));
     // One read at a time, or health checks would pile up threads while a store hangs.
     List<Failure> idle = all.stream().filter(one -> !one.reading.getAndSet(true)).toList();
     if (!idle.isEmpty()) {
@@ -155,14 +154,13 @@ final class FailedProjections {
 
   private static synchronized List<Failure> all(VarveClient client) {
     List<Failure> all = new ArrayList<>();
-    FAILURES.forEach(
-        (other, failures) -> {
-          if (other == client
-              || client.clusters().contains(other)
-              || (client instanceof DefaultVarveClient owner && owner.owns(other))) {
-            all.addAll(failures.values());
-          }
-        });
+    FAILURES.forEach((other, failures) -> {
+      if (other == client
+          || client.clusters().contains(other)
+          || (client instanceof DefaultVarveClient owner && owner.owns(other))) {
+        all.addAll(failures.values());
+      }
+    });
     return all;
   }
 }

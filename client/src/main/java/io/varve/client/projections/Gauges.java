@@ -39,29 +39,25 @@ final class Gauges {
   void register(Supplier<ProjectionMetrics> now) {
     projection
         .metrics()
-        .ifPresent(
-            registry ->
-                ALL.forEach(
-                    (metric, value) -> {
-                      Gauge<Long> gauge = () -> value.applyAsLong(now.get());
-                      registry.remove(fullName(metric));
-                      registry.gauge(fullName(metric), () -> gauge);
-                      registered.put(fullName(metric), gauge);
-                    }));
+        .ifPresent(registry ->
+            ALL.forEach((metric, value) -> {
+              Gauge<Long> gauge = () -> value.applyAsLong(now.get());
+              registry.remove(fullName(metric));
+              registry.gauge(fullName(metric), () -> gauge);
+              registered.put(fullName(metric), gauge);
+            }));
   }
 
   /** Keeps the gauges that a later runner has registered under the same names. */
   void unregister() {
     projection
         .metrics()
-        .ifPresent(
-            registry ->
-                registered.forEach(
-                    (metric, gauge) -> {
-                      if (gauge.equals(registry.getMetrics().get(metric))) {
-                        registry.remove(metric);
-                      }
-                    }));
+        .ifPresent(registry ->
+            registered.forEach((metric, gauge) -> {
+              if (gauge.equals(registry.getMetrics().get(metric))) {
+                registry.remove(metric);
+              }
+            }));
   }
 
   private String fullName(String metric) {

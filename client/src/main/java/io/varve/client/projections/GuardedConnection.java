@@ -89,11 +89,8 @@ final class GuardedConnection implements InvocationHandler {
   static void cancel(@Nullable Object transaction, boolean abort) {
     // Drivers may block here.
     of(transaction)
-        .ifPresent(
-            guard ->
-                Clock.SYSTEM
-                    .newThread("varve-projection-cancel", () -> guard.cancel(abort))
-                    .start());
+        .ifPresent(guard ->
+            Clock.SYSTEM.newThread("varve-projection-cancel", () -> guard.cancel(abort)).start());
   }
 
   private void cancel(boolean abort) {

@@ -101,11 +101,10 @@ final class HandlerCalls<T> {
     try {
       tracing
           .project(projection.name(), event)
-          .run(
-              () -> {
-                projection.apply(client, event, transaction);
-                GuardedConnection.flush(transaction);
-              });
+          .run(() -> {
+            projection.apply(client, event, transaction);
+            GuardedConnection.flush(transaction);
+          });
       unusedConnection.record(projection, event, transaction);
     } catch (Throwable thrown) {
       // Includes StackOverflowError and OutOfMemoryError: a single event can cause either.

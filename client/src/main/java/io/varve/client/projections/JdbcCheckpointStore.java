@@ -116,44 +116,40 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     ProjectionPartition.requireName(projection);
     ProjectionPartition.requireGeneration(generation);
     tables.requireExactNames();
-    transactions.runCreating(
-        connection -> {
-          JdbcRegistration.beginWriting(connection);
-          new JdbcRegistration(projection, generation, new Layout(partitions, shared, logIdentity))
-              .store(connection, generation);
-          return true;
-        });
+    transactions.runCreating(connection -> {
+      JdbcRegistration.beginWriting(connection);
+      new JdbcRegistration(projection, generation, new Layout(partitions, shared, logIdentity))
+          .store(connection, generation);
+      return true;
+    });
   }
 
   @Override
   public boolean updateSelection(String projection, int generation, UnaryOperator<String> update) {
     return tables.ensureSelections()
-        && transactions.run(
-            connection -> {
-              JdbcGenerations.updateSelection(
-                  connection, readModel.orElse(projection), generation, update);
-              return true;
-            });
+        && transactions.run(connection -> {
+          JdbcGenerations.updateSelection(
+              connection, readModel.orElse(projection), generation, update);
+          return true;
+        });
   }
 
   @Override
   public Optional<UUID> identity(String projection) {
     return Optional.of(
-        transactions.runCreating(
-            connection -> {
-              JdbcRegistration.beginWriting(connection);
-              return JdbcGenerations.identity(connection, projection);
-            }));
+        transactions.runCreating(connection -> {
+          JdbcRegistration.beginWriting(connection);
+          return JdbcGenerations.identity(connection, projection);
+        }));
   }
 
   @Override
   public Checkpoint claimNext(ProjectionPartition partition) {
-    return transactions.run(
-        connection -> {
-          // A runner keeps retrying a claim, whereas commits that keep timing out would end it.
-          lockIfSerial(connection);
-          return JdbcCheckpoints.claimNext(connection, partition);
-        });
+    return transactions.run(connection -> {
+      // A runner keeps retrying a claim, whereas commits that keep timing out would end it.
+      lockIfSerial(connection);
+      return JdbcCheckpoints.claimNext(connection, partition);
+    });
   }
 
   private void lockIfSerial(Connection connection) throws SQLException {
@@ -171,16 +167,15 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   public void commit(CheckpointCommit commit, TransactionalWork<? super Connection> work)
       throws Exception {
     try {
-      transactions.runWithWork(
-          connection -> {
-            lockIfSerial(connection);
-            JdbcCheckpoints.move(connection, commit);
-            lendAndVerify(connection, commit, work);
-            for (Change change : commit.changes()) {
-              JdbcParkedSources.store(connection, commit.partition(), change);
-            }
-            return true;
-          });
+      transactions.runWithWork(connection -> {
+        lockIfSerial(connection);
+        JdbcCheckpoints.move(connection, commit);
+        lendAndVerify(connection, commit, work);
+        for (Change change : commit.changes()) {
+          JdbcParkedSources.store(connection, commit.partition(), change);
+        }
+        return true;
+      });
     } catch (HandlerFailure failure) {
       try {
         failIfPartlyCommitted(commit, failure);
@@ -230,16 +225,14 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
 
   @Override
   public List<Checkpoint> checkpoints(String projection, int generation) {
-    return transactions.run(
-        connection ->
-            JdbcCheckpoints.read(connection, JdbcTables.OF_GENERATION, projection, generation));
+    return transactions.run(connection ->
+        JdbcCheckpoints.read(connection, JdbcTables.OF_GENERATION, projection, generation));
   }
 
   @Override
   public boolean request(String projection, int generation, String source, ParkedAction action) {
-    return transactions.run(
-        connection ->
-            JdbcParkedSources.request(connection, projection, generation, source, action));
+    return transactions.run(connection ->
+        JdbcParkedSources.request(connection, projection, generation, source, action));
   }
 
   @Override
@@ -298,10 +291,9 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   @Override
   public void forget(String projection, int generation) {
     boolean hasLeases = tables.hasLeases();
-    transactions.run(
-        connection -> {
-          JdbcGenerations.forget(connection, projection, generation, hasLeases);
-          return true;
-        });
+    transactions.run(connection -> {
+      JdbcGenerations.forget(connection, projection, generation, hasLeases);
+      return true;
+    });
   }
 }

@@ -134,13 +134,12 @@ final class JdbcCheckpoints {
     // Read these last, or an event parked between the two reads would appear applied.
     Map<ProjectionPartition, List<ParkedSource>> parked =
         JdbcParkedSources.read(connection, where, values);
-    found.replaceAll(
-        at ->
-            new Checkpoint(
-                at.partition(),
-                at.token(),
-                at.position(),
-                parked.getOrDefault(at.partition(), List.of())));
+    found.replaceAll(at ->
+        new Checkpoint(
+            at.partition(),
+            at.token(),
+            at.position(),
+            parked.getOrDefault(at.partition(), List.of())));
     return found;
   }
 

@@ -52,25 +52,23 @@ final class JdbcLogs {
   void open(Projection<?> projection, Optional<String> pattern, UUID logIdentity) {
     String name = projection.name();
     int generation = projection.generation();
-    transactions.runCreating(
-        connection -> {
-          JdbcRegistration.beginWriting(connection);
-          int firstLive =
-              pattern.isPresent() && JdbcGenerations.live(connection, name).isEmpty()
-                  ? liveForNewLog(connection, pattern.get(), generation)
-                  : generation;
-          new JdbcRegistration(name, generation, new Layout(1, false, logIdentity))
-              .store(connection, firstLive);
-          if (number(connection, "SELECT 1 FROM varve_lease" + OF_GENERATION, name, generation)
-              == 0) {
-            update(
-                connection,
-                "INSERT INTO varve_lease (projection, generation, runner, renewals) VALUES (?, ?, '', 0)",
-                name,
-                generation);
-          }
-          return true;
-        });
+    transactions.runCreating(connection -> {
+      JdbcRegistration.beginWriting(connection);
+      int firstLive =
+          pattern.isPresent() && JdbcGenerations.live(connection, name).isEmpty()
+              ? liveForNewLog(connection, pattern.get(), generation)
+              : generation;
+      new JdbcRegistration(name, generation, new Layout(1, false, logIdentity))
+          .store(connection, firstLive);
+      if (number(connection, "SELECT 1 FROM varve_lease" + OF_GENERATION, name, generation) == 0) {
+        update(
+            connection,
+            "INSERT INTO varve_lease (projection, generation, runner, renewals) VALUES (?, ?, '', 0)",
+            name,
+            generation);
+      }
+      return true;
+    });
   }
 
   private static int liveForNewLog(Connection connection, String pattern, int generation)
@@ -97,25 +95,24 @@ final class JdbcLogs {
 
   /** Returns the state of the projections that have rows, by name. */
   Map<String, Stored> read(List<String> projections, int generation) {
-    return transactions.run(
-        connection -> {
-          Map<String, Stored> found = new HashMap<>();
-          for (String names : inLists(projections)) {
-            String where = " WHERE generation = ? AND projection" + names;
-            Map<String, Lease> leases = new HashMap<>();
-            query(
-                connection,
-                row -> leases.put(row.getString(1), new Lease(row.getString(2), row.getLong(3))),
-                "SELECT projection, runner, renewals FROM varve_lease" + where,
-                generation);
-            for (Checkpoint checkpoint : JdbcCheckpoints.read(connection, where, generation)) {
-              String name = checkpoint.partition().projection();
-              Optional.ofNullable(leases.get(name))
-                  .ifPresent(lease -> found.put(name, new Stored(checkpoint, lease)));
-            }
-          }
-          return found;
-        });
+    return transactions.run(connection -> {
+      Map<String, Stored> found = new HashMap<>();
+      for (String names : inLists(projections)) {
+        String where = " WHERE generation = ? AND projection" + names;
+        Map<String, Lease> leases = new HashMap<>();
+        query(
+            connection,
+            row -> leases.put(row.getString(1), new Lease(row.getString(2), row.getLong(3))),
+            "SELECT projection, runner, renewals FROM varve_lease" + where,
+            generation);
+        for (Checkpoint checkpoint : JdbcCheckpoints.read(connection, where, generation)) {
+          String name = checkpoint.partition().projection();
+          Optional.ofNullable(leases.get(name))
+              .ifPresent(lease -> found.put(name, new Stored(checkpoint, lease)));
+        }
+      }
+      return found;
+    });
   }
 
   /**
@@ -125,28 +122,27 @@ final class JdbcLogs {
    * @param expired the renewals of a lease that may be taken from its holder, or -1
    */
   Optional<Checkpoint> take(ProjectionPartition log, String runner, long expired, long head) {
-    return transactions.run(
-        connection -> {
-          int taken =
-              update(
-                  connection,
-                  "UPDATE varve_lease SET runner = ?, renewals = renewals + 1"
-                      + OF_GENERATION
-                      + " AND (runner IN ('', ?) OR renewals = ?) AND EXISTS (SELECT 1 FROM varve_checkpoint"
-                      + OF_GENERATION
-                      + " AND log_position < ?)",
-                  runner,
-                  log.projection(),
-                  log.generation(),
-                  runner,
-                  expired,
-                  log.projection(),
-                  log.generation(),
-                  head);
-          return taken == 0
-              ? Optional.empty()
-              : Optional.of(JdbcCheckpoints.claimNext(connection, log));
-        });
+    return transactions.run(connection -> {
+      int taken =
+          update(
+              connection,
+              "UPDATE varve_lease SET runner = ?, renewals = renewals + 1"
+                  + OF_GENERATION
+                  + " AND (runner IN ('', ?) OR renewals = ?) AND EXISTS (SELECT 1 FROM varve_checkpoint"
+                  + OF_GENERATION
+                  + " AND log_position < ?)",
+              runner,
+              log.projection(),
+              log.generation(),
+              runner,
+              expired,
+              log.projection(),
+              log.generation(),
+              head);
+      return taken == 0
+          ? Optional.empty()
+          : Optional.of(JdbcCheckpoints.claimNext(connection, log));
+    });
   }
 
   void renew(ProjectionPartition log, String runner) {
@@ -158,14 +154,13 @@ final class JdbcLogs {
   }
 
   private void changeLease(String change, ProjectionPartition log, String runner) {
-    transactions.run(
-        connection ->
-            update(
-                connection,
-                "UPDATE varve_lease SET " + change + OF_GENERATION + " AND runner = ?",
-                log.projection(),
-                log.generation(),
-                runner));
+    transactions.run(connection ->
+        update(
+            connection,
+            "UPDATE varve_lease SET " + change + OF_GENERATION + " AND runner = ?",
+            log.projection(),
+            log.generation(),
+            runner));
   }
 
   /** The generation of the prefix's last switch-over, or 0. */

@@ -96,12 +96,11 @@ public final class JdbcRebuild {
    * this log. The runners of older generations end.
    */
   public void beginInPlace(UUID log, TransactionalWork<? super Connection> empty) throws Exception {
-    begin(
-        (connection, live) -> {
-          if (live < generation || !log.equals(ownLog(connection))) {
-            emptyInPlace(connection, log, empty);
-          }
-        });
+    begin((connection, live) -> {
+      if (live < generation || !log.equals(ownLog(connection))) {
+        emptyInPlace(connection, log, empty);
+      }
+    });
   }
 
   /** Like {@link #beginInPlace}, but also if this generation is live, as in development. */
@@ -115,16 +114,15 @@ public final class JdbcRebuild {
    */
   public void beginBesideLive(UUID log, TransactionalWork<? super Connection> empty)
       throws Exception {
-    begin(
-        (connection, live) -> {
-          if (live < generation && ownLog(connection) == null) {
-            JdbcGenerations.delete(connection, name, live + 1, generation);
-            register(connection, log);
-            if (transactions.lendForDdl(connection, empty)) {
-              JdbcTransactions.requireNotRolledBack(ownLog(connection) != null);
-            }
-          }
-        });
+    begin((connection, live) -> {
+      if (live < generation && ownLog(connection) == null) {
+        JdbcGenerations.delete(connection, name, live + 1, generation);
+        register(connection, log);
+        if (transactions.lendForDdl(connection, empty)) {
+          JdbcTransactions.requireNotRolledBack(ownLog(connection) != null);
+        }
+      }
+    });
   }
 
   private void emptyInPlace(
@@ -159,17 +157,16 @@ public final class JdbcRebuild {
     for (int attempt = 1; ; attempt++) {
       boolean[] locked = {false};
       try {
-        transactions.runWithWork(
-            connection -> {
-              int live = JdbcGenerations.lockLive(connection, name).orElse(0);
-              StoreChecks.notRetired(name, generation, live);
-              if (live == 0) {
-                JdbcGenerations.insert(connection, name, generation);
-              }
-              locked[0] = true;
-              step.run(connection, live);
-              return true;
-            });
+        transactions.runWithWork(connection -> {
+          int live = JdbcGenerations.lockLive(connection, name).orElse(0);
+          StoreChecks.notRetired(name, generation, live);
+          if (live == 0) {
+            JdbcGenerations.insert(connection, name, generation);
+          }
+          locked[0] = true;
+          step.run(connection, live);
+          return true;
+        });
         return;
       } catch (CheckpointStoreException e) {
         // Another process holds the lock, or has been first to insert the row.

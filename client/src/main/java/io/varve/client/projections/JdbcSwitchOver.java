@@ -26,7 +26,8 @@ final class JdbcSwitchOver {
         (SELECT MAX(c.log_position) FROM varve_checkpoint c WHERE c.projection = p.projection AND c.generation = p.live_generation
           AND NOT EXISTS (SELECT 1 FROM varve_generation a JOIN varve_generation b ON a.projection = b.projection
             WHERE a.projection = c.projection AND a.generation = c.generation AND b.generation = ? AND a.log_identity <> b.log_identity))
-      FROM varve_projection p WHERE p.live_generation < ? AND p.projection""";
+      FROM varve_projection p WHERE p.live_generation < ? AND p.projection\
+      """;
 
   /** A projection whose new generation is not live yet. */
   record Pending(String projection, long reached, long goal) {}

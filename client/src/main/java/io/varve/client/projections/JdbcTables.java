@@ -26,7 +26,8 @@ final class JdbcTables {
           CREATE TABLE IF NOT EXISTS varve_projection (
             projection      VARCHAR(100) NOT NULL PRIMARY KEY,
             live_generation INTEGER      NOT NULL
-          )""",
+          )\
+          """,
           """
           CREATE TABLE IF NOT EXISTS varve_generation (
             projection   VARCHAR(100) NOT NULL,
@@ -36,7 +37,8 @@ final class JdbcTables {
             log_identity VARCHAR(36)  NOT NULL,
             selection    TEXT,
             PRIMARY KEY (projection, generation)
-          )""",
+          )\
+          """,
           """
           CREATE TABLE IF NOT EXISTS varve_checkpoint (
             projection       VARCHAR(100) NOT NULL,
@@ -45,7 +47,8 @@ final class JdbcTables {
             owner_token      BIGINT       NOT NULL,
             log_position     BIGINT       NOT NULL,
             PRIMARY KEY (projection, generation, partition_number)
-          )""",
+          )\
+          """,
           """
           CREATE TABLE IF NOT EXISTS varve_parked (
             projection       VARCHAR(100)  NOT NULL,
@@ -58,7 +61,8 @@ final class JdbcTables {
             error            VARCHAR(1000) NOT NULL,
             requested        VARCHAR(16)   NOT NULL,
             PRIMARY KEY (projection, generation, source)
-          )""",
+          )\
+          """,
           """
           CREATE TABLE IF NOT EXISTS varve_lease (
             projection VARCHAR(100) NOT NULL,
@@ -66,7 +70,8 @@ final class JdbcTables {
             runner     VARCHAR(36)  NOT NULL,
             renewals   BIGINT       NOT NULL,
             PRIMARY KEY (projection, generation)
-          )""");
+          )\
+          """);
 
   static final String OF_GENERATION = " WHERE projection = ? AND generation = ?";
   static final String OF_GENERATIONS = " WHERE projection = ? AND generation BETWEEN ? AND ?";

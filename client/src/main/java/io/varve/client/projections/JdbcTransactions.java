@@ -132,13 +132,12 @@ final class JdbcTransactions {
     String delete = "DELETE FROM varve_projection WHERE projection = ?";
     AutoCloseable cleanup = () -> run(other -> update(other, delete, marker));
     try (cleanup) {
-      runWithWork(
-          other -> {
-            JdbcGenerations.insert(other, marker, 0);
-            lend(other, work);
-            requireNotRolledBack(update(other, delete, marker) == 1);
-            return true;
-          });
+      runWithWork(other -> {
+        JdbcGenerations.insert(other, marker, 0);
+        lend(other, work);
+        requireNotRolledBack(update(other, delete, marker) == 1);
+        return true;
+      });
     }
   }
 
@@ -158,16 +157,15 @@ final class JdbcTransactions {
     AtomicReference<Exception> ofBody = new AtomicReference<>();
     waits.requested();
     try {
-      framework.run(
-          connection -> {
-            waits.obtained();
-            try {
-              result.set(transaction.in(connection));
-            } catch (Exception e) {
-              ofBody.set(e);
-              throw e;
-            }
-          });
+      framework.run(connection -> {
+        waits.obtained();
+        try {
+          result.set(transaction.in(connection));
+        } catch (Exception e) {
+          ofBody.set(e);
+          throw e;
+        }
+      });
       return result.get();
     } catch (Exception e) {
       // A framework may wrap the body's exception, or replace it with that of a failed rollback.

@@ -43,19 +43,18 @@ final class LogPoller {
     scheduler.toPoll(sweep).entrySet().stream()
         .collect(
             Collectors.groupingBy(log -> LogProjection.Location.of(log.getValue().projection())))
-        .forEach(
-            (location, logs) -> {
-              try {
-                poll(logs, location.generation());
-              } catch (CheckpointStoreException e) {
-                if (sweep) {
-                  LOG.warn(
-                      "cannot read the checkpoints of {} logs, retrying: {}",
-                      logs.size(),
-                      e.getMessage());
-                }
-              }
-            });
+        .forEach((location, logs) -> {
+          try {
+            poll(logs, location.generation());
+          } catch (CheckpointStoreException e) {
+            if (sweep) {
+              LOG.warn(
+                  "cannot read the checkpoints of {} logs, retrying: {}",
+                  logs.size(),
+                  e.getMessage());
+            }
+          }
+        });
   }
 
   private void poll(List<Map.Entry<String, LogProjection<?>>> logs, int generation) {

@@ -226,12 +226,11 @@ final class LogScheduler {
     waiters.values().removeIf(Waiters::prune);
     Map<String, LogProjection<?>> due = new HashMap<>();
     (all ? logs.keySet().stream() : Stream.concat(deferred.stream(), waiters.keySet().stream()))
-        .forEach(
-            name ->
-                find(name)
-                    .filter(log -> log.isPolled() && !log.inTurn)
-                    .flatMap(log -> log.opened)
-                    .ifPresent(opened -> due.put(name, opened)));
+        .forEach(name ->
+            find(name)
+                .filter(log -> log.isPolled() && !log.inTurn)
+                .flatMap(log -> log.opened)
+                .ifPresent(opened -> due.put(name, opened)));
     return due;
   }
 

@@ -129,13 +129,9 @@ final class ParkedActions<T> {
     List<ParkedSource> resumed =
         partition.allParked().stream()
             .filter(source -> source.action() == ParkedAction.NONE && which.test(source))
-            .map(
-                source ->
-                    source.from(
-                        source.firstPosition(),
-                        source.events(),
-                        source.error(),
-                        ParkedAction.RESUME))
+            .map(source ->
+                source.from(
+                    source.firstPosition(), source.events(), source.error(), ParkedAction.RESUME))
             .toList();
     if (!resumed.isEmpty()) {
       partition.commit(
@@ -260,10 +256,9 @@ final class ParkedActions<T> {
         ParkedEvents.read(
                 client, NOTICES, source.source(), source.firstPosition(), partition.position())
             .stream()
-            .anyMatch(
-                event ->
-                    event.isMissing()
-                        || (event.isErasureNotice() && event.position() == source.firstPosition()));
+            .anyMatch(event ->
+                event.isMissing()
+                    || (event.isErasureNotice() && event.position() == source.firstPosition()));
     int skipped = notice ? 0 : 1;
     ParkedSource rest =
         source.from(

@@ -205,9 +205,8 @@ public final class Projection<T> {
             filter,
             event -> deferringHandlers().ifPresent(typed -> typed.requireNotDeferred(event)),
             event -> takes(handler, event),
-            settings.onFieldsErased.map(
-                callback ->
-                    event -> takes(callback instanceof TypedHandlers ? callback : handler, event)))
+            settings.onFieldsErased.map(callback ->
+                event -> takes(callback instanceof TypedHandlers ? callback : handler, event)))
         .run(
             log,
             notice,
@@ -226,13 +225,12 @@ public final class Projection<T> {
   void missing(Event missing) {
     settings
         .onMissing
-        .orElseThrow(
-            () ->
-                new EventsGoneException(
-                    missing,
-                    "projection "
-                        + this
-                        + " would be incomplete without them; set onMissing to handle gaps, or restrict its filter with under(…) to sources that have lost no events. In a read model, set skipExpired or narrow its sources"))
+        .orElseThrow(() ->
+            new EventsGoneException(
+                missing,
+                "projection "
+                    + this
+                    + " would be incomplete without them; set onMissing to handle gaps, or restrict its filter with under(…) to sources that have lost no events. In a read model, set skipExpired or narrow its sources"))
         .accept(missing);
   }
 
@@ -638,10 +636,9 @@ public final class Projection<T> {
       }
       return new Projection<>(
           copy(),
-          handler.orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "projection '" + name + "' has no handler: call handler(…)")));
+          handler.orElseThrow(() ->
+              new IllegalStateException(
+                  "projection '" + name + "' has no handler: call handler(…)")));
     }
   }
 }

@@ -605,9 +605,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       supervisor.unregisterGauges();
     }
     waiters.fail(
-        why.orElseGet(
-            () ->
-                new ProjectionException("the runner of projection " + projection + " has ended")));
+        why.orElseGet(() ->
+            new ProjectionException("the runner of projection " + projection + " has ended")));
     if (why.isPresent()) {
       supervisor.done.completeExceptionally(why.get());
     } else {

@@ -275,12 +275,10 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
       return declared.stream()
           .filter(one -> declared.stream().allMatch(other -> other.isAssignableFrom(one)))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new IllegalArgumentException(
-                      "%s belongs to the handlers of %s: give it a handler of its own"
-                          .formatted(
-                              type.getName(), declared.stream().map(Class::getName).toList())));
+          .orElseThrow(() ->
+              new IllegalArgumentException(
+                  "%s belongs to the handlers of %s: give it a handler of its own"
+                      .formatted(type.getName(), declared.stream().map(Class::getName).toList())));
     }
 
     /**

@@ -65,9 +65,8 @@ final class PrefixProjector implements Projector {
   @Override
   public long progress() {
     return atStart.stream()
-        .mapToLong(
-            log ->
-                Math.min(log.head(), new StoredProgress(model.projectionOf(log.name())).position()))
+        .mapToLong(log ->
+            Math.min(log.head(), new StoredProgress(model.projectionOf(log.name())).position()))
         .sum();
   }
 

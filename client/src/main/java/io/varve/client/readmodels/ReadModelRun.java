@@ -258,15 +258,13 @@ final class ReadModelRun implements BackgroundRunner.Task<Projector> {
   Projector runner(Duration timeout) {
     return background
         .await(failure == null ? timeout : Duration.ZERO)
-        .orElseThrow(
-            () ->
-                Optional.ofNullable(failure)
-                    .<RuntimeException>map(this::failed)
-                    .orElseGet(
-                        () ->
-                            new UnavailableException(
-                                "the read model " + projection + " has not reached the cluster yet",
-                                null)));
+        .orElseThrow(() ->
+            Optional.ofNullable(failure)
+                .<RuntimeException>map(this::failed)
+                .orElseGet(() ->
+                    new UnavailableException(
+                        "the read model " + projection + " has not reached the cluster yet",
+                        null)));
   }
 
   /** Waits for a position, also of a generation or run that has replaced this one. */

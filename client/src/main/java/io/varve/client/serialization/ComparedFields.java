@@ -125,9 +125,8 @@ final class ComparedFields {
             property.getSetter(),
             property.getConstructorParameter())
         .filter(member -> member != null && member.getAllAnnotations() != null)
-        .flatMap(
-            member ->
-                StreamSupport.stream(member.getAllAnnotations().annotations().spliterator(), false))
+        .flatMap(member ->
+            StreamSupport.stream(member.getAllAnnotations().annotations().spliterator(), false))
         .allMatch(ComparedFields::isLossless);
   }
 
@@ -159,10 +158,8 @@ final class ComparedFields {
   /** Jackson 2 would ignore such an annotation, and store other JSON than the class declares. */
   private static void refuseJackson3(Class<?> type) {
     ClassUtil.findRawSuperTypes(type, null, true).stream()
-        .<AnnotatedElement[]>flatMap(
-            at ->
-                Stream.of(
-                    new AnnotatedElement[] {at}, at.getDeclaredFields(), at.getDeclaredMethods()))
+        .<AnnotatedElement[]>flatMap(at ->
+            Stream.of(new AnnotatedElement[] {at}, at.getDeclaredFields(), at.getDeclaredMethods()))
         .flatMap(Stream::of)
         .forEach(element -> refuseJackson3(type, element));
   }

@@ -265,11 +265,10 @@ final class DeclaredMarks {
         .filter(property -> !property.getAccessor().hasAnnotation(JsonUnwrapped.class))
         .filter(property -> !property.getAccessor().hasAnnotation(JsonAnyGetter.class))
         .findFirst()
-        .orElseThrow(
-            () ->
-                refused(
-                    where(scope, field),
-                    "is needed to erase personal data, but has no JSON property of its own"));
+        .orElseThrow(() ->
+            refused(
+                where(scope, field),
+                "is needed to erase personal data, but has no JSON property of its own"));
   }
 
   private static JavaType unwrapped(JavaType type) {

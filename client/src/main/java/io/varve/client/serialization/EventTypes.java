@@ -251,9 +251,8 @@ public final class EventTypes implements MarkedTypes {
     return new Index(
         index.name(),
         index.fields().stream()
-            .map(
-                field ->
-                    new Index.Field(field.place(), field.pointer(), withFormerNames(field.types())))
+            .map(field ->
+                new Index.Field(field.place(), field.pointer(), withFormerNames(field.types())))
             .toList(),
         index.ignoreCase());
   }
@@ -618,23 +617,21 @@ public final class EventTypes implements MarkedTypes {
     private void checkMarks() {
       Map<String, Class<?>> marked = new HashMap<>();
       Map<String, Class<?>> undeclared = new HashMap<>();
-      classes.forEach(
-          (id, type) -> {
-            if (DeclaredMarks.check(type)) {
-              marked.put(id.name(), type);
-            } else if (!type.isAnnotationPresent(Personal.None.class)) {
-              undeclared.put(id.name(), type);
-            }
-          });
-      undeclared.forEach(
-          (name, type) -> {
-            Class<?> other = marked.get(name);
-            if (other != null) {
-              throw new IllegalArgumentException(
-                  "%s has no @Personal field, but %s of the same event type has: mark its personal fields, or annotate it with @Personal.None"
-                      .formatted(type.getName(), other.getName()));
-            }
-          });
+      classes.forEach((id, type) -> {
+        if (DeclaredMarks.check(type)) {
+          marked.put(id.name(), type);
+        } else if (!type.isAnnotationPresent(Personal.None.class)) {
+          undeclared.put(id.name(), type);
+        }
+      });
+      undeclared.forEach((name, type) -> {
+        Class<?> other = marked.get(name);
+        if (other != null) {
+          throw new IllegalArgumentException(
+              "%s has no @Personal field, but %s of the same event type has: mark its personal fields, or annotate it with @Personal.None"
+                  .formatted(type.getName(), other.getName()));
+        }
+      });
     }
 
     private static void checkTags(Class<?> previous, Class<?> next) {

@@ -49,13 +49,12 @@ final class JsonPersonalFields implements PersonalFields {
       EventTypeId id = types.idOf(type);
       List<Mark> declared =
           DeclaredMarks.of(type, json).stream()
-              .map(
-                  mark ->
-                      new Mark(
-                          types.storedNames(id.name()),
-                          mark.subject(),
-                          new ErasedFields(
-                              mark.pointers(), List.of(), mark.tagName().stream().toList())))
+              .map(mark ->
+                  new Mark(
+                      types.storedNames(id.name()),
+                      mark.subject(),
+                      new ErasedFields(
+                          mark.pointers(), List.of(), mark.tagName().stream().toList())))
               .toList();
       byGeneration.put(id, declared);
       marks.addAll(declared);

@@ -62,9 +62,8 @@ final class MissedTags {
       List<Item> items = admitting(filter, type);
       Optional<String> missed =
           inGenerations(type, items)
-              .or(
-                  () ->
-                      events == Object.class ? Optional.empty() : amongOthers(type, items, folded));
+              .or(() ->
+                  events == Object.class ? Optional.empty() : amongOthers(type, items, folded));
       if (missed.isPresent()) {
         return missed;
       }
@@ -99,21 +98,19 @@ final class MissedTags {
   private static Optional<String> amongOthers(
       Class<?> type, List<Item> items, List<Class<?>> folded) {
     return lackedBy(type, items, declaredBy(folded))
-        .map(
-            tag ->
-                ("the aggregate folds %s, but the filter selects events by the tag '%s', which that"
-                        + " class does not declare: add @EventTag(\"%2$s\") to it, or load an"
-                        + " aggregate of only the tagged classes")
-                    .formatted(type.getName(), tag));
+        .map(tag ->
+            ("the aggregate folds %s, but the filter selects events by the tag '%s', which that"
+                    + " class does not declare: add @EventTag(\"%2$s\") to it, or load an"
+                    + " aggregate of only the tagged classes")
+                .formatted(type.getName(), tag));
   }
 
   private List<Item> admitting(List<Item> filter, Class<?> type) {
     String name = types.idOf(type).name();
     return filter.stream()
-        .filter(
-            item ->
-                item.types().isEmpty()
-                    || item.types().stream().map(types::currentName).anyMatch(name::equals))
+        .filter(item ->
+            item.types().isEmpty()
+                || item.types().stream().map(types::currentName).anyMatch(name::equals))
         .toList();
   }
 

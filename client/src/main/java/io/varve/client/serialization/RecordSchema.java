@@ -182,9 +182,8 @@ final class RecordSchema {
   private static boolean isNullable(Class<?> type, String name) {
     return Stream.of(type.getRecordComponents())
         .filter(component -> component.getName().equals(name))
-        .flatMap(
-            component ->
-                Stream.of(component, component.getAnnotatedType(), component.getAccessor()))
+        .flatMap(component ->
+            Stream.of(component, component.getAnnotatedType(), component.getAccessor()))
         .flatMap(annotated -> Stream.of(annotated.getAnnotations()))
         .anyMatch(annotation -> annotation.annotationType().getSimpleName().equals("Nullable"));
   }

@@ -16,9 +16,8 @@ public final class ExitWarning {
     Thread hook = new Thread(() -> warn(done, what), "varve-exit-warning");
     unlessExiting(() -> Runtime.getRuntime().addShutdownHook(hook));
     var unused =
-        done.whenComplete(
-            (result, failure) ->
-                unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(hook)));
+        done.whenComplete((result, failure) ->
+            unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(hook)));
   }
 
   private static void unlessExiting(Runnable changeHooks) {

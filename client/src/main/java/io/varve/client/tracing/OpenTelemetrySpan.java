@@ -45,14 +45,13 @@ final class OpenTelemetrySpan implements Tracing.Span {
   public <T> CompletableFuture<T> callAsync(Supplier<CompletableFuture<T>> work) {
     CompletableFuture<T> future = enter(work);
     var unused =
-        future.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                succeed(result);
-              } else {
-                fail(failure);
-              }
-            });
+        future.whenComplete((result, failure) -> {
+          if (failure == null) {
+            succeed(result);
+          } else {
+            fail(failure);
+          }
+        });
     return future;
   }
 

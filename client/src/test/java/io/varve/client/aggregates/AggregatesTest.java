@@ -213,13 +213,12 @@ class AggregatesTest {
   @Test
   void decisionExceptionPropagatesToCaller() {
     IllegalStateException refusal = new IllegalStateException("closed");
-    assertThatThrownBy(
-            () ->
-                accounts.update(
-                    account,
-                    balance -> {
-                      throw refusal;
-                    }))
+    assertThatThrownBy(() ->
+            accounts.update(
+                account,
+                balance -> {
+                  throw refusal;
+                }))
         .isSameAs(refusal);
     assertThat(client.version(account)).isZero();
   }
@@ -316,10 +315,9 @@ class AggregatesTest {
     // The first attempt uses the cached state and conflicts.
     assertThatThrownBy(() -> accounts.update(account, state -> List.of(new Withdrawn(state))))
         .isInstanceOf(NewerEventException.class);
-    assertThatThrownBy(
-            () ->
-                Aggregates.of(client, TYPES, Aggregate.of(0, (count, event) -> count + 1))
-                    .load(account))
+    assertThatThrownBy(() ->
+            Aggregates.of(client, TYPES, Aggregate.of(0, (count, event) -> count + 1))
+                .load(account))
         .isInstanceOf(NewerEventException.class);
     assertThat(client.version(account)).isEqualTo(2);
   }
@@ -583,10 +581,9 @@ class AggregatesTest {
     accounts.update(account, any -> List.of(new Deposited(1)));
     deposit(account, 2);
 
-    assertThatThrownBy(
-            () ->
-                accounts.update(
-                    account, sum -> List.of(new Withdrawn(5), Rejection.because("only " + sum))))
+    assertThatThrownBy(() ->
+            accounts.update(
+                account, sum -> List.of(new Withdrawn(5), Rejection.because("only " + sum))))
         .isInstanceOfSatisfying(
             RejectedException.class,
             e -> assertThat(e.rejection()).isEqualTo(Rejection.because("only 3")));

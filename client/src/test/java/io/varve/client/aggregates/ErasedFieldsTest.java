@@ -157,14 +157,13 @@ class ErasedFieldsTest {
           @Override
           public Optional<Snapshot<List<String>>> load(String name) {
             return Optional.ofNullable(saved.get())
-                .map(
-                    was ->
-                        new Snapshot<>(
-                            new ArrayList<>(was.state()),
-                            was.version(),
-                            was.position(),
-                            was.logIdentity(),
-                            was.foldVersion()));
+                .map(was ->
+                    new Snapshot<>(
+                        new ArrayList<>(was.state()),
+                        was.version(),
+                        was.position(),
+                        was.logIdentity(),
+                        was.foldVersion()));
           }
 
           @Override

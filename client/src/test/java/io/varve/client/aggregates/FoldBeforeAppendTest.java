@@ -56,9 +56,8 @@ class FoldBeforeAppendTest {
 
   @Test
   void foldExceptionPreventsAppend() {
-    assertThatThrownBy(
-            () ->
-                accounts().update(account, sum -> List.of(new Deposited(1L), new Deposited(null))))
+    assertThatThrownBy(() ->
+            accounts().update(account, sum -> List.of(new Deposited(1L), new Deposited(null))))
         .isInstanceOf(NullPointerException.class);
     assertThat(client.version(account)).isZero();
   }
@@ -100,12 +99,10 @@ class FoldBeforeAppendTest {
 
   @Test
   void timerIsRejectedOnlyIfLoadsWouldMissItsEffect() {
-    assertThatThrownBy(
-            () ->
-                accounts()
-                    .update(
-                        account,
-                        sum -> List.of(timer(EventWith.of(new Bonus(5))), new Deposited(1L))))
+    assertThatThrownBy(() ->
+            accounts()
+                .update(
+                    account, sum -> List.of(timer(EventWith.of(new Bonus(5))), new Deposited(1L))))
         .hasMessageContaining("Bonus changes the aggregate's state");
     assertThat(client.version(account)).isZero();
 

@@ -134,10 +134,9 @@ class FoldEquivalenceTest {
     List<CompletableFuture<List<AggregateState<History>>>> threads =
         new Random(seed)
             .longs(3)
-            .mapToObj(
-                own ->
-                    CompletableFuture.supplyAsync(
-                        () -> work(style, instances, sources, new Random(own))))
+            .mapToObj(own ->
+                CompletableFuture.supplyAsync(
+                    () -> work(style, instances, sources, new Random(own))))
             .toList();
 
     // Checked at the end, because no later call may change a state that was returned.
@@ -148,10 +147,9 @@ class FoldEquivalenceTest {
       states.add(newInstance.get().loadAsOf(source, Long.MAX_VALUE));
     }
     assertThat(states)
-        .allSatisfy(
-            one ->
-                assertThat(one.state().seen)
-                    .isEqualTo(IntStream.range(0, (int) one.version()).boxed().toList()));
+        .allSatisfy(one ->
+            assertThat(one.state().seen)
+                .isEqualTo(IntStream.range(0, (int) one.version()).boxed().toList()));
   }
 
   private static List<AggregateState<History>> work(

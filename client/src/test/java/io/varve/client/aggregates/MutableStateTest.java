@@ -164,9 +164,8 @@ class MutableStateTest {
   void sharedInitialObjectThatTheUpdateChangesIsRefused() {
     var accounts = of(Aggregate.of(new Account(), (account, event) -> account));
 
-    assertThatThrownBy(
-            () ->
-                accounts.update(source, one -> List.of(new Moved(one.apply(new Moved(1)).balance))))
+    assertThatThrownBy(() ->
+            accounts.update(source, one -> List.of(new Moved(one.apply(new Moved(1)).balance))))
         .hasMessageContaining("all sources share that object");
     assertThat(client.version(source)).isZero();
   }

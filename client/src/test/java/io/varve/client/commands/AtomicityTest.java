@@ -117,22 +117,19 @@ class AtomicityTest extends CommandTest {
     assertThat(raced.checks()).hasSize(3);
     assertThat(raced.failed())
         .singleElement()
-        .satisfies(
-            failed -> {
-              assertThat(failed.index()).isEqualTo(2);
-              assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(readOnly.value(), 0));
-              assertThat(failed.foundVersion()).isEqualTo(1);
-            });
+        .satisfies(failed -> {
+          assertThat(failed.index()).isEqualTo(2);
+          assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(readOnly.value(), 0));
+          assertThat(failed.foundVersion()).isEqualTo(1);
+        });
     assertNothingCommitted(one, two, three);
   }
 
   @Test
   void nonEventReturnValueAbortsWholeAppend() {
     EventSourceId one = id("one");
-    assertThatThrownBy(
-            () ->
-                commands.execute(
-                    new Run(one, () -> List.of(new Moved(1), new Moved(2), "no event"))))
+    assertThatThrownBy(() ->
+            commands.execute(new Run(one, () -> List.of(new Moved(1), new Moved(2), "no event"))))
         .isInstanceOf(CommandFailedException.class);
     assertNothingCommitted(one);
   }
@@ -229,15 +226,14 @@ class AtomicityTest extends CommandTest {
   @Test
   void outerFailureOrRejectionDiscardsNestedEvents() {
     EventSourceId inner = id("inner");
-    assertThatThrownBy(
-            () ->
-                commands.execute(
-                    new Run(
-                        id("outer"),
-                        () -> {
-                          commands.execute(new Run(inner, () -> new Moved(1)));
-                          throw new IllegalStateException("no");
-                        })))
+    assertThatThrownBy(() ->
+            commands.execute(
+                new Run(
+                    id("outer"),
+                    () -> {
+                      commands.execute(new Run(inner, () -> new Moved(1)));
+                      throw new IllegalStateException("no");
+                    })))
         .hasMessage("no");
     CommandResult rejected =
         commands.execute(
@@ -276,15 +272,14 @@ class AtomicityTest extends CommandTest {
                                 return List.of(new Moved(1), Rejection.because("no"));
                               }));
                   assertThat(no).isEqualTo(new CommandResult.Rejected(Rejection.because("no")));
-                  assertThatThrownBy(
-                          () ->
-                              commands.execute(
-                                  new Run(
-                                      failed,
-                                      () -> {
-                                        commands.execute(new Run(deep, () -> new Moved(9)));
-                                        throw new IllegalStateException("no");
-                                      })))
+                  assertThatThrownBy(() ->
+                          commands.execute(
+                              new Run(
+                                  failed,
+                                  () -> {
+                                    commands.execute(new Run(deep, () -> new Moved(9)));
+                                    throw new IllegalStateException("no");
+                                  })))
                       .hasMessage("no");
                   return new Moved(4);
                 }));
@@ -321,26 +316,24 @@ class AtomicityTest extends CommandTest {
   @Test
   void nestedCommandOfAnotherClientFails() {
     VarveClient other = node.client();
-    assertThatThrownBy(
-            () ->
-                commands.execute(
-                    new Run(
-                        id("outer"),
-                        () -> Commands.of(other).execute(new Run(id("i"), () -> new Moved(1))))))
+    assertThatThrownBy(() ->
+            commands.execute(
+                new Run(
+                    id("outer"),
+                    () -> Commands.of(other).execute(new Run(id("i"), () -> new Moved(1))))))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("another client");
   }
 
   @Test
   void nestedCommandWithAppendIdFails() {
-    assertThatThrownBy(
-            () ->
-                commands.execute(
-                    new Run(
-                        id("outer"),
-                        () ->
-                            commands.execute(
-                                new Run(id("i"), () -> new Moved(1)), client.newAppendId()))))
+    assertThatThrownBy(() ->
+            commands.execute(
+                new Run(
+                    id("outer"),
+                    () ->
+                        commands.execute(
+                            new Run(id("i"), () -> new Moved(1)), client.newAppendId()))))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("append id");
   }
@@ -352,19 +345,16 @@ class AtomicityTest extends CommandTest {
     AtomicReference<CommandResult> foreign = new AtomicReference<>();
     CommandResult outer =
         get(
-            CompletableFuture.supplyAsync(
-                () ->
-                    commands.execute(
-                        new Run(
-                            id("outer"),
-                            () -> {
-                              CompletableFuture.runAsync(
-                                      () ->
-                                          foreign.set(
-                                              commands.execute(new Run(other, () -> new Moved(1)))))
-                                  .join();
-                              return List.of();
-                            }))));
+            CompletableFuture.supplyAsync(() ->
+                commands.execute(
+                    new Run(
+                        id("outer"),
+                        () -> {
+                          CompletableFuture.runAsync(() ->
+                                  foreign.set(commands.execute(new Run(other, () -> new Moved(1)))))
+                              .join();
+                          return List.of();
+                        }))));
     assertThat(foreign.get()).isInstanceOf(CommandResult.Appended.class);
     assertThat(appended(outer).firstPosition()).isZero();
     assertThat(client.version(other.value())).isEqualTo(1);

@@ -103,11 +103,10 @@ class CommandExecutionTest extends CommandTest {
     List<String> order = new ArrayList<>();
     Commands behind =
         commands.withBoundary(
-            Boundary.of(
-                () -> {
-                  order.add("position");
-                  return 0;
-                }));
+            Boundary.of(() -> {
+              order.add("position");
+              return 0;
+            }));
     CommandResult raced =
         behind
             .withRetry(RetryPolicy.defaults().withMaxAttempts(2))
@@ -246,10 +245,9 @@ class CommandExecutionTest extends CommandTest {
   void executorRejectionFailsAsOverloaded() {
     Commands full =
         Commands.builder(client)
-            .executor(
-                task -> {
-                  throw new RejectedExecutionException("full");
-                })
+            .executor(task -> {
+              throw new RejectedExecutionException("full");
+            })
             .build();
     assertThat(failure(full.executeAsync(new Unscoped(id("s")))))
         .isInstanceOf(OverloadedException.class)

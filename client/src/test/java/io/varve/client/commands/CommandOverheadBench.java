@@ -160,14 +160,13 @@ class CommandOverheadBench {
     double raw = median(measured.get("raw"));
     double scoped = median(measured.get("raw scoped"));
     StringBuilder text = new StringBuilder("\n" + what + ", p50 at 64 in flight:\n");
-    measured.forEach(
-        (name, rounds) -> {
-          double p50 = median(rounds);
-          text.append(
-              String.format(
-                  "  %-26s %7.0f us  %.2f x raw  %.2f x raw scoped%n",
-                  name, p50, p50 / raw, p50 / scoped));
-        });
+    measured.forEach((name, rounds) -> {
+      double p50 = median(rounds);
+      text.append(
+          String.format(
+              "  %-26s %7.0f us  %.2f x raw  %.2f x raw scoped%n",
+              name, p50, p50 / raw, p50 / scoped));
+    });
     System.out.println(text);
     assertThat(median(measured.get("command")) / raw).as("without flags").isLessThanOrEqualTo(1.3);
     assertThat(median(measured.get("command, known head")) / scoped)
@@ -208,16 +207,15 @@ class CommandOverheadBench {
     long started = System.nanoTime();
     CompletableFuture<Boolean> unused =
         work.apply(slot)
-            .whenComplete(
-                (appended, failure) -> {
-                  if (failure != null || !appended) {
-                    System.err.println("not appended: " + failure);
-                    failures.incrementAndGet();
-                  }
-                  nanos[number] = System.nanoTime() - started;
-                  done.countDown();
-                  issue(work, slot, next, nanos, done);
-                });
+            .whenComplete((appended, failure) -> {
+              if (failure != null || !appended) {
+                System.err.println("not appended: " + failure);
+                failures.incrementAndGet();
+              }
+              nanos[number] = System.nanoTime() - started;
+              done.countDown();
+              issue(work, slot, next, nanos, done);
+            });
   }
 
   long[] roundBlocking(String name, int appends) throws Exception {
@@ -228,16 +226,15 @@ class CommandOverheadBench {
     for (int slot = 0; slot < IN_FLIGHT; slot++) {
       int own = slot;
       Thread thread =
-          new Thread(
-              () -> {
-                for (int n = next.getAndIncrement(); n < nanos.length; n = next.getAndIncrement()) {
-                  long started = System.nanoTime();
-                  if (!work.apply(own)) {
-                    failures.incrementAndGet();
-                  }
-                  nanos[n] = System.nanoTime() - started;
-                }
-              });
+          new Thread(() -> {
+            for (int n = next.getAndIncrement(); n < nanos.length; n = next.getAndIncrement()) {
+              long started = System.nanoTime();
+              if (!work.apply(own)) {
+                failures.incrementAndGet();
+              }
+              nanos[n] = System.nanoTime() - started;
+            }
+          });
       threads.add(thread);
       thread.start();
     }

@@ -421,15 +421,13 @@ class CommandReturnsTest extends CommandTest {
     IllegalStateException unchecked = new IllegalStateException("closed");
     IOException checked = new IOException("no disk");
     Throws throwsUnchecked =
-        new Throws(
-            () -> {
-              throw unchecked;
-            });
+        new Throws(() -> {
+          throw unchecked;
+        });
     Throws throwsChecked =
-        new Throws(
-            () -> {
-              throw checked;
-            });
+        new Throws(() -> {
+          throw checked;
+        });
     assertThatThrownBy(() -> commands.execute(throwsUnchecked)).isSameAs(unchecked);
     assertThatThrownBy(() -> commands.execute(throwsChecked))
         .isInstanceOf(CommandFailedException.class)

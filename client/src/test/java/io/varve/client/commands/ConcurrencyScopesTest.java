@@ -226,12 +226,11 @@ class ConcurrencyScopesTest extends CommandTest {
     assertThat(appended.versions()).containsEntry(account.value(), 1L);
     assertThat(events(account))
         .singleElement()
-        .satisfies(
-            event -> {
-              assertThat(event.type()).isEqualTo("PaymentProcessed");
-              assertThat(event.data().toUtf8())
-                  .isEqualTo("{\"accountId\":\"" + account.value() + "\",\"amount\":9.90}");
-            });
+        .satisfies(event -> {
+          assertThat(event.type()).isEqualTo("PaymentProcessed");
+          assertThat(event.data().toUtf8())
+              .isEqualTo("{\"accountId\":\"" + account.value() + "\",\"amount\":9.90}");
+        });
   }
 
   // ---- what is not checked ----
@@ -421,14 +420,13 @@ class ConcurrencyScopesTest extends CommandTest {
     assertThat(raced.attempts()).isEqualTo(1);
     assertThat(raced.failed())
         .singleElement()
-        .satisfies(
-            failed -> {
-              assertThat(failed.expected()).isEqualTo(expected);
-              assertThat(failed.newest()).isPresent();
-              assertThat(failed.newest().orElseThrow().source()).isEqualTo(other.value());
-              assertThat(failed.newest().orElseThrow().type()).isEqualTo("Rival");
-              assertThat(failed.newest().orElseThrow().position()).isEqualTo(head + 1);
-            });
+        .satisfies(failed -> {
+          assertThat(failed.expected()).isEqualTo(expected);
+          assertThat(failed.newest()).isPresent();
+          assertThat(failed.newest().orElseThrow().source()).isEqualTo(other.value());
+          assertThat(failed.newest().orElseThrow().type()).isEqualTo("Rival");
+          assertThat(failed.newest().orElseThrow().position()).isEqualTo(head + 1);
+        });
   }
 
   private CommandResult executeOnOtherThread(Object command) {

@@ -59,11 +59,10 @@ class ContentionTest extends CommandTest {
   private final Filter byTag = Filter.tags("batch:" + batch);
 
   private Decide increment(Function<Decision, Long> load) {
-    return new Decide(
-        decision -> {
-          runs.incrementAndGet();
-          return Effect.append(source, new Counted(batch, load.apply(decision)));
-        });
+    return new Decide(decision -> {
+      runs.incrementAndGet();
+      return Effect.append(source, new Counted(batch, load.apply(decision)));
+    });
   }
 
   private Decide increment() {
@@ -95,25 +94,22 @@ class ContentionTest extends CommandTest {
     Aggregates<Long> counters = Aggregates.of(client, EventTypes.of(Counted.class), count);
     EventSourceId other = id("counter");
     var unused =
-        all(
-            i ->
-                switch (way) {
-                  case "async" ->
-                      commands.executeAsync(increment()).thenApply(one -> one.orThrow());
-                  case "filter" ->
-                      onOwnThread(() -> commands.run(increment(it -> it.load(count, byTag))));
-                  case "overlap" -> {
-                    FilterItem own = FilterItem.builder().tags("batch:" + batch + i).build();
-                    Filter either = Filter.anyOf(byTag.anyOf().get(0), own);
-                    yield onOwnThread(() -> commands.run(increment(it -> it.load(count, either))));
-                  }
-                  case "update" -> onOwnThread(() -> update(counters));
-                  case "two states" ->
-                      onOwnThread(
-                          () ->
-                              commands.run(i % 2 == 0 ? both(source, other) : both(other, source)));
-                  default -> onOwnThread(() -> (Object) commands.run(increment()));
-                });
+        all(i ->
+            switch (way) {
+              case "async" -> commands.executeAsync(increment()).thenApply(one -> one.orThrow());
+              case "filter" ->
+                  onOwnThread(() -> commands.run(increment(it -> it.load(count, byTag))));
+              case "overlap" -> {
+                FilterItem own = FilterItem.builder().tags("batch:" + batch + i).build();
+                Filter either = Filter.anyOf(byTag.anyOf().get(0), own);
+                yield onOwnThread(() -> commands.run(increment(it -> it.load(count, either))));
+              }
+              case "update" -> onOwnThread(() -> update(counters));
+              case "two states" ->
+                  onOwnThread(
+                      () -> commands.run(i % 2 == 0 ? both(source, other) : both(other, source)));
+              default -> onOwnThread(() -> (Object) commands.run(increment()));
+            });
 
     assertThat(events(source).stream().map(event -> event.data().toUtf8()).distinct())
         .hasSize(CALLERS);
@@ -132,31 +128,28 @@ class ContentionTest extends CommandTest {
   }
 
   private Decide both(EventSourceId first, EventSourceId second) {
-    return new Decide(
-        decision -> {
-          runs.incrementAndGet();
-          return Effect.append(first, new Counted(batch, decision.load(count, first)))
-              .and(Effect.append(second, new Counted(batch, decision.load(count, second))));
-        });
+    return new Decide(decision -> {
+      runs.incrementAndGet();
+      return Effect.append(first, new Counted(batch, decision.load(count, first)))
+          .and(Effect.append(second, new Counted(batch, decision.load(count, second))));
+    });
   }
 
   /** Starts a command that conflicts once, and then hangs in its turn until it is released. */
   private CompletableFuture<CommandResult> holdTurn(CompletableFuture<Void> release) {
     AtomicInteger own = new AtomicInteger();
     CompletableFuture<CommandResult> result =
-        onOwnThread(
-            () ->
-                commands.run(
-                    increment(
-                        decision -> {
-                          long before = decision.load(count, source);
-                          if (own.incrementAndGet() == 1) {
-                            appendDirectly(1);
-                          } else {
-                            release.join();
-                          }
-                          return before;
-                        })));
+        onOwnThread(() ->
+            commands.run(
+                increment(decision -> {
+                  long before = decision.load(count, source);
+                  if (own.incrementAndGet() == 1) {
+                    appendDirectly(1);
+                  } else {
+                    release.join();
+                  }
+                  return before;
+                })));
     Eventually.holds(() -> own.get() == 2);
     return result;
   }
@@ -191,10 +184,9 @@ class ContentionTest extends CommandTest {
     appendDirectly(500);
 
     List<Long> states =
-        all(
-            i ->
-                onOwnThread(
-                    () -> filtered ? commands.load(count, byTag) : commands.load(count, source)));
+        all(i ->
+            onOwnThread(
+                () -> filtered ? commands.load(count, byTag) : commands.load(count, source)));
 
     assertThat(states).containsOnly(500L);
     assertThat(folded).hasValue(500);
@@ -234,13 +226,12 @@ class ContentionTest extends CommandTest {
     ThreadLocal<String> user = new ThreadLocal<>();
     List<Object> seen = new ArrayList<>();
     Decide outer =
-        new Decide(
-            decision -> {
-              seen.add(user.get());
-              seen.add(ForkJoinTask.adapt(() -> commands.run(increment())).fork().join());
-              seen.add(commands.run(new Decide(nested -> Effect.none())));
-              return Effect.none();
-            });
+        new Decide(decision -> {
+          seen.add(user.get());
+          seen.add(ForkJoinTask.adapt(() -> commands.run(increment())).fork().join());
+          seen.add(commands.run(new Decide(nested -> Effect.none())));
+          return Effect.none();
+        });
     ForkJoinPool pool = new ForkJoinPool(1);
     try {
       get(

@@ -203,11 +203,10 @@ class DecisionTest extends CommandTest {
     assertThat(violation(afterTheRead).failed()).hasSize(1);
     assertThat(violation(onlyTheRead).failed())
         .singleElement()
-        .satisfies(
-            failed -> {
-              assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(read.value(), 0));
-              assertThat(failed.foundVersion()).isEqualTo(1);
-            });
+        .satisfies(failed -> {
+          assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(read.value(), 0));
+          assertThat(failed.foundVersion()).isEqualTo(1);
+        });
     assertThat(violation(both).failed()).hasSize(2);
   }
 

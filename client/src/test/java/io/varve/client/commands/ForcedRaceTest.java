@@ -185,20 +185,19 @@ class ForcedRaceTest extends CommandTest {
   @EnumSource
   void concurrentWriteInScopeAlwaysConflicts(Kind kind) {
     AtomicInteger caught = new AtomicInteger();
-    repeat(
-        time -> {
-          RaceInjector.Moment moment = moment(kind, time);
-          EventSourceId source = id("raced");
-          CommandResult result =
-              race(
-                  moment,
-                  withinHandle -> kind.command.apply(source, withinHandle),
-                  () -> client.append(rival(kind, source)).orThrow());
-          assertThat(result)
-              .as("%s, %s", kind, moment)
-              .isInstanceOf(CommandResult.ConcurrencyViolation.class);
-          caught.incrementAndGet();
-        });
+    repeat(time -> {
+      RaceInjector.Moment moment = moment(kind, time);
+      EventSourceId source = id("raced");
+      CommandResult result =
+          race(
+              moment,
+              withinHandle -> kind.command.apply(source, withinHandle),
+              () -> client.append(rival(kind, source)).orThrow());
+      assertThat(result)
+          .as("%s, %s", kind, moment)
+          .isInstanceOf(CommandResult.ConcurrencyViolation.class);
+      caught.incrementAndGet();
+    });
     assertThat(caught).hasValue(TIMES);
   }
 
@@ -207,21 +206,19 @@ class ForcedRaceTest extends CommandTest {
   void firstConcurrentWriteIntoEmptyScopeConflicts() {
     Commands atZero = raced.withBoundary(Boundary.of(() -> 0));
     AtomicInteger committed = new AtomicInteger();
-    repeat(
-        time -> {
-          EventSourceId source = id("first");
-          CommandResult quiet =
-              atZero.execute(new InDynamicStreamId(source, "q-" + source.value(), () -> {}));
-          CommandResult result =
-              race(
-                  moment(Kind.DYNAMIC_STREAM_ID, time),
-                  withinHandle ->
-                      new InDynamicStreamId(source, "s-" + source.value(), withinHandle),
-                  () -> client.append(rival(Kind.DYNAMIC_STREAM_ID, source)).orThrow());
-          assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
-          assertThat(result).isInstanceOf(CommandResult.ConcurrencyViolation.class);
-          committed.incrementAndGet();
-        });
+    repeat(time -> {
+      EventSourceId source = id("first");
+      CommandResult quiet =
+          atZero.execute(new InDynamicStreamId(source, "q-" + source.value(), () -> {}));
+      CommandResult result =
+          race(
+              moment(Kind.DYNAMIC_STREAM_ID, time),
+              withinHandle -> new InDynamicStreamId(source, "s-" + source.value(), withinHandle),
+              () -> client.append(rival(Kind.DYNAMIC_STREAM_ID, source)).orThrow());
+      assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
+      assertThat(result).isInstanceOf(CommandResult.ConcurrencyViolation.class);
+      committed.incrementAndGet();
+    });
     assertThat(committed).hasValue(TIMES);
   }
 
@@ -230,20 +227,18 @@ class ForcedRaceTest extends CommandTest {
   void exactlyOneOfTwoRacingCommandsCommits() {
     ExecutorService others = Executors.newFixedThreadPool(CONCURRENCY);
     try {
-      repeat(
-          time -> {
-            String scope = RealNode.unique("pair");
-            CyclicBarrier both = new CyclicBarrier(2);
-            Runnable meet = () -> await(both);
-            CompletableFuture<CommandResult> second =
-                CompletableFuture.supplyAsync(
-                    () -> commands.execute(new InDynamicStreamId(id("second"), scope, meet)),
-                    others);
-            CommandResult first = commands.execute(new InDynamicStreamId(id("first"), scope, meet));
-            assertThat(List.of(first, get(second)))
-                .hasAtLeastOneElementOfType(CommandResult.Appended.class)
-                .hasAtLeastOneElementOfType(CommandResult.ConcurrencyViolation.class);
-          });
+      repeat(time -> {
+        String scope = RealNode.unique("pair");
+        CyclicBarrier both = new CyclicBarrier(2);
+        Runnable meet = () -> await(both);
+        CompletableFuture<CommandResult> second =
+            CompletableFuture.supplyAsync(
+                () -> commands.execute(new InDynamicStreamId(id("second"), scope, meet)), others);
+        CommandResult first = commands.execute(new InDynamicStreamId(id("first"), scope, meet));
+        assertThat(List.of(first, get(second)))
+            .hasAtLeastOneElementOfType(CommandResult.Appended.class)
+            .hasAtLeastOneElementOfType(CommandResult.ConcurrencyViolation.class);
+      });
     } finally {
       others.shutdownNow();
     }

@@ -91,14 +91,13 @@ class LoadTest extends CommandTest {
   }
 
   private Decide withdraw(long amount) {
-    return new Decide(
-        decision -> {
-          long current = decision.load(balance, account);
-          seen.add(current);
-          return current < amount
-              ? Effect.reject("only " + current)
-              : Effect.append(account, new Moved(batch, -amount));
-        });
+    return new Decide(decision -> {
+      long current = decision.load(balance, account);
+      seen.add(current);
+      return current < amount
+          ? Effect.reject("only " + current)
+          : Effect.append(account, new Moved(batch, -amount));
+    });
   }
 
   /** Appends past the cache, as another instance would. */
@@ -208,15 +207,14 @@ class LoadTest extends CommandTest {
 
     Commands.of(lagging)
         .run(
-            new Decide(
-                decision -> {
-                  try {
-                    seen.add(decision.load(balance, account));
-                  } catch (EventsGoneException e) {
-                    seen.add(-1L);
-                  }
-                  return Effect.append(id("other"), new Moved(batch, 1));
-                }));
+            new Decide(decision -> {
+              try {
+                seen.add(decision.load(balance, account));
+              } catch (EventsGoneException e) {
+                seen.add(-1L);
+              }
+              return Effect.append(id("other"), new Moved(batch, 1));
+            }));
 
     assertThat(seen).containsExactly(100L);
   }
@@ -260,29 +258,25 @@ class LoadTest extends CommandTest {
       long old = commands.load(balance, account);
       rival(1);
       Decide command =
-          new Decide(
-              decision ->
-                  decision.load(balance, account) == old
-                      ? stale.apply(decision)
-                      : Effect.append(account, new Moved(batch, 0)));
+          new Decide(decision ->
+              decision.load(balance, account) == old
+                  ? stale.apply(decision)
+                  : Effect.append(account, new Moved(batch, 0)));
       assertThat(execute(async, command).position()).isPositive();
     }
   }
 
   private Decide overtaken(AtomicInteger runs, int times) {
-    return new Decide(
-        decision -> {
-          decision.load(balance, account);
-          if (runs.incrementAndGet() <= times) {
-            client
-                .append(
-                    NewEvent.builder(account.value(), "LoadTest.Moved")
-                        .data("{\"amount\":1}")
-                        .build())
-                .orThrow();
-          }
-          return Effect.append(account, new Moved(batch, 1));
-        });
+    return new Decide(decision -> {
+      decision.load(balance, account);
+      if (runs.incrementAndGet() <= times) {
+        client
+            .append(
+                NewEvent.builder(account.value(), "LoadTest.Moved").data("{\"amount\":1}").build())
+            .orThrow();
+      }
+      return Effect.append(account, new Moved(batch, 1));
+    });
   }
 
   @Test
@@ -326,12 +320,11 @@ class LoadTest extends CommandTest {
 
     runs.set(0);
     commands.run(
-        new Decide(
-            decision -> {
-              assertThatThrownBy(commands.run(overtaken(runs, 2))::position)
-                  .isInstanceOf(IllegalStateException.class);
-              return Effect.none();
-            }));
+        new Decide(decision -> {
+          assertThatThrownBy(commands.run(overtaken(runs, 2))::position)
+              .isInstanceOf(IllegalStateException.class);
+          return Effect.none();
+        }));
     assertThat(runs).hasValue(3);
   }
 
@@ -339,13 +332,12 @@ class LoadTest extends CommandTest {
   void pendingEventsAreSeenButNotCachedUnlessTheyCommit() {
     rival(100);
     Decide both =
-        new Decide(
-            decision -> {
-              commands.run(withdraw(70));
-              assertThat(decision.load(balance, BATCH.filter(batch))).isEqualTo(30);
-              commands.run(withdraw(70));
-              return Effect.none();
-            });
+        new Decide(decision -> {
+          commands.run(withdraw(70));
+          assertThat(decision.load(balance, BATCH.filter(batch))).isEqualTo(30);
+          commands.run(withdraw(70));
+          return Effect.none();
+        });
 
     assertThat(commands.execute(both))
         .isEqualTo(new CommandResult.Rejected(Rejection.because("only 30")));
@@ -362,13 +354,12 @@ class LoadTest extends CommandTest {
             (before, data, event) -> Stream.concat(before.stream(), Stream.of(event)).toList());
     EventSourceId other = id("account");
     Decide command =
-        new Decide(
-            decision -> {
-              assertThat(decision.load(history, account)).isEqualTo(events(account));
-              return Effect.append(account, EventWith.of(new Moved(batch, 1)).key("first"))
-                  .and(Effect.append(other, new Moved(batch, 2)))
-                  .and(Effect.append(account, new Moved(batch, 3)));
-            });
+        new Decide(decision -> {
+          assertThat(decision.load(history, account)).isEqualTo(events(account));
+          return Effect.append(account, EventWith.of(new Moved(batch, 1)).key("first"))
+              .and(Effect.append(other, new Moved(batch, 2)))
+              .and(Effect.append(account, new Moved(batch, 3)));
+        });
     commands.run(command);
 
     List<Event> appended = appended(command).events();
@@ -386,11 +377,10 @@ class LoadTest extends CommandTest {
     Aggregates<Long> accounts = Aggregates.of(client, EventTypes.none(), balance);
     EventSourceId other = id("account");
     Decide command =
-        new Decide(
-            decision -> {
-              long sum = commands.load(balance, account) + accounts.load(other.value()).state();
-              return Effect.append(id("report"), new Moved(batch, sum));
-            });
+        new Decide(decision -> {
+          long sum = commands.load(balance, account) + accounts.load(other.value()).state();
+          return Effect.append(id("report"), new Moved(batch, sum));
+        });
 
     assertThat(commands.run(command).checks())
         .containsExactly(
@@ -495,12 +485,11 @@ class LoadTest extends CommandTest {
                         ? Optional.of(new UUID(0, 1))
                         : method.invoke(client, arguments));
     Decide command =
-        new Decide(
-            decision -> {
-              decision.load(balance, account);
-              accepted.set(true);
-              return Effect.append(account, new Moved(batch, 1));
-            });
+        new Decide(decision -> {
+          decision.load(balance, account);
+          accepted.set(true);
+          return Effect.append(account, new Moved(batch, 1));
+        });
 
     assertThatThrownBy(() -> Commands.of(switching).run(command))
         .isInstanceOf(LogIdentityMismatchException.class);
@@ -548,17 +537,15 @@ class LoadTest extends CommandTest {
     Aggregate<Long> positive =
         Aggregate.of(Moved.class, () -> 1L, (any, moved) -> 1 / moved.amount());
     Decide breaksFold =
-        new Decide(
-            decision -> {
-              decision.load(positive, BATCH.filter(batch));
-              return Effect.append(account, new Moved(batch, 0));
-            });
+        new Decide(decision -> {
+          decision.load(positive, BATCH.filter(batch));
+          return Effect.append(account, new Moved(batch, 0));
+        });
     Decide tooNew =
-        new Decide(
-            decision -> {
-              decision.load(balance.mutable(), account);
-              return Effect.append(account, new MovedV2(batch));
-            });
+        new Decide(decision -> {
+          decision.load(balance.mutable(), account);
+          return Effect.append(account, new MovedV2(batch));
+        });
 
     assertThatThrownBy(() -> commands.run(breaksFold)).isInstanceOf(ArithmeticException.class);
     assertThatThrownBy(() -> commands.run(tooNew)).hasMessageContaining("would stop later loads");
@@ -569,11 +556,10 @@ class LoadTest extends CommandTest {
   void updateInsideCommandIsRefused() {
     Aggregates<Long> accounts = Aggregates.of(client, EventTypes.none(), balance);
     Decide command =
-        new Decide(
-            decision -> {
-              accounts.update(account.value(), sum -> List.of(new Moved(batch, 1)));
-              return Effect.none();
-            });
+        new Decide(decision -> {
+          accounts.update(account.value(), sum -> List.of(new Moved(batch, 1)));
+          return Effect.none();
+        });
 
     assertThatThrownBy(() -> commands.run(command)).hasMessageContaining("run a nested command");
     assertThat(events(account)).isEmpty();
@@ -603,13 +589,12 @@ class LoadTest extends CommandTest {
     rival(1);
 
     commands.run(
-        new Decide(
-            decision -> {
-              List<Long> loaded = decision.load(amounts, account);
-              commands.run(new Decide(nested -> Effect.none()));
-              loaded.add(2L);
-              return Effect.append(account, new Moved(batch, 2));
-            }));
+        new Decide(decision -> {
+          List<Long> loaded = decision.load(amounts, account);
+          commands.run(new Decide(nested -> Effect.none()));
+          loaded.add(2L);
+          return Effect.append(account, new Moved(batch, 2));
+        }));
 
     assertThat(commands.load(amounts, account)).containsExactly(1L, 2L);
   }
@@ -674,15 +659,14 @@ class LoadTest extends CommandTest {
       AppendId id = client.newAppendId();
       AtomicLong position = new AtomicLong();
       Decide overtaken =
-          new Decide(
-              decision -> {
-                // The earlier attempt, on a thread of its own so that it does not join this one.
-                position.set(
-                    CompletableFuture.supplyAsync(() -> commands.run(deposit(1), id))
-                        .join()
-                        .position());
-                return outcome.get();
-              });
+          new Decide(decision -> {
+            // The earlier attempt, on a thread of its own so that it does not join this one.
+            position.set(
+                CompletableFuture.supplyAsync(() -> commands.run(deposit(1), id))
+                    .join()
+                    .position());
+            return outcome.get();
+          });
 
       CommandResult result =
           async ? commands.executeAsync(overtaken, id).join() : commands.execute(overtaken, id);

@@ -101,13 +101,12 @@ class RejectionConsistencyTest extends CommandTest {
   }
 
   private Decide compare(Read how, Runnable meanwhile, Function<Long, Effect> end) {
-    return new Decide(
-        decision -> {
-          runs.incrementAndGet();
-          long first = read(how, decision, left);
-          meanwhile.run();
-          return end.apply(read(how, decision, right) - first);
-        });
+    return new Decide(decision -> {
+      runs.incrementAndGet();
+      long first = read(how, decision, left);
+      meanwhile.run();
+      return end.apply(read(how, decision, right) - first);
+    });
   }
 
   private static Effect reject(long difference) {
@@ -204,15 +203,14 @@ class RejectionConsistencyTest extends CommandTest {
     // Only the second run loads the right source, so it has no earlier state to continue.
     CommandResult result =
         instance.execute(
-            new Decide(
-                decision -> {
-                  long first = decision.load(size, left);
-                  if (runs.incrementAndGet() == 1) {
-                    return reject(decision.version(right));
-                  }
-                  growAndQuery(instance, Read.LOAD);
-                  return reject(decision.load(size, right) - first);
-                }));
+            new Decide(decision -> {
+              long first = decision.load(size, left);
+              if (runs.incrementAndGet() == 1) {
+                return reject(decision.version(right));
+              }
+              growAndQuery(instance, Read.LOAD);
+              return reject(decision.load(size, right) - first);
+            }));
 
     assertThat(result).isEqualTo(rejected(0));
     assertThat(runs).hasValue(3);

@@ -376,15 +376,14 @@ final class FakeGateway implements AutoCloseable {
       duplicated.incrementAndGet();
       // A delayed duplicate, which may arrive after the client's next request.
       int late = below(50);
-      threads.execute(
-          () -> {
-            try {
-              Thread.sleep(late);
-              var unused = log.push(clientId, bufferId, run);
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
-          });
+      threads.execute(() -> {
+        try {
+          Thread.sleep(late);
+          var unused = log.push(clientId, bufferId, run);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      });
     }
     if (losesPushResponses || happens(faults.dropAfter())) {
       droppedAfter.incrementAndGet();
@@ -398,13 +397,12 @@ final class FakeGateway implements AutoCloseable {
             .put("head", log.head());
     result
         .positions()
-        .forEach(
-            (number, position) ->
-                answer
-                    .withArray("positions")
-                    .addObject()
-                    .put("clientSeq", number)
-                    .put("position", position));
+        .forEach((number, position) ->
+            answer
+                .withArray("positions")
+                .addObject()
+                .put("clientSeq", number)
+                .put("position", position));
     answer(exchange, answer);
   }
 
@@ -460,12 +458,11 @@ final class FakeGateway implements AutoCloseable {
             .put("head", log.head());
     log.cutAfter(clientId, bufferId)
         .filter(any -> query.containsKey("formerLog"))
-        .ifPresent(
-            kept ->
-                origin
-                    .put("cutAfter", kept)
-                    .put("cutPosition", log.cutPosition())
-                    .put("lostEvents", through - kept));
+        .ifPresent(kept ->
+            origin
+                .put("cutAfter", kept)
+                .put("cutPosition", log.cutPosition())
+                .put("lostEvents", through - kept));
     if (origin.has("cutAfter")) {
       origin.putArray("cutVoids");
     }

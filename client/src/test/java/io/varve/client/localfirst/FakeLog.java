@@ -62,18 +62,16 @@ final class FakeLog {
   /** Simulates a restore to a chosen position, from a backup that ends at {@code backedUp}. */
   synchronized void cut(long toPosition, long backedUp) {
     Map<String, Long> numbers = new HashMap<>();
-    origins.forEach(
-        (origin, taken) ->
-            numbers.put(origin, taken.stream().filter(one -> one.position() <= backedUp).count()));
+    origins.forEach((origin, taken) ->
+        numbers.put(origin, taken.stream().filter(one -> one.position() <= backedUp).count()));
     restore(toPosition);
     cutPosition = toPosition;
-    origins.forEach(
-        (origin, taken) -> {
-          cutAfter.put(origin, (long) taken.size());
-          while (taken.size() < numbers.getOrDefault(origin, 0L)) {
-            taken.add(new Taken(null, 0));
-          }
-        });
+    origins.forEach((origin, taken) -> {
+      cutAfter.put(origin, (long) taken.size());
+      while (taken.size() < numbers.getOrDefault(origin, 0L)) {
+        taken.add(new Taken(null, 0));
+      }
+    });
   }
 
   synchronized long cutPosition() {

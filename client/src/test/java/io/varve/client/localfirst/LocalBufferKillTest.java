@@ -76,11 +76,10 @@ class LocalBufferKillTest {
     assertThat(events.stream().map(Event::clientSequence))
         .containsExactlyElementsOf(LongStream.rangeClosed(1, events.size()).boxed().toList());
     assertThat(returned).hasSizeGreaterThanOrEqualTo(KILLS * 19);
-    returned.forEach(
-        (number, text) ->
-            assertThat(events.get(number.intValue() - 1).data().toUtf8())
-                .as("number %s", number)
-                .isEqualTo('"' + text + '"'));
+    returned.forEach((number, text) ->
+        assertThat(events.get(number.intValue() - 1).data().toUtf8())
+            .as("number %s", number)
+            .isEqualTo('"' + text + '"'));
   }
 
   private Process start(URI gateway, int run) throws IOException {

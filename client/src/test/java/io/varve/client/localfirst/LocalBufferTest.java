@@ -324,12 +324,11 @@ class LocalBufferTest {
     assertThat(forbidden.state()).containsKey("k");
     assertThat(buffer.rejected())
         .singleElement()
-        .satisfies(
-            rejected -> {
-              assertThat(rejected.clientSequence()).isEqualTo(2);
-              assertThat(rejected.event().source()).isEqualTo("forbidden");
-              assertThat(rejected.problem().code()).isEqualTo("PERMISSION_DENIED");
-            });
+        .satisfies(rejected -> {
+          assertThat(rejected.clientSequence()).isEqualTo(2);
+          assertThat(rejected.event().source()).isEqualTo("forbidden");
+          assertThat(rejected.problem().code()).isEqualTo("PERMISSION_DENIED");
+        });
     assertThatThrownBy(() -> buffer.discard(3))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("clientSequence: 3");

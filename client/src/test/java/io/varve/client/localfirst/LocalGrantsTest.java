@@ -48,11 +48,10 @@ class LocalGrantsTest {
 
   /** An idle stream retries its checks only on a heartbeat. */
   private void heartbeatUntil(BooleanSupplier condition) {
-    Eventually.holds(
-        () -> {
-          log.wake();
-          return condition.getAsBoolean();
-        });
+    Eventually.holds(() -> {
+      log.wake();
+      return condition.getAsBoolean();
+    });
   }
 
   @Test

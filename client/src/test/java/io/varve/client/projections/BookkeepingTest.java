@@ -94,10 +94,9 @@ class BookkeepingTest extends ProjectionTestBase {
   void parkedTimerRecordsAreReleasedOnceTheyAreSkipped() {
     Projection<NoTransaction> skipping =
         projection()
-            .handler(
-                event -> {
-                  throw new IllegalStateException("not JSON");
-                })
+            .handler(event -> {
+              throw new IllegalStateException("not JSON");
+            })
             .build();
     run(skipping.toBuilder().includeTimerAndShareRecords());
     assertThat(skipping.parked()).hasSize(2);

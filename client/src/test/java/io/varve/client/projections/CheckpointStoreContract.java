@@ -113,13 +113,12 @@ abstract class CheckpointStoreContract<T> {
     CheckpointStore<T> store = opened();
     long token = store.claimNext(ONE).token();
     Exception thrown = new java.sql.SQLException("mine");
-    assertThatThrownBy(
-            () ->
-                store.commit(
-                    commit(token, 0, 7, new Park(parked("s", 7), ParkedAction.NONE)),
-                    transaction -> {
-                      throw thrown;
-                    }))
+    assertThatThrownBy(() ->
+            store.commit(
+                commit(token, 0, 7, new Park(parked("s", 7), ParkedAction.NONE)),
+                transaction -> {
+                  throw thrown;
+                }))
         .isSameAs(thrown);
     Checkpoint checkpoint = store.claim(ONE, token);
     assertThat(checkpoint.position()).isZero();
@@ -189,14 +188,13 @@ abstract class CheckpointStoreContract<T> {
         .hasMessageContaining("position 0 of 7");
     store.commit(commit(token, 7, 8), transaction -> {});
     CompletableFuture<Void> switching =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                store.switchOver("p", 1, 2, Eventually.TIMEOUT, transaction -> {});
-              } catch (Exception e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            store.switchOver("p", 1, 2, Eventually.TIMEOUT, transaction -> {});
+          } catch (Exception e) {
+            throw new IllegalStateException(e);
+          }
+        });
     store.commit(new CheckpointCommit(next, nextToken, 0, 8, List.of()), transaction -> {});
     switching.get();
     assertThat(store.liveGeneration("p")).hasValue(2);

@@ -34,21 +34,19 @@ class EventsTableDocTest extends ProjectionTestBase {
   static Projection<Connection> eventsTable(DataSource database) {
     return Projection.builder("events", JdbcCheckpointStore.of(database).createTables())
         .handler((event, sql) -> insert(event, sql))
-        .onFieldsErased(
-            (event, sql) ->
-                update(
-                    sql,
-                    "UPDATE events SET data = try_jsonb(?) WHERE position = ?",
-                    event.data().toByteArray(),
-                    event.position()))
-        .onErased(
-            (notice, sql) ->
-                update(
-                    sql,
-                    "DELETE FROM events WHERE source = ? AND (version <= ? OR version = ANY(?))",
-                    notice.source(),
-                    notice.upToVersion(),
-                    notice.versions().toArray(Long[]::new)))
+        .onFieldsErased((event, sql) ->
+            update(
+                sql,
+                "UPDATE events SET data = try_jsonb(?) WHERE position = ?",
+                event.data().toByteArray(),
+                event.position()))
+        .onErased((notice, sql) ->
+            update(
+                sql,
+                "DELETE FROM events WHERE source = ? AND (version <= ? OR version = ANY(?))",
+                notice.source(),
+                notice.upToVersion(),
+                notice.versions().toArray(Long[]::new)))
         .onMissing(gap -> System.err.println("expired before it was copied: " + gap))
         .build();
   }

@@ -214,13 +214,12 @@ class FieldErasureTest extends ProjectionTestBase {
   private Projection.Builder<NoTransaction> failingForTheName() {
     return projection()
         .onFieldsErased((event, none) -> {})
-        .handler(
-            event -> {
-              if (event.data().toUtf8().contains("Ada")) {
-                throw new IllegalStateException(event.data().toUtf8());
-              }
-              record("event", event);
-            });
+        .handler(event -> {
+          if (event.data().toUtf8().contains("Ada")) {
+            throw new IllegalStateException(event.data().toUtf8());
+          }
+          record("event", event);
+        });
   }
 
   @Test

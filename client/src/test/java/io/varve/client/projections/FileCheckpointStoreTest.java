@@ -113,10 +113,8 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
   void commitFailsAfterClose() throws Exception {
     fill();
     store.close();
-    assertThatThrownBy(
-            () ->
-                store.commit(
-                    new CheckpointCommit(PARTITION, 5, 9, 10, List.of()), transaction -> {}))
+    assertThatThrownBy(() ->
+            store.commit(new CheckpointCommit(PARTITION, 5, 9, 10, List.of()), transaction -> {}))
         .isInstanceOf(CheckpointStoreException.class)
         .hasMessageContaining("was closed");
   }
@@ -126,10 +124,8 @@ class FileCheckpointStoreTest extends CheckpointStoreContract<NoTransaction> {
     fill();
     Path blocking = directory.resolve("p.checkpoint.next");
     Files.createDirectory(blocking);
-    assertThatThrownBy(
-            () ->
-                store.commit(
-                    new CheckpointCommit(PARTITION, 5, 9, 10, List.of()), transaction -> {}))
+    assertThatThrownBy(() ->
+            store.commit(new CheckpointCommit(PARTITION, 5, 9, 10, List.of()), transaction -> {}))
         .isInstanceOf(CheckpointStoreException.class)
         .hasCauseInstanceOf(IOException.class);
     assertThat(store.checkpoints("p", 1).get(0).position()).isEqualTo(9);

@@ -44,9 +44,7 @@ class FilterWarningTest extends ProjectionTestBase {
 
     assertThat(Eventually.value(() -> log.lines(FilterCheck.class), all -> all.size() >= 2))
         .hasSize(2)
-        .allMatch(
-            line ->
-                line.contains(name + "-")
-                    && line.contains("source '" + name + "/a' has a Happened"));
+        .allMatch(line ->
+            line.contains(name + "-") && line.contains("source '" + name + "/a' has a Happened"));
   }
 }

@@ -68,10 +68,8 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
       for (Fault fault : List.of(Fault.BEFORE, Fault.AFTER)) {
         String projection = name + "-" + at + fault;
         runs.add(
-            CompletableFuture.supplyAsync(
-                () ->
-                    run(projection, (step, name) -> step == at ? fault : Fault.NONE, last)
-                        .broken()));
+            CompletableFuture.supplyAsync(() ->
+                run(projection, (step, name) -> step == at ? fault : Fault.NONE, last).broken()));
       }
     }
     long injected = 0;
@@ -153,13 +151,12 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
     ProjectionRunner<Connection> runner =
         start(
             projection(name, database.store())
-                .handler(
-                    (event, connection) -> {
-                      Database.record(name, event, connection);
-                      if (calls.incrementAndGet() % 3 == 0) {
-                        throw new IllegalStateException("after it wrote");
-                      }
-                    })
+                .handler((event, connection) -> {
+                  Database.record(name, event, connection);
+                  if (calls.incrementAndGet() % 3 == 0) {
+                    throw new IllegalStateException("after it wrote");
+                  }
+                })
                 .build());
     assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
@@ -173,21 +170,20 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
     ProjectionRunner<Connection> runner =
         start(
             projection(name, database.store())
-                .handler(
-                    (event, connection) -> {
-                      try {
-                        connection.commit();
-                      } catch (SQLException e) {
-                        refused.add(e.getMessage());
-                      }
-                      try {
-                        connection.rollback();
-                      } catch (SQLException e) {
-                        refused.add(e.getMessage());
-                      }
-                      connection.rollback(connection.setSavepoint());
-                      connection.close();
-                    })
+                .handler((event, connection) -> {
+                  try {
+                    connection.commit();
+                  } catch (SQLException e) {
+                    refused.add(e.getMessage());
+                  }
+                  try {
+                    connection.rollback();
+                  } catch (SQLException e) {
+                    refused.add(e.getMessage());
+                  }
+                  connection.rollback(connection.setSavepoint());
+                  connection.close();
+                })
                 .build());
     runner.await(append("b"), TIMEOUT);
     Eventually.holds("both to be parked", () -> runner.parked().size() == 2);
@@ -227,13 +223,12 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
         start(
             projection(name, database.store())
                 .batchEvents(100)
-                .handler(
-                    (event, connection) -> {
-                      if (event.source().endsWith("/s3")) {
-                        throw new IllegalStateException("never");
-                      }
-                      Database.record(name, event, connection);
-                    })
+                .handler((event, connection) -> {
+                  if (event.source().endsWith("/s3")) {
+                    throw new IllegalStateException("never");
+                  }
+                  Database.record(name, event, connection);
+                })
                 .build());
     assertThat(runner.await(append("s0"), TIMEOUT).parked()).containsExactly(name + "/s3");
     assertThat(

@@ -67,14 +67,13 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
     store.open("q", 1, 1, false, LOG);
     long token = store.claimNext(PARTITION).token();
     store.commit(commit(token, 0, 1), connection -> note(connection, 1));
-    assertThatThrownBy(
-            () ->
-                store.commit(
-                    commit(token, 1, 2),
-                    connection -> {
-                      note(connection, 2);
-                      throw new IllegalStateException();
-                    }))
+    assertThatThrownBy(() ->
+            store.commit(
+                commit(token, 1, 2),
+                connection -> {
+                  note(connection, 2);
+                  throw new IllegalStateException();
+                }))
         .isInstanceOf(IllegalStateException.class);
     assertThat(database.number("SELECT SUM(n) FROM noted")).isEqualTo(1);
     assertThat(store.claim(PARTITION, token).position()).isEqualTo(1);
@@ -174,11 +173,9 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
         List.of("link-aB", "link-Ab", "link-aB ", "link-áB", "link-🎈", "link-🎉");
     List<CheckpointCommit.Change> parks =
         sources.stream()
-            .<CheckpointCommit.Change>map(
-                source ->
-                    new CheckpointCommit.Park(
-                        new ParkedSource(source, 0, 1, 1, 1, "", ParkedAction.NONE),
-                        ParkedAction.NONE))
+            .<CheckpointCommit.Change>map(source ->
+                new CheckpointCommit.Park(
+                    new ParkedSource(source, 0, 1, 1, 1, "", ParkedAction.NONE), ParkedAction.NONE))
             .toList();
     store.commit(
         new CheckpointCommit(PARTITION, store.claimNext(PARTITION).token(), 0, 1, parks),
@@ -198,14 +195,13 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
     long token = store.claimNext(PARTITION).token();
     String ddl = "CREATE TABLE IF NOT EXISTS switched (n INT)";
 
-    assertThatThrownBy(
-            () ->
-                store.switchOver(
-                    "q",
-                    1,
-                    2,
-                    Eventually.TIMEOUT,
-                    connection -> Database.run(connection, ddl, "DROP TABLE mistyped")))
+    assertThatThrownBy(() ->
+            store.switchOver(
+                "q",
+                1,
+                2,
+                Eventually.TIMEOUT,
+                connection -> Database.run(connection, ddl, "DROP TABLE mistyped")))
         .isInstanceOf(SQLException.class)
         .message()
         .containsIgnoringCase("mistyped");
@@ -254,12 +250,11 @@ abstract class JdbcStoreContract extends CheckpointStoreContract<Connection> {
         assertThat(switches).hasValue(1);
         assertThat(rebuilt.isLive()).isTrue();
         assertThat(List.of(first.done(), second.done()))
-            .allSatisfy(
-                done ->
-                    assertThat(done)
-                        .failsWithin(Eventually.TIMEOUT)
-                        .withThrowableThat()
-                        .withCauseInstanceOf(FencedException.class));
+            .allSatisfy(done ->
+                assertThat(done)
+                    .failsWithin(Eventually.TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(FencedException.class));
         assertThat(tenants.failures()).isEmpty();
       }
     }

@@ -74,10 +74,8 @@ class LagTest extends ProjectionTestBase {
     var projection = projection().handler(handlers.build()).metrics(registry);
     long unknown = append("a");
     var runner = start((shared ? projection.partitions(1) : projection).build());
-    Eventually.holds(
-        () ->
-            ProjectionRunner.deferrals(client).containsKey(name)
-                && (shared || runner.done().isDone()));
+    Eventually.holds(() ->
+        ProjectionRunner.deferrals(client).containsKey(name) && (shared || runner.done().isDone()));
 
     long head = append("b", "c");
 

@@ -31,12 +31,11 @@ class LeaseSimulationTest {
 
   private static void simulate(Protocol protocol, Seeds seeds) {
     List<ProjectionMetrics> metrics = new ArrayList<>();
-    seeds.forEach(
-        seed -> {
-          Result result = LeaseSimulation.run(protocol, SeededBug.NONE, seed);
-          assertThat(result.violations()).as(() -> String.join("\n", result.history())).isEmpty();
-          metrics.addAll(result.metrics());
-        });
+    seeds.forEach(seed -> {
+      Result result = LeaseSimulation.run(protocol, SeededBug.NONE, seed);
+      assertThat(result.violations()).as(() -> String.join("\n", result.history())).isEmpty();
+      metrics.addAll(result.metrics());
+    });
     if (!seeds.isReplay()) {
       assertThat(metrics)
           .as("the effects of the faults with %s", seeds)

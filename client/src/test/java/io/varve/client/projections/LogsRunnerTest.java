@@ -40,10 +40,9 @@ class LogsRunnerTest extends ProjectionTestBase {
   }
 
   private static Projection.Builder<Connection> failing(Projection.Builder<Connection> projection) {
-    return projection.handler(
-        event -> {
-          throw new IllegalStateException("a bug");
-        });
+    return projection.handler(event -> {
+      throw new IllegalStateException("a bug");
+    });
   }
 
   @Test
@@ -54,11 +53,10 @@ class LogsRunnerTest extends ProjectionTestBase {
         log ->
             tenants
                 .projection(log, 1, database.store())
-                .handler(
-                    event -> {
-                      turns.add(log);
-                      gate.await();
-                    })
+                .handler(event -> {
+                  turns.add(log);
+                  gate.await();
+                })
                 .build();
     var runner = closeLater(LogsRunner.start(client, tenants.prefix, projections, 1));
     List<String> names = List.of("a", "b", "c", "d", "e", "f");
@@ -332,10 +330,9 @@ class LogsRunnerTest extends ProjectionTestBase {
         start(
             1,
             projection ->
-                projection.onErased(
-                    (notice, connection) -> {
-                      throw new IllegalStateException("a bug");
-                    }));
+                projection.onErased((notice, connection) -> {
+                  throw new IllegalStateException("a bug");
+                }));
     runner.await(log, tenants.append("a"), TIMEOUT);
     client.log(log).erasures().erase(new Erasures.Selection.Source("order"), "asked");
     runner.await(log, tenants.append("a"), TIMEOUT);

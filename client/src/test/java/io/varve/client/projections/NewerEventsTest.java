@@ -120,12 +120,11 @@ class NewerEventsTest extends ProjectionTestBase {
         start(
             Projection.builder(name, database.store())
                 .filter(handlers.filter())
-                .handler(
-                    (event, connection) -> {
-                      if (event.sourceType().equals(name)) { // other tests sell seats too
-                        handlers.handle(event, connection);
-                      }
-                    })
+                .handler((event, connection) -> {
+                  if (event.sourceType().equals(name)) { // other tests sell seats too
+                    handlers.handle(event, connection);
+                  }
+                })
                 .build());
     assertEndsAt(newer, runner);
   }
@@ -135,14 +134,13 @@ class NewerEventsTest extends ProjectionTestBase {
     long newer = sell(NEWER, "1", new SeatSoldAt("Ada", 30));
     ProjectionRunner<Connection> runner =
         start(
-            projection(
-                (event, connection) -> {
-                  try {
-                    OLDER.decodeOrThrow(event);
-                  } catch (RuntimeException e) {
-                    throw new IllegalStateException("no seat", e);
-                  }
-                }));
+            projection((event, connection) -> {
+              try {
+                OLDER.decodeOrThrow(event);
+              } catch (RuntimeException e) {
+                throw new IllegalStateException("no seat", e);
+              }
+            }));
     assertEndsAt(newer, runner);
   }
 
@@ -215,13 +213,11 @@ class NewerEventsTest extends ProjectionTestBase {
     TypedHandlers.Builder<NoTransaction> handlers =
         TypedHandlers.<NoTransaction>builder(codec)
             .on(SeatSold.class, (sold, event) -> seen.add(sold.who()));
-    otherwise.ifPresent(
-        handler ->
-            handlers.otherwise(
-                (event, none) -> {
-                  seen.add("raw " + event.data().toUtf8());
-                  handler.handle(event, none);
-                }));
+    otherwise.ifPresent(handler ->
+        handlers.otherwise((event, none) -> {
+          seen.add("raw " + event.data().toUtf8());
+          handler.handle(event, none);
+        }));
     sell(NEWER, "1", new SeatSoldAt("Ada", 30));
     start(
             Projection.builder(name, new MemoryCheckpointStore())

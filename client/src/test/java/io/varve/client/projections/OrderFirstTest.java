@@ -42,13 +42,12 @@ class OrderFirstTest extends ProjectionTestBase {
     return Projection.builder(name, memory)
         .filter(filter())
         .retry(QUICK)
-        .handler(
-            event -> {
-              if (event.source().endsWith("/bad")) {
-                failIfBroken();
-              }
-              applied.add(event.position());
-            });
+        .handler(event -> {
+          if (event.source().endsWith("/bad")) {
+            failIfBroken();
+          }
+          applied.add(event.position());
+        });
   }
 
   @ParameterizedTest

@@ -44,14 +44,13 @@ class ParkingTest extends ProjectionTestBase {
     return Projection.builder(name, database.store())
         .filter(filter())
         .retry(QUICK)
-        .handler(
-            (event, connection) -> {
-              Database.record(name, event, connection);
-              if (bad.contains(event.position())) {
-                attempts.incrementAndGet();
-                throw new IllegalStateException("bad\0 event at " + event.position());
-              }
-            });
+        .handler((event, connection) -> {
+          Database.record(name, event, connection);
+          if (bad.contains(event.position())) {
+            attempts.incrementAndGet();
+            throw new IllegalStateException("bad\0 event at " + event.position());
+          }
+        });
   }
 
   private String source(String short_) {
@@ -283,15 +282,14 @@ class ParkingTest extends ProjectionTestBase {
 
   private Projection<Connection> erasing(BooleanSupplier broken) {
     return projection()
-        .onErased(
-            (notice, connection) -> {
-              if (notice.source().equals(source("a"))) {
-                if (broken.getAsBoolean()) {
-                  throw new IllegalStateException("cannot delete");
-                }
-                Database.run(connection, "DELETE FROM applied");
-              }
-            })
+        .onErased((notice, connection) -> {
+          if (notice.source().equals(source("a"))) {
+            if (broken.getAsBoolean()) {
+              throw new IllegalStateException("cannot delete");
+            }
+            Database.run(connection, "DELETE FROM applied");
+          }
+        })
         .build();
   }
 
@@ -334,14 +332,13 @@ class ParkingTest extends ProjectionTestBase {
     ProjectionRunner<Connection> runner =
         start(
             projection()
-                .handler(
-                    (event, connection) -> {
-                      Database.record(name, event, connection);
-                      if (unavailable.get()) {
-                        attempts.incrementAndGet();
-                        throw new SQLException("the server is shutting down", "57P01");
-                      }
-                    })
+                .handler((event, connection) -> {
+                  Database.record(name, event, connection);
+                  if (unavailable.get()) {
+                    attempts.incrementAndGet();
+                    throw new SQLException("the server is shutting down", "57P01");
+                  }
+                })
                 .build());
     long last = append("a", "b");
     Eventually.holds("more attempts than count for an event", () -> attempts.get() > 8);
@@ -355,10 +352,9 @@ class ParkingTest extends ProjectionTestBase {
   void errorThrownByHandlerParksSource() {
     Projection<Connection> projection =
         projection()
-            .handler(
-                (event, connection) -> {
-                  throw new AssertionError("no exception at all");
-                })
+            .handler((event, connection) -> {
+              throw new AssertionError("no exception at all");
+            })
             .build();
     ProjectionRunner<Connection> runner = start(projection);
     runner.await(append("a"), TIMEOUT);

@@ -34,28 +34,25 @@ class PostgresFailuresTest extends ProjectionTestBase {
 
   /** A fault that the handler injects after recording its event. */
   private enum Misdeed {
-    THROW(
-        (event, connection) -> {
-          throw new IllegalStateException("thrown");
-        }),
-    INTERRUPT(
-        (event, connection) -> {
-          Thread.currentThread().interrupt();
-          throw new InterruptedException();
-        }),
+    THROW((event, connection) -> {
+      throw new IllegalStateException("thrown");
+    }),
+    INTERRUPT((event, connection) -> {
+      Thread.currentThread().interrupt();
+      throw new InterruptedException();
+    }),
     BREAK_DEFERRED_CONSTRAINT(
         (event, connection) -> run(connection, "INSERT INTO child VALUES ('nobody')")),
     ROLL_BACK((event, connection) -> run(connection, "ROLLBACK")),
     LOSE_CONNECTION(
         (event, connection) -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())")),
-    SWALLOW_ERROR(
-        (event, connection) -> {
-          try {
-            run(connection, "SELECT 1/0");
-          } catch (SQLException swallowed) {
-            // The transaction is aborted, and the driver reports its commit as a success.
-          }
-        });
+    SWALLOW_ERROR((event, connection) -> {
+      try {
+        run(connection, "SELECT 1/0");
+      } catch (SQLException swallowed) {
+        // The transaction is aborted, and the driver reports its commit as a success.
+      }
+    });
 
     @SuppressWarnings("ImmutableEnumChecker")
     final TransactionalHandler<Connection> act;
@@ -83,11 +80,10 @@ class PostgresFailuresTest extends ProjectionTestBase {
                 .filter(filter())
                 .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
                 .handlerTimeout(Duration.ofSeconds(handlerSeconds))
-                .handler(
-                    (event, connection) -> {
-                      connection.setNetworkTimeout(Runnable::run, socketSeconds * 1_000);
-                      run(connection, "SELECT pg_sleep(600)");
-                    })
+                .handler((event, connection) -> {
+                  connection.setNetworkTimeout(Runnable::run, socketSeconds * 1_000);
+                  run(connection, "SELECT pg_sleep(600)");
+                })
                 .build());
 
     assertThat(runner.await(position, TIMEOUT).parked()).containsExactly(name + "/a");
@@ -132,23 +128,21 @@ class PostgresFailuresTest extends ProjectionTestBase {
                 .retry(QUICK)
                 .storeAttempts(8)
                 .batchEvents(1 + random.nextInt(20))
-                .handler(
-                    (event, connection) -> {
-                      Database.record(name, event, connection);
-                      Misdeed fault =
-                          always.getOrDefault(event.position(), once.remove(event.position()));
-                      if (fault != null) {
-                        fault.act.handle(event, connection);
-                      }
-                    })
+                .handler((event, connection) -> {
+                  Database.record(name, event, connection);
+                  Misdeed fault =
+                      always.getOrDefault(event.position(), once.remove(event.position()));
+                  if (fault != null) {
+                    fault.act.handle(event, connection);
+                  }
+                })
                 .build());
 
     assertThat(runner.await(last, TIMEOUT).parked()).isEqualTo(missingFrom.keySet());
     List<Event> applied =
         log().stream()
-            .filter(
-                event ->
-                    event.position() < missingFrom.getOrDefault(event.source(), Long.MAX_VALUE))
+            .filter(event ->
+                event.position() < missingFrom.getOrDefault(event.source(), Long.MAX_VALUE))
             .toList();
     assertThat(AppliedChecker.check(applied, database.applied(name))).isEmpty();
 

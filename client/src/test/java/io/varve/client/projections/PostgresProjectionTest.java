@@ -69,16 +69,15 @@ class PostgresProjectionTest extends ProjectionTestBase {
     ProjectionRunner<Connection> runner =
         start(
             projection(database.store())
-                .handler(
-                    (event, connection) -> {
-                      Database.record(name, event, connection);
-                      if (calls.incrementAndGet() % 5 == 0) {
-                        // Violates a constraint: the whole transaction is aborted.
-                        connection
-                            .createStatement()
-                            .execute("INSERT INTO applied (source) VALUES (NULL)");
-                      }
-                    })
+                .handler((event, connection) -> {
+                  Database.record(name, event, connection);
+                  if (calls.incrementAndGet() % 5 == 0) {
+                    // Violates a constraint: the whole transaction is aborted.
+                    connection
+                        .createStatement()
+                        .execute("INSERT INTO applied (source) VALUES (NULL)");
+                  }
+                })
                 .build());
     long last = 0;
     for (int i = 0; i < 20; i++) {
@@ -122,12 +121,11 @@ class PostgresProjectionTest extends ProjectionTestBase {
                 .handler(Database.recording(name + "-2"))
                 .build());
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 50; i++) {
-                append("a", "b");
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 50; i++) {
+            append("a", "b");
+          }
+        });
     rebuilt.switchOver(
         TIMEOUT,
         connection ->

@@ -49,13 +49,12 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
         .filter(filter())
         .retry(QUICK)
         .storeAttempts(4)
-        .handler(
-            (event, connection) -> {
-              Database.record(name, event, connection);
-              if (event.source().endsWith("/bad")) {
-                forBad.handle(event, connection);
-              }
-            });
+        .handler((event, connection) -> {
+          Database.record(name, event, connection);
+          if (event.source().endsWith("/bad")) {
+            forBad.handle(event, connection);
+          }
+        });
   }
 
   private void assertParksOnlyTheBadSource(
@@ -78,11 +77,10 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
   @Test
   void interruptedExceptionFromHandlerParksSource() {
     assertParksOnlyTheBadSource(
-        projection(
-            (event, connection) -> {
-              Thread.currentThread().interrupt();
-              throw new InterruptedException("of the handler's");
-            }),
+        projection((event, connection) -> {
+          Thread.currentThread().interrupt();
+          throw new InterruptedException("of the handler's");
+        }),
         "of the handler's");
   }
 
@@ -113,10 +111,9 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
   @Test
   void persistentConnectionErrorInHandlerParksSource() {
     assertParksOnlyTheBadSource(
-        projection(
-            (event, connection) -> {
-              throw new SQLException("no route", "08006");
-            }),
+        projection((event, connection) -> {
+          throw new SQLException("no route", "08006");
+        }),
         "no route");
   }
 
@@ -210,10 +207,9 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
             Projection.builder(name, new MemoryCheckpointStore())
                 .filter(filter())
                 .retry(QUICK.withMaxAttempts(1))
-                .handler(
-                    event -> {
-                      throw new IllegalStateException();
-                    })
+                .handler(event -> {
+                  throw new IllegalStateException();
+                })
                 .build()),
         "has parked 1000 sources already");
   }
@@ -311,10 +307,9 @@ class ProjectionFailureModesTest extends ProjectionTestBase {
         .hasMessageContaining("'" + name + "/bad'")
         .hasMessageContaining("no such column");
     assertThat(old.await(append("a"), TIMEOUT).parked()).isEmpty();
-    assertThatThrownBy(
-            () ->
-                rebuilt.switchOverDespiteParked(
-                    TIMEOUT, connection -> connection.createStatement().execute("ROLLBACK")))
+    assertThatThrownBy(() ->
+            rebuilt.switchOverDespiteParked(
+                TIMEOUT, connection -> connection.createStatement().execute("ROLLBACK")))
         .hasMessageContaining("was rolled back");
     assertThat(rebuilt.isLive()).isFalse();
 

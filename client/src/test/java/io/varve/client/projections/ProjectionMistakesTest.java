@@ -27,15 +27,14 @@ class ProjectionMistakesTest extends ProjectionTestBase {
     return Projection.builder(name, database.store())
         .filter(filter())
         .retry(QUICK)
-        .handler(
-            event -> {
-              if (event.source().endsWith("bad")) {
-                throw new IllegalArgumentException("bad");
-              }
-              try (Connection own = database.dataSource().getConnection()) {
-                Database.record(name, event, own);
-              }
-            });
+        .handler(event -> {
+          if (event.source().endsWith("bad")) {
+            throw new IllegalArgumentException("bad");
+          }
+          try (Connection own = database.dataSource().getConnection()) {
+            Database.record(name, event, own);
+          }
+        });
   }
 
   @Test

@@ -240,10 +240,9 @@ class ProjectionsDocTest extends ProjectionTestBase {
     Projection<Connection> failing =
         balances().toBuilder()
             .retry(QUICK)
-            .handler(
-                event -> {
-                  throw new IllegalStateException("cannot");
-                })
+            .handler(event -> {
+              throw new IllegalStateException("cannot");
+            })
             .build();
     ProjectionRunner<Connection> runner = start(failing);
     runner.await(deposit(account, 1), TIMEOUT);

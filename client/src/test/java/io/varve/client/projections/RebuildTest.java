@@ -92,12 +92,11 @@ class RebuildTest extends ProjectionTestBase {
     ProjectionRunner<Connection> live = start(generation(1));
     AtomicBoolean over = new AtomicBoolean();
     Thread writer =
-        new Thread(
-            () -> {
-              while (!over.get()) {
-                append("a", "b");
-              }
-            });
+        new Thread(() -> {
+          while (!over.get()) {
+            append("a", "b");
+          }
+        });
     writer.start();
     try {
       ProjectionRunner<Connection> rebuilt = start(generation(2));
@@ -129,11 +128,10 @@ class RebuildTest extends ProjectionTestBase {
     ProjectionRunner<Connection> rebuilt =
         start(
             generation(2).toBuilder()
-                .handler(
-                    (event, connection) -> {
-                      release.await();
-                      Database.record(name + "-2", event, connection);
-                    })
+                .handler((event, connection) -> {
+                  release.await();
+                  Database.record(name + "-2", event, connection);
+                })
                 .build());
     assertThatThrownBy(() -> rebuilt.switchOver(Duration.ofMillis(200), connection -> {}))
         .isInstanceOf(TimeoutException.class)
@@ -153,13 +151,12 @@ class RebuildTest extends ProjectionTestBase {
     live.await(last, TIMEOUT);
     ProjectionRunner<Connection> rebuilt = start(generation(2));
     rebuilt.await(last, TIMEOUT);
-    assertThatThrownBy(
-            () ->
-                rebuilt.switchOver(
-                    TIMEOUT,
-                    connection -> {
-                      throw new java.sql.SQLException("no such view");
-                    }))
+    assertThatThrownBy(() ->
+            rebuilt.switchOver(
+                TIMEOUT,
+                connection -> {
+                  throw new java.sql.SQLException("no such view");
+                }))
         .isInstanceOf(java.sql.SQLException.class)
         .hasMessage("no such view");
     assertThat(live.isLive()).isTrue();

@@ -84,11 +84,10 @@ class SharedProjectionTest extends ProjectionTestBase {
                   .partitions(PARTITIONS)
                   .lease(LEASE)
                   .batchEvents(5)
-                  .handler(
-                      (event, connection) -> {
-                        Database.record(name, event, connection);
-                        handled.incrementAndGet();
-                      })
+                  .handler((event, connection) -> {
+                    Database.record(name, event, connection);
+                    handled.incrementAndGet();
+                  })
                   .build());
     }
 
@@ -159,21 +158,20 @@ class SharedProjectionTest extends ProjectionTestBase {
     List<Instance> running = new ArrayList<>(List.of(process(), process(), process()));
     AtomicBoolean over = new AtomicBoolean();
     Thread writer =
-        new Thread(
-            () -> {
-              Random own = new Random(seed);
-              long appended = 0;
-              while (!over.get()) {
-                // A writer that outruns the runners would make each round longer than the last.
-                if (appended - handled.get() > MAX_BACKLOG) {
-                  LockSupport.parkNanos(1_000_000);
-                } else {
-                  String[] sources = someSources(own);
-                  append(sources);
-                  appended += sources.length;
-                }
-              }
-            });
+        new Thread(() -> {
+          Random own = new Random(seed);
+          long appended = 0;
+          while (!over.get()) {
+            // A writer that outruns the runners would make each round longer than the last.
+            if (appended - handled.get() > MAX_BACKLOG) {
+              LockSupport.parkNanos(1_000_000);
+            } else {
+              String[] sources = someSources(own);
+              append(sources);
+              appended += sources.length;
+            }
+          }
+        });
     writer.start();
     long fenced = 0;
     int pauses = 0;
@@ -319,12 +317,11 @@ class SharedProjectionTest extends ProjectionTestBase {
     assertThat(log.readAsync(ReadOptions.builder().limit(1_000).build()).join())
         .map(Event::type)
         .contains(LeaseLog.RELEASED);
-    assertThatThrownBy(
-            () ->
-                log.append(
-                    NewEvent.builder("$projection/x", LeaseLog.TAKEN)
-                        .data("more than a number")
-                        .build()))
+    assertThatThrownBy(() ->
+            log.append(
+                NewEvent.builder("$projection/x", LeaseLog.TAKEN)
+                    .data("more than a number")
+                    .build()))
         .hasMessageContaining("closed");
   }
 }

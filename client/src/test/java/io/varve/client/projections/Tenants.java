@@ -34,12 +34,11 @@ final class Tenants {
     return Projection.builder("noted." + log, store)
         .generation(generation)
         .retry(ProjectionTestBase.QUICK)
-        .handler(
-            (event, connection) ->
-                Database.run(
-                    connection,
-                    "INSERT INTO noted VALUES (%d, %d, %d)"
-                        .formatted(generation, log.hashCode(), event.position())));
+        .handler((event, connection) ->
+            Database.run(
+                connection,
+                "INSERT INTO noted VALUES (%d, %d, %d)"
+                    .formatted(generation, log.hashCode(), event.position())));
   }
 
   LogsRunner<Connection> start(int generation) {
@@ -55,17 +54,16 @@ final class Tenants {
   void assertComplete(int generation) {
     assertThat(client.logs().list(prefix))
         .isNotEmpty()
-        .allSatisfy(
-            log -> {
-              String rows =
-                  " FROM noted WHERE generation = "
-                      + generation
-                      + " AND log_hash = "
-                      + log.name().hashCode();
-              assertThat(database.number("SELECT COUNT(*)" + rows))
-                  .as(log.name())
-                  .isEqualTo(database.number("SELECT COUNT(DISTINCT n)" + rows))
-                  .isEqualTo(log.head());
-            });
+        .allSatisfy(log -> {
+          String rows =
+              " FROM noted WHERE generation = "
+                  + generation
+                  + " AND log_hash = "
+                  + log.name().hashCode();
+          assertThat(database.number("SELECT COUNT(*)" + rows))
+              .as(log.name())
+              .isEqualTo(database.number("SELECT COUNT(DISTINCT n)" + rows))
+              .isEqualTo(log.head());
+        });
   }
 }

@@ -90,11 +90,10 @@ class PrefixReadModelTest extends ReadModelTestBase {
               }
             })
         .onErased((notice, log, sql) -> update(sql, "DELETE FROM booking WHERE tenant = ?", log))
-        .onReset(
-            sql -> {
-              resets.incrementAndGet();
-              update(sql, "DELETE FROM booking");
-            });
+        .onReset(sql -> {
+          resets.incrementAndGet();
+          update(sql, "DELETE FROM booking");
+        });
   }
 
   private ReadModelRunner start(ReadModel.Builder model) {

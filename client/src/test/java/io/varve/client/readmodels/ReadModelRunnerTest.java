@@ -53,11 +53,10 @@ class ReadModelRunnerTest extends ReadModelTestBase {
 
   private ReadModel.Builder writing(String table) {
     return withoutReset("balances", table)
-        .onReset(
-            sql -> {
-              resets.incrementAndGet();
-              update(sql, "DELETE FROM " + table);
-            });
+        .onReset(sql -> {
+          resets.incrementAndGet();
+          update(sql, "DELETE FROM " + table);
+        });
   }
 
   private ReadModel.Builder behindView(int generation, String table) {
@@ -101,11 +100,10 @@ class ReadModelRunnerTest extends ReadModelTestBase {
     start(
         behindView(3, "balance_1")
             .resetBeforeSwitchOver(true)
-            .onReset(
-                sql -> {
-                  update(sql, "DELETE FROM balance_1");
-                  seenDuringReset[0] = JdbcStatements.number(sql, "SELECT SUM(cents) FROM balance");
-                }));
+            .onReset(sql -> {
+              update(sql, "DELETE FROM balance_1");
+              seenDuringReset[0] = JdbcStatements.number(sql, "SELECT SUM(cents) FROM balance");
+            }));
 
     assertThat(seenDuringReset).containsExactly(500);
     assertThat(balance()).isEqualTo(500);
@@ -263,11 +261,10 @@ class ReadModelRunnerTest extends ReadModelTestBase {
     models.forEach(model -> ReadModelRunner.start(client, model).close());
     replaceLog();
 
-    assertThatThrownBy(
-            () ->
-                ReadModelRunner.startTogether(
-                    models.stream().map(model -> new ReadModelRunner(client, model)).toList(),
-                    () -> {}))
+    assertThatThrownBy(() ->
+            ReadModelRunner.startTogether(
+                models.stream().map(model -> new ReadModelRunner(client, model)).toList(),
+                () -> {}))
         .isInstanceOf(ProjectionException.class)
         .hasMessageContainingAll("'balances'", "'second'", client.head().logIdentity().toString());
     assertThat(balance()).isOne();

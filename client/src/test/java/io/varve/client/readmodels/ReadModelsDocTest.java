@@ -111,13 +111,12 @@ class ReadModelsDocTest extends ReadModelTestBase {
                         log,
                         event.source(),
                         booked.cents()))
-            .onErased(
-                (notice, log, sql) ->
-                    update(
-                        sql,
-                        "DELETE FROM booking WHERE tenant = ? AND account = ?",
-                        log,
-                        notice.source()))
+            .onErased((notice, log, sql) ->
+                update(
+                    sql,
+                    "DELETE FROM booking WHERE tenant = ? AND account = ?",
+                    log,
+                    notice.source()))
             .onReset(sql -> update(sql, "DELETE FROM booking"))
             .build();
     // end
@@ -143,9 +142,8 @@ class ReadModelsDocTest extends ReadModelTestBase {
                 (booked, event, sql) ->
                     update(
                         sql, "INSERT INTO booking VALUES (?, ?)", event.source(), booked.cents()))
-            .onErased(
-                (notice, sql) ->
-                    update(sql, "DELETE FROM booking WHERE account = ?", notice.source()))
+            .onErased((notice, sql) ->
+                update(sql, "DELETE FROM booking WHERE account = ?", notice.source()))
             .onReset(sql -> update(sql, "DELETE FROM booking"))
             .build();
 
@@ -187,11 +185,10 @@ class ReadModelsDocTest extends ReadModelTestBase {
                         "UPDATE student SET name = ? WHERE id = ?",
                         student.name().orElse(null),
                         event.source()))
-            .onReset(
-                sql -> {
-                  update(sql, "DELETE FROM seat");
-                  update(sql, "DELETE FROM student");
-                });
+            .onReset(sql -> {
+              update(sql, "DELETE FROM seat");
+              update(sql, "DELETE FROM student");
+            });
     // end
     return seats;
   }

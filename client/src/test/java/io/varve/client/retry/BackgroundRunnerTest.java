@@ -19,10 +19,9 @@ class BackgroundRunnerTest {
     @Override
     public String start() {
       Optional.ofNullable(failures.poll())
-          .ifPresent(
-              failure -> {
-                throw failure;
-              });
+          .ifPresent(failure -> {
+            throw failure;
+          });
       return "started";
     }
 

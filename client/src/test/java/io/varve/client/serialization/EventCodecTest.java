@@ -102,11 +102,10 @@ class EventCodecTest {
   @Test
   void invalidGenerationFailsDecoding() {
     for (String generation : new String[] {"0", "-1", "\"2\"", "1.5", "null", "99999999999"}) {
-      assertThatThrownBy(
-              () ->
-                  decode(
-                      foreign("Moved", "{\"to\":\"x\"}")
-                          .metadata("{\"eventGeneration\":" + generation + "}")))
+      assertThatThrownBy(() ->
+              decode(
+                  foreign("Moved", "{\"to\":\"x\"}")
+                      .metadata("{\"eventGeneration\":" + generation + "}")))
           .as(generation)
           .isInstanceOf(EventSerializationException.class)
           .hasMessageContaining("position 7");
@@ -244,13 +243,12 @@ class EventCodecTest {
         .hasMessageContaining("Moved at position 7")
         .hasMessageContaining("the reader of newer events returned null");
     IOException cause = new IOException("no map");
-    assertThatThrownBy(
-            () ->
-                reading(
-                        newer -> {
-                          throw cause;
-                        })
-                    .decodeOrThrow(event))
+    assertThatThrownBy(() ->
+            reading(
+                    newer -> {
+                      throw cause;
+                    })
+                .decodeOrThrow(event))
         .isInstanceOf(EventSerializationException.class)
         .hasMessageContaining("no map")
         .hasCause(cause);

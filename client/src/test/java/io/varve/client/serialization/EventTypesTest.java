@@ -136,10 +136,8 @@ class EventTypesTest {
             () -> builder.upcast(MovedV1.class, Moved.class, old -> new Moved(old.to(), "", "")))
         .hasMessageContaining("'Moved' generation 1")
         .hasMessageContaining("'Moved' generation 3");
-    assertThatThrownBy(
-            () ->
-                EventTypes.builder()
-                    .upcast(Closed.class, MovedV2.class, old -> new MovedV2("", "")))
+    assertThatThrownBy(() ->
+            EventTypes.builder().upcast(Closed.class, MovedV2.class, old -> new MovedV2("", "")))
         .hasMessageContaining("'Closed' generation 1")
         .hasMessageContaining("'Moved' generation 2");
   }
@@ -149,9 +147,8 @@ class EventTypesTest {
     EventTypes.Builder builder =
         EventTypes.builder()
             .upcast(MovedV1.class, MovedV2.class, old -> new MovedV2(old.to(), "Bonn"));
-    assertThatThrownBy(
-            () ->
-                builder.upcast(MovedV1.class, MovedV2.class, old -> new MovedV2(old.to(), "Köln")))
+    assertThatThrownBy(() ->
+            builder.upcast(MovedV1.class, MovedV2.class, old -> new MovedV2(old.to(), "Köln")))
         .hasMessageContaining("two upcasters from event type 'Moved' generation 1");
   }
 

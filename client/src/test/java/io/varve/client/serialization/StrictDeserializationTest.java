@@ -85,39 +85,39 @@ class StrictDeserializationTest {
       quoteCharacter = '`',
       textBlock =
           """
-      whole  | 12.99
-      whole  | '12.99'
-      whole  | 9223372036854775808
-      whole  | 1e999999999
-      whole  | ''
-      whole  | 'null'
-      tiny   | 200
-      tiny   | '200'
-      huge   | 0.5
-      real   | 9007199254740993
-      real   | 1e400
-      real   | 1e-400
-      single | 1234567.89
-      single | 16777217
-      flag   | 7
-      flag   | ''
-      letter | 65
-      colour | 1
-      colour | '1'
-      id     | ''
-      amount | ''
-      at     | 1700000000000
-      at     | '1700000000000'
-      at     | ''
-      old    | 1700000000
-      took   | 90
-      day    | '2026-03-01T23:30:00Z'
-      local  | '2026-03-01T23:30:00Z'
-      maybe  | 1.5
-      list   | [1, 2.5]
-      map    | {'a': 2.5}
-      shape  | {'side': 2.5, '@type': 'square'}
-      """)
+          whole  | 12.99
+          whole  | '12.99'
+          whole  | 9223372036854775808
+          whole  | 1e999999999
+          whole  | ''
+          whole  | 'null'
+          tiny   | 200
+          tiny   | '200'
+          huge   | 0.5
+          real   | 9007199254740993
+          real   | 1e400
+          real   | 1e-400
+          single | 1234567.89
+          single | 16777217
+          flag   | 7
+          flag   | ''
+          letter | 65
+          colour | 1
+          colour | '1'
+          id     | ''
+          amount | ''
+          at     | 1700000000000
+          at     | '1700000000000'
+          at     | ''
+          old    | 1700000000
+          took   | 90
+          day    | '2026-03-01T23:30:00Z'
+          local  | '2026-03-01T23:30:00Z'
+          maybe  | 1.5
+          list   | [1, 2.5]
+          map    | {'a': 2.5}
+          shape  | {'side': 2.5, '@type': 'square'}
+          """)
   void lossyCoercionIsRejectedWithPropertyName(String property, String value) {
     assertThatThrownBy(() -> read("{'" + property + "': " + value + "}", Any.class))
         .hasMessageContaining(property);

@@ -93,14 +93,13 @@ class GeneratedValuesTest {
   @Test
   void valueThatWouldChangeIsRefusedWithItsRemedy() {
     Seeds.random(1)
-        .forEach(
-            seed -> {
-              for (Hazard hazard : Hazard.values()) {
-                if (hazard != Hazard.NONE) {
-                  assertRefused(cases(seed, hazard, 20), hazard);
-                }
-              }
-            });
+        .forEach(seed -> {
+          for (Hazard hazard : Hazard.values()) {
+            if (hazard != Hazard.NONE) {
+              assertRefused(cases(seed, hazard, 20), hazard);
+            }
+          }
+        });
   }
 
   private static void assertRefused(List<Declarations> cases, Hazard hazard) throws Exception {

@@ -55,16 +55,13 @@ public final class BackupCatalog {
     Map<UUID, Queue<Backup>> summarized = new HashMap<>();
     byHead.stream()
         .filter(backup -> backup.summary().isPresent())
-        .forEach(
-            backup ->
-                summarized
-                    .computeIfAbsent(
-                        backup.logIdentity(), log -> new PriorityQueue<>(BY_RAFT_ENTRY))
-                    .add(backup));
+        .forEach(backup ->
+            summarized
+                .computeIfAbsent(backup.logIdentity(), log -> new PriorityQueue<>(BY_RAFT_ENTRY))
+                .add(backup));
     List<Backup> ordered = new ArrayList<>(byHead);
-    ordered.replaceAll(
-        backup ->
-            backup.summary().isPresent() ? summarized.get(backup.logIdentity()).remove() : backup);
+    ordered.replaceAll(backup ->
+        backup.summary().isPresent() ? summarized.get(backup.logIdentity()).remove() : backup);
     this.backups = List.copyOf(ordered);
   }
 
@@ -105,9 +102,8 @@ public final class BackupCatalog {
     Map<UUID, Backup> newest = new LinkedHashMap<>();
     backups.forEach(backup -> newest.put(backup.logIdentity(), backup));
     return newest.values().stream()
-        .filter(
-            backup ->
-                newest.keySet().stream().noneMatch(log -> supersedes(log, backup.logIdentity())))
+        .filter(backup ->
+            newest.keySet().stream().noneMatch(log -> supersedes(log, backup.logIdentity())))
         .toList();
   }
 
@@ -124,10 +120,9 @@ public final class BackupCatalog {
             .map(backup -> backup.unconfirmedBranch().orElse(backup.logIdentity()))
             .noneMatch(log -> log.equals(branch) || lineage.descends(log, branch))
         && backups.stream()
-            .anyMatch(
-                backup ->
-                    lineage.sharedUpTo(backup.logIdentity(), branch).orElse(Long.MAX_VALUE)
-                        < backup.head());
+            .anyMatch(backup ->
+                lineage.sharedUpTo(backup.logIdentity(), branch).orElse(Long.MAX_VALUE)
+                    < backup.head());
   }
 
   /** Whether a branch was restored from a backup's log, which has not been backed up since. */

@@ -113,16 +113,15 @@ public final class BackupWriter {
       Lineage.noteFork(target, branch.get(), log, backup.confirmedHead());
     }
     List<RecordedEvent> restores = new ArrayList<>();
-    store.readKeptBeside(
-        event -> {
-          if (event.getSource().equals(SystemSource.RESTORES.source())) {
-            restores.add(event);
-          } else {
-            (event.getPosition() > backup.confirmedHead() ? rest : confirmed)
-                .get(RevocationFiles.folderOf(event))
-                .add(event);
-          }
-        });
+    store.readKeptBeside(event -> {
+      if (event.getSource().equals(SystemSource.RESTORES.source())) {
+        restores.add(event);
+      } else {
+        (event.getPosition() > backup.confirmedHead() ? rest : confirmed)
+            .get(RevocationFiles.folderOf(event))
+            .add(event);
+      }
+    });
     Lineage.note(target, log, restores);
     for (RevocationFiles.Writer list : Iterables.concat(confirmed.values(), rest.values())) {
       list.finish();

@@ -32,13 +32,12 @@ record EncryptedTarget(BackupTarget storage, BackupKeys keys) implements BackupT
       return storage.list(folder);
     }
     return storage.list(PREFIX + folder).stream()
-        .map(
-            item ->
-                new Item(
-                    item.name().substring(PREFIX.length()),
-                    item.bytes() > BackupKeys.OVERHEAD ? item.bytes() - BackupKeys.OVERHEAD : -1,
-                    item.modified(),
-                    item.archived()))
+        .map(item ->
+            new Item(
+                item.name().substring(PREFIX.length()),
+                item.bytes() > BackupKeys.OVERHEAD ? item.bytes() - BackupKeys.OVERHEAD : -1,
+                item.modified(),
+                item.archived()))
         .toList();
   }
 

@@ -72,13 +72,12 @@ public final class Lineage {
   /** Describes each file that cannot be read. */
   List<String> problems() {
     return unreadable.stream()
-        .map(
-            file ->
-                file
-                    + " is damaged or archived. It records where two histories fork: recover it, or"
-                    + " replace it with an empty file to replay the erasures and drops of both. In an"
-                    + " encrypted target, delete it instead, and repeat the other history's erasures and"
-                    + " revocations after the restore")
+        .map(file ->
+            file
+                + " is damaged or archived. It records where two histories fork: recover it, or"
+                + " replace it with an empty file to replay the erasures and drops of both. In an"
+                + " encrypted target, delete it instead, and repeat the other history's erasures and"
+                + " revocations after the restore")
         .toList();
   }
 
@@ -113,13 +112,12 @@ public final class Lineage {
       UUID descendant = next.remove();
       forks
           .row(descendant)
-          .forEach(
-              (ancestor, fork) -> {
-                if (!found.containsKey(ancestor)) {
-                  next.add(ancestor);
-                }
-                found.merge(ancestor, Math.min(fork, found.get(descendant)), Math::min);
-              });
+          .forEach((ancestor, fork) -> {
+            if (!found.containsKey(ancestor)) {
+              next.add(ancestor);
+            }
+            found.merge(ancestor, Math.min(fork, found.get(descendant)), Math::min);
+          });
     }
     return found;
   }

@@ -154,12 +154,11 @@ record Manifest(Backup backup, List<BackupFile> files) {
             .setEvents(number(json, "events"))
             .setHash(ByteString.fromHex(matching(SHA_256, text(json, "hash"))));
     time(json, "recorded")
-        .ifPresent(
-            time ->
-                summary
-                    .getRecordedBuilder()
-                    .setSeconds(time.getEpochSecond())
-                    .setNanos(time.getNano()));
+        .ifPresent(time ->
+            summary
+                .getRecordedBuilder()
+                .setSeconds(time.getEpochSecond())
+                .setNanos(time.getNano()));
     return summary.build();
   }
 

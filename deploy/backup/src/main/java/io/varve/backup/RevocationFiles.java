@@ -194,11 +194,8 @@ final class RevocationFiles {
       if (!isChunk
           || parts.stream()
               .map(Part::item)
-              .noneMatch(
-                  item ->
-                      item.name().equals(name)
-                          && item.bytes() == content.length
-                          && !item.archived())) {
+              .noneMatch(item ->
+                  item.name().equals(name) && item.bytes() == content.length && !item.archived())) {
         target.write(name, content);
       }
       names.add(name);

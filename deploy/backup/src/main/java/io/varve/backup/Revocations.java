@@ -107,16 +107,13 @@ public final class Revocations {
       // If that branch has replaced the backup's, the logs that it has moved live elsewhere.
       boolean skipsMoves = abandoned || (skipsDrops && !catalog.hasReplaced(list.getKey(), backup));
       list.getValue()
-          .read(
-              event -> {
-                if (!repeats.get(index.getAndIncrement()) && event.getPosition() > after) {
-                  boolean move = event.getSource().equals(SystemSource.MOVES.source());
-                  action.accept(
-                      (move ? skipsMoves : skipsDrops)
-                          ? ErasureRecord.inOtherBranch(event)
-                          : event);
-                }
-              });
+          .read(event -> {
+            if (!repeats.get(index.getAndIncrement()) && event.getPosition() > after) {
+              boolean move = event.getSource().equals(SystemSource.MOVES.source());
+              action.accept(
+                  (move ? skipsMoves : skipsDrops) ? ErasureRecord.inOtherBranch(event) : event);
+            }
+          });
     }
   }
 
@@ -132,14 +129,13 @@ public final class Revocations {
       Set<HashCode> seen = new HashSet<>();
       AtomicInteger next = new AtomicInteger();
       for (RevocationFiles list : lists) {
-        list.read(
-            event -> {
-              int index = next.getAndIncrement();
-              HashCode hash = identity(event);
-              if (Math.floorMod(hash.asLong(), passes) == partition && !seen.add(hash)) {
-                repeats.set(index);
-              }
-            });
+        list.read(event -> {
+          int index = next.getAndIncrement();
+          HashCode hash = identity(event);
+          if (Math.floorMod(hash.asLong(), passes) == partition && !seen.add(hash)) {
+            repeats.set(index);
+          }
+        });
       }
     }
     return repeats;

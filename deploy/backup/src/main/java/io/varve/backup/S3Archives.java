@@ -60,11 +60,10 @@ final class S3Archives {
       threads.shutdownNow();
     }
     return objects.stream()
-        .filter(
-            object ->
-                object.storageClass() == ObjectStorageClass.GLACIER
-                    || object.storageClass() == ObjectStorageClass.DEEP_ARCHIVE
-                    || mayBeInArchiveTier(object))
+        .filter(object ->
+            object.storageClass() == ObjectStorageClass.GLACIER
+                || object.storageClass() == ObjectStorageClass.DEEP_ARCHIVE
+                || mayBeInArchiveTier(object))
         .collect(Collectors.toSet());
   }
 

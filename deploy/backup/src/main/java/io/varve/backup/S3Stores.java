@@ -136,10 +136,9 @@ final class S3Stores {
         .or(() -> environment.value("AWS_DEFAULT_REGION"))
         // Most other stores have no regions and accept this one in signatures.
         .or(() -> elsewhere ? Optional.of("us-east-1") : Optional.empty())
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "set AWS_REGION, or AWS_ENDPOINT_URL for a store other than AWS"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "set AWS_REGION, or AWS_ENDPOINT_URL for a store other than AWS"));
   }
 
   private static URI address(String endpoint) {

@@ -57,13 +57,9 @@ final class S3Target implements BackupTarget {
               .toList();
       Set<S3Object> archived = archives.archivedAmong(objects);
       return objects.stream()
-          .map(
-              object ->
-                  new Item(
-                      name(object),
-                      object.size(),
-                      object.lastModified(),
-                      archived.contains(object)))
+          .map(object ->
+              new Item(
+                  name(object), object.size(), object.lastModified(), archived.contains(object)))
           .sorted(Comparator.comparing(Item::name))
           .toList();
     } catch (SdkException e) {

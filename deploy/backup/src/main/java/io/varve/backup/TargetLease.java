@@ -31,12 +31,11 @@ public final class TargetLease implements AutoCloseable {
   private final BackupTarget target;
   private final String name;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "varve-backup-mark");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "varve-backup-mark");
+        thread.setDaemon(true);
+        return thread;
+      });
   private final InstantSource clock;
   private volatile Instant renewed;
 

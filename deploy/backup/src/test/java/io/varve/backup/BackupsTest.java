@@ -207,12 +207,9 @@ class BackupsTest {
   void backupPrunedDuringRestoreIsReportedAsDeleted() throws Exception {
     Backup backup = backUp(FIRST).backup();
 
-    assertThatThrownBy(
-            () ->
-                backups.materialise(
-                    backup,
-                    root.resolve("back"),
-                    bytes -> FileTrees.delete(root.resolve("target"))))
+    assertThatThrownBy(() ->
+            backups.materialise(
+                backup, root.resolve("back"), bytes -> FileTrees.delete(root.resolve("target"))))
         .hasMessageEndingWith("was deleted while it was read");
   }
 

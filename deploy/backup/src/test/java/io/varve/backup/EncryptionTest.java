@@ -153,13 +153,9 @@ class EncryptionTest {
           @Override
           public List<Item> list(String folder) throws IOException {
             return directory.list(folder).stream()
-                .map(
-                    item ->
-                        new Item(
-                            item.name(),
-                            item.bytes(),
-                            item.modified(),
-                            archived.contains(item.name())))
+                .map(item ->
+                    new Item(
+                        item.name(), item.bytes(), item.modified(), archived.contains(item.name())))
                 .toList();
           }
 
@@ -310,18 +306,17 @@ class EncryptionTest {
     BackupTarget target = open(keys);
     AtomicInteger chunks = new AtomicInteger();
     BackupCatalog none = new Backups(target).list(broken -> {});
-    assertThatThrownBy(
-            () ->
-                new BackupWriter(target, "a test")
-                    .write(
-                        copy,
-                        none,
-                        Instant.EPOCH,
-                        bytes -> {
-                          if (chunks.incrementAndGet() == 3) {
-                            throw new IllegalStateException("interrupted");
-                          }
-                        }))
+    assertThatThrownBy(() ->
+            new BackupWriter(target, "a test")
+                .write(
+                    copy,
+                    none,
+                    Instant.EPOCH,
+                    bytes -> {
+                      if (chunks.incrementAndGet() == 3) {
+                        throw new IllegalStateException("interrupted");
+                      }
+                    }))
         .hasMessage("interrupted");
     assertThatThrownBy(() -> open(BackupKeys.generate())).hasMessageContaining(keys.primaryId());
 

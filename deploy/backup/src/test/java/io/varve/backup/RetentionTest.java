@@ -175,14 +175,13 @@ class RetentionTest {
   void backupWaitsForDeletionLeaseUnlessExpired() throws Exception {
     TargetLease deleting = TargetLease.deleting(target, InstantSource.system());
     CompletableFuture<TargetLease> writing =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return TargetLease.writing(target);
-              } catch (IOException | InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return TargetLease.writing(target);
+          } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     while (target.list("marks").size() < 2) {
       Thread.onSpinWait();
     }

@@ -117,12 +117,11 @@ class RevocationFilesTest {
             .setUnconfirmedFrom(3)
             .setSummary(StoreSummary.getDefaultInstance());
     List<String> records = List.of("1", "2", "lost-3", "lost-4");
-    records.forEach(
-        data ->
-            isolated
-                .addSalvagedEventsBuilder()
-                .setPosition(isolated.getSalvagedEventsCount())
-                .setData(ByteString.copyFromUtf8(data)));
+    records.forEach(data ->
+        isolated
+            .addSalvagedEventsBuilder()
+            .setPosition(isolated.getSalvagedEventsCount())
+            .setData(ByteString.copyFromUtf8(data)));
     Backup salvaged =
         SmallStore.backUp(
                 new SmallStore.LocalCopy(directory.resolve("no-files"), isolated.build()),

@@ -30,9 +30,8 @@ final class NearestName {
     int letters = typed.replace("-", "").length();
     return names
         .filter(name -> !name.equals(typed))
-        .filter(
-            name ->
-                distance(typed, name) <= letters / 3 || (letters >= 3 && name.startsWith(typed)))
+        .filter(name ->
+            distance(typed, name) <= letters / 3 || (letters >= 3 && name.startsWith(typed)))
         .min(Comparator.comparingInt(name -> distance(typed, name)))
         .map(name -> "\nDid you mean '" + name + "'?")
         .orElse("");

@@ -125,11 +125,10 @@ public final class Varve implements Callable<Integer> {
     line.registerConverter(UUID.class, Varve::identity);
     line.setAllowSubcommandsAsOptionParameters(true);
     line.setAbbreviatedOptionsAllowed(false);
-    line.setExecutionStrategy(
-        parsed -> {
-          requireText(parsed);
-          return new CommandLine.RunLast().execute(parsed);
-        });
+    line.setExecutionStrategy(parsed -> {
+      requireText(parsed);
+      return new CommandLine.RunLast().execute(parsed);
+    });
     line.setParameterExceptionHandler((error, wrong) -> usage(console, error));
     line.setExecutionExceptionHandler((error, command, result) -> failed(console, command, error));
     return line;

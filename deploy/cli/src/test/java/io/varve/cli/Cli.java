@@ -97,13 +97,12 @@ public final class Cli {
    */
   public JsonNode wholeCluster() {
     AtomicReference<JsonNode> seen = new AtomicReference<>();
-    Eventually.holds(
-        () -> {
-          JsonNode cluster = run("cluster", "describe", "--json").onlyJson();
-          seen.set(cluster);
-          return cluster.get("members").findValuesAsText("reachable").equals(ALL_REACHABLE)
-              && cluster.get("members").findValuesAsText("role").contains("leader");
-        });
+    Eventually.holds(() -> {
+      JsonNode cluster = run("cluster", "describe", "--json").onlyJson();
+      seen.set(cluster);
+      return cluster.get("members").findValuesAsText("reachable").equals(ALL_REACHABLE)
+          && cluster.get("members").findValuesAsText("role").contains("leader");
+    });
     return seen.get();
   }
 

@@ -263,10 +263,9 @@ public final class DemoCluster implements AutoCloseable {
 
   private List<MemberConfig> members() {
     return IntStream.range(0, DemoPorts.NODES)
-        .mapToObj(
-            node ->
-                new MemberConfig(
-                    DemoDirectory.nodeId(node), ports.peerAddress(node), ports.clientAddress(node)))
+        .mapToObj(node ->
+            new MemberConfig(
+                DemoDirectory.nodeId(node), ports.peerAddress(node), ports.clientAddress(node)))
         .toList();
   }
 }

@@ -65,11 +65,10 @@ final class DemoPrinter {
     people("");
     people("Step " + number + " failed: " + title + ".");
     if (json) {
-      object(
-          step -> {
-            step.writeBooleanField("held", false);
-            step.writeStringField("failure", why);
-          });
+      object(step -> {
+        step.writeBooleanField("held", false);
+        step.writeStringField("failure", why);
+      });
     }
   }
 
@@ -82,13 +81,12 @@ final class DemoPrinter {
 
   private void object(Json.Writing result) {
     out.println(
-        Json.object(
-            step -> {
-              step.writeNumberField("step", number);
-              step.writeStringField("title", title);
-              result.to(step);
-              facts(step);
-            }));
+        Json.object(step -> {
+          step.writeNumberField("step", number);
+          step.writeStringField("title", title);
+          result.to(step);
+          facts(step);
+        }));
     out.flush();
   }
 

@@ -63,12 +63,11 @@ final class Importer {
           appends
               .append(conditional(together))
               .thenAccept(result -> ledger.committed(committed(result), digests))
-              .whenComplete(
-                  (nothing, error) -> {
-                    if (error != null) {
-                      failure.compareAndSet(null, error);
-                    }
-                  });
+              .whenComplete((nothing, error) -> {
+                if (error != null) {
+                  failure.compareAndSet(null, error);
+                }
+              });
       count++;
       events += together.size();
     }

@@ -143,13 +143,12 @@ public final class Play {
         DemoCluster.start(
             directory, setting.ports(), DemoPorts::free, setting.fresh(), Duration.ZERO)) {
       Runnable close = cluster::close;
-      onStop.accept(
-          () -> {
-            close.run();
-            if (setting.data().isEmpty()) {
-              FileTrees.delete(directory);
-            }
-          });
+      onStop.accept(() -> {
+        close.run();
+        if (setting.data().isEmpty()) {
+          FileTrees.delete(directory);
+        }
+      });
       cluster.awaitReady(READY_LIMIT);
       Play play = new Play(stage, cluster, setting);
       try {

@@ -93,26 +93,25 @@ class ShopHistoryTest {
       }
     }
 
-    stories.forEach(
-        (source, types) -> {
-          String story = String.join(" ", types);
-          String kind = source.replaceAll("-\\d+$", "");
-          assertThat(story)
-              .as(source)
-              .matches(
-                  switch (kind) {
-                    case "customer" -> "CustomerRegistered";
-                    case "order" ->
-                        "OrderPlaced( OrderPacked( OrderCompleted( OrderReturned)?)?|"
-                            + " OrderCancelled)";
-                    case "payment" ->
-                        "(PaymentDeclined ?){0,3}(PaymentAuthorized( PaymentVoided|"
-                            + " PaymentCaptured( PaymentRefunded){0,2}))?";
-                    default ->
-                        "ShipmentCreated ShipmentDispatched( ShipmentScanned)+"
-                            + " Shipment(Delivered|Lost)";
-                  });
-        });
+    stories.forEach((source, types) -> {
+      String story = String.join(" ", types);
+      String kind = source.replaceAll("-\\d+$", "");
+      assertThat(story)
+          .as(source)
+          .matches(
+              switch (kind) {
+                case "customer" -> "CustomerRegistered";
+                case "order" ->
+                    "OrderPlaced( OrderPacked( OrderCompleted( OrderReturned)?)?|"
+                        + " OrderCancelled)";
+                case "payment" ->
+                    "(PaymentDeclined ?){0,3}(PaymentAuthorized( PaymentVoided|"
+                        + " PaymentCaptured( PaymentRefunded){0,2}))?";
+                default ->
+                    "ShipmentCreated ShipmentDispatched( ShipmentScanned)+"
+                        + " Shipment(Delivered|Lost)";
+              });
+    });
   }
 
   private static List<List<NewEvent>> demo() {

@@ -288,9 +288,8 @@ class ModuleDirectionsTest {
                 call -> events.add(SimpleConditionEvent.violated(type, call.getDescription())));
         type.getCodeUnitReferencesFromSelf().stream()
             .filter(reference -> impure(reference.getTarget()))
-            .forEach(
-                reference ->
-                    events.add(SimpleConditionEvent.violated(type, reference.getDescription())));
+            .forEach(reference ->
+                events.add(SimpleConditionEvent.violated(type, reference.getDescription())));
       }
     };
   }

@@ -415,9 +415,8 @@ class ChartTest {
             pods(
                 "arbitraryUid=true,podSecurityContext.fsGroupChangePolicy=Always,containerSecurityContext.readOnlyRootFilesystem=false"))
         .hasSize(6)
-        .allSatisfy(
-            pod ->
-                assertThat(pod.findValues("securityContext")).containsExactly(ofPod, ofContainer));
+        .allSatisfy(pod ->
+            assertThat(pod.findValues("securityContext")).containsExactly(ofPod, ofContainer));
   }
 
   /** Returns the pods and pod templates, with every part of the chart enabled. */
@@ -487,13 +486,12 @@ class ChartTest {
     String own = Pattern.quote("{namespace=\"shop\",job=~\"orders|orders-gateway\"");
     assertThat(rules.at("/spec/groups/0/rules"))
         .isNotEmpty()
-        .allSatisfy(
-            rule -> {
-              assertThat(rule.at("/labels/team").asText()).isEqualTo("data");
-              assertThat(rule.get("expr").asText())
-                  .containsPattern(own)
-                  .doesNotContainPattern("\\b(varve_\\w++|up)(?!" + own + ")");
-            });
+        .allSatisfy(rule -> {
+          assertThat(rule.at("/labels/team").asText()).isEqualTo("data");
+          assertThat(rule.get("expr").asText())
+              .containsPattern(own)
+              .doesNotContainPattern("\\b(varve_\\w++|up)(?!" + own + ")");
+        });
   }
 
   @ParameterizedTest

@@ -151,14 +151,12 @@ class GatewayManifestTest {
         .containsExactly("config=/etc/varve", "keys=" + keys.getParent(), "tmp=/tmp");
     assertThat(config.at("/metadata/name").asText()).matches("varve-gateway-[a-z0-9]+");
     assertThat(pod().path("volumes"))
-        .anyMatch(
-            volume ->
-                volume.at("/name").asText().equals("config")
-                    && volume.at("/configMap/name").equals(config.at("/metadata/name")))
-        .anyMatch(
-            volume ->
-                volume.at("/name").asText().equals("keys")
-                    && volume.at("/secret/secretName").asText().equals("varve-gateway-keys"));
+        .anyMatch(volume ->
+            volume.at("/name").asText().equals("config")
+                && volume.at("/configMap/name").equals(config.at("/metadata/name")))
+        .anyMatch(volume ->
+            volume.at("/name").asText().equals("keys")
+                && volume.at("/secret/secretName").asText().equals("varve-gateway-keys"));
     // The manual's command must use the same secret name and file name.
     assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
         .contains("secret generic varve-gateway-keys --from-file " + keys.getFileName() + "\n");

@@ -207,9 +207,8 @@ class KubernetesManifestTest {
 
     assertThat(config.at("/metadata/name").asText()).matches("varve-[a-z0-9]+");
     assertThat(pod().path("volumes"))
-        .anyMatch(
-            volume ->
-                volume.at("/configMap/name").asText().equals(config.at("/metadata/name").asText()));
+        .anyMatch(volume ->
+            volume.at("/configMap/name").asText().equals(config.at("/metadata/name").asText()));
   }
 
   private String configText() {

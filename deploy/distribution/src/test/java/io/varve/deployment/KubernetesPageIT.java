@@ -213,7 +213,8 @@ class KubernetesPageIT {
         kubectl get configmap varve-trust --output 'go-template={{index .data "ca.crt"}}' >wanted
         kubectl get secret %s --output 'go-template={{index .data "tls.crt" | base64decode}}' >>wanted
         kubectl get pods %s --output name |
-          xargs -I POD sh -c 'kubectl exec POD -- cat /etc/varve-trust/ca.crt /etc/varve-tls/tls.crt | cmp - wanted'"""
+          xargs -I POD sh -c 'kubectl exec POD -- cat /etc/varve-trust/ca.crt /etc/varve-tls/tls.crt | cmp - wanted'\
+        """
             .formatted(secret, pods));
   }
 

@@ -54,11 +54,10 @@ class SecurityPageIT {
               first.run(
                   IN_HOME + snippet("security-tokens") + "! VARVE_TOKEN=$BILLING varve head 2>&1"))
           .contains("appended at position", "the token 'billing' was revoked");
-      machines.forEach(
-          machine ->
-              assertThat(machine.log())
-                  .doesNotContainPattern("varve_[\\w-]{43}")
-                  .doesNotContain("NO TOKENS"));
+      machines.forEach(machine ->
+          assertThat(machine.log())
+              .doesNotContainPattern("varve_[\\w-]{43}")
+              .doesNotContain("NO TOKENS"));
     }
   }
 

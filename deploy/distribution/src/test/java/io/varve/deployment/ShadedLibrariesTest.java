@@ -29,9 +29,8 @@ class ShadedLibrariesTest {
     assertThat(ShadedLibraries.in(LIB))
         .filteredOn(copy -> copy.jar().equals(TRANSPORT) && copy.artifact().endsWith("-http2"))
         .singleElement()
-        .satisfies(
-            copy ->
-                assertThat(LIB.resolve("netty-codec-http2-" + copy.version() + ".jar")).exists());
+        .satisfies(copy ->
+            assertThat(LIB.resolve("netty-codec-http2-" + copy.version() + ".jar")).exists());
   }
 
   @Test
@@ -39,11 +38,10 @@ class ShadedLibrariesTest {
     assertThat(ShadedLibraries.in(LIB))
         .filteredOn(copy -> copy.jar().startsWith("ratis-") && copy.artifact().endsWith("-http2"))
         .singleElement()
-        .satisfies(
-            copy ->
-                assertThat(Checkout.file("docs/security-reference.md"))
-                    .content()
-                    .contains(copy.jar(), "Netty " + copy.version().replace(".Final", "")));
+        .satisfies(copy ->
+            assertThat(Checkout.file("docs/security-reference.md"))
+                .content()
+                .contains(copy.jar(), "Netty " + copy.version().replace(".Final", "")));
   }
 
   /** Without them, gRPC silently falls back to slower transport and TLS code. */

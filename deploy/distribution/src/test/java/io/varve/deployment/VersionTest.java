@@ -23,27 +23,27 @@ class VersionTest {
       delimiter = ';',
       textBlock =
           """
-      package.json;                           "version": "(.*)"
-      client/local/npm/package.json;          "version": "(.*)"
-      client/typescript/package.json;         "version": "(.*)"
-      client/typescript/package-lock.json;    client",\\s+"version": "(.*)"
-      client/python/pyproject.toml;           (?m)^version = "(.*)"
-      k8s/chart/Chart.yaml;                   (?m)^version: (.*)
-      k8s/chart/Chart.yaml;                   appVersion: "(.*)"
-      deploy/Dockerfile;                      image.version="(.*)"
-      deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-|varve-mvstore-)([\\d.]*\\d)
-      docs/examples/field/package-lock.json;  varve-\\w+",\\s+"version": "(.*)"
-      docs/examples/bank-express/package-lock.json; varve-client",\\s+"version": "(.*)"
-      docs/examples/spring-boot/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
-      docs/examples/bank/pom.xml;             varve-bom</artifactId>\\s+<version>(.*)<
-      docs/examples/bank-kotlin/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
-      docs/java-service.md;                   (?:Version |varve-bom\\D{1,40})(\\d[\\w.-]+)
-      docs/kafka-connect.md;                  varve-kafka-connect-(.*).zip
-      docs/pekko.md;                          varve-pekko:([^`]*)
-      docs/theatre.md;                        varve-client-(.*).tgz
-      docs/typescript-client.md;              varve-client-(.*).tgz
-      docs/upgrade.md;                        (\\S+) . this version
-      """)
+          package.json;                           "version": "(.*)"
+          client/local/npm/package.json;          "version": "(.*)"
+          client/typescript/package.json;         "version": "(.*)"
+          client/typescript/package-lock.json;    client",\\s+"version": "(.*)"
+          client/python/pyproject.toml;           (?m)^version = "(.*)"
+          k8s/chart/Chart.yaml;                   (?m)^version: (.*)
+          k8s/chart/Chart.yaml;                   appVersion: "(.*)"
+          deploy/Dockerfile;                      image.version="(.*)"
+          deploy/distribution/src/assembly/THIRD-PARTY.txt; (?:for Varve |varve-grpc-netty-|varve-mvstore-)([\\d.]*\\d)
+          docs/examples/field/package-lock.json;  varve-\\w+",\\s+"version": "(.*)"
+          docs/examples/bank-express/package-lock.json; varve-client",\\s+"version": "(.*)"
+          docs/examples/spring-boot/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
+          docs/examples/bank/pom.xml;             varve-bom</artifactId>\\s+<version>(.*)<
+          docs/examples/bank-kotlin/pom.xml;      varve-bom</artifactId>\\s+<version>(.*)<
+          docs/java-service.md;                   (?:Version |varve-bom\\D{1,40})(\\d[\\w.-]+)
+          docs/kafka-connect.md;                  varve-kafka-connect-(.*).zip
+          docs/pekko.md;                          varve-pekko:([^`]*)
+          docs/theatre.md;                        varve-client-(.*).tgz
+          docs/typescript-client.md;              varve-client-(.*).tgz
+          docs/upgrade.md;                        (\\S+) . this version
+          """)
   void fileHasTheProjectsVersion(String file, String pattern) throws IOException {
     String text = Files.readString(Checkout.file(file));
 

@@ -211,13 +211,12 @@ public final class EmbeddedVarve implements AutoCloseable {
     } while (!clockOffset.equals(goal));
     long micros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
     LogCatalog logs = node.cluster().logs();
-    await(
-        () ->
-            logs.all().stream()
-                .map(logs::reader)
-                .filter(log -> !log.timersPaused())
-                .flatMap(log -> log.timerState().stream())
-                .allMatch(timers -> timers.next().dueMicros() > micros));
+    await(() ->
+        logs.all().stream()
+            .map(logs::reader)
+            .filter(log -> !log.timersPaused())
+            .flatMap(log -> log.timerState().stream())
+            .allMatch(timers -> timers.next().dueMicros() > micros));
   }
 
   /**

@@ -62,12 +62,11 @@ final class GivenHistory {
       } else if (what instanceof Index index) {
         client.indexes().ensure(Duration.ofMinutes(1), index);
       } else if (what instanceof Specification.TimePasses passes) {
-        node.orElseThrow(
-                () ->
-                    new AssertionError(
-                        when
-                            + ": advancing the clock requires the test's own node: add an"
-                            + " EmbeddedVarve parameter, or use Specification.on"))
+        node.orElseThrow(() ->
+                new AssertionError(
+                    when
+                        + ": advancing the clock requires the test's own node: add an"
+                        + " EmbeddedVarve parameter, or use Specification.on"))
             .advanceClock(passes.time());
       } else if (what instanceof EventForEventSourceId event) {
         append(event.eventSourceId(), event.event());

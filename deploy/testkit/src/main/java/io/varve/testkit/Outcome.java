@@ -100,14 +100,11 @@ public final class Outcome {
       Optional<Object> event =
           timer
               .newEvent()
-              .map(
-                  one ->
-                      like.event().orElse(null) instanceof NewEvent
-                          ? one
-                          : inFormOf(
-                              like.event().orElse(one),
-                              one.recordedAt(0, 0, Instant.EPOCH),
-                              codec));
+              .map(one ->
+                  like.event().orElse(null) instanceof NewEvent
+                      ? one
+                      : inFormOf(
+                          like.event().orElse(one), one.recordedAt(0, 0, Instant.EPOCH), codec));
       found.add(
           new Timer(
               like.source().isEmpty() ? "" : timer.source(),

@@ -121,9 +121,8 @@ class ErasedAndExpiredEventsTest {
     var projection =
         Projection.builder("addresses", store)
             .handler((event, transaction) -> addresses.put(event.position(), event))
-            .onErased(
-                (notice, transaction) ->
-                    addresses.values().removeIf(e -> notice.covers(e.source(), e.version())))
+            .onErased((notice, transaction) ->
+                addresses.values().removeIf(e -> notice.covers(e.source(), e.version())))
             .build();
     // end
     long ada = move(client, "ada", "here");

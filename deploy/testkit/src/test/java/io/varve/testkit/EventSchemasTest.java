@@ -153,20 +153,20 @@ class EventSchemasTest {
       delimiter = '|',
       textBlock =
           """
-      /order_id | "7" | pattern
-      /customer | null | type
-      /total | 9223372036854775808 | maximum
-      /total | 1.5 | type
-      /size | "LARGE" | enum
-      /payment/@type | "cheque" | enum
-      /payment/digits | 40000 | maximum
-      /part/parts/0/name | 1 | type
-      /code | {} | type
-      /times/at | "tomorrow" | pattern
-      /weights/k | 1 | type
-      /count | "1" | type
-      /serial | true | type
-      """)
+          /order_id | "7" | pattern
+          /customer | null | type
+          /total | 9223372036854775808 | maximum
+          /total | 1.5 | type
+          /size | "LARGE" | enum
+          /payment/@type | "cheque" | enum
+          /payment/digits | 40000 | maximum
+          /part/parts/0/name | 1 | type
+          /code | {} | type
+          /times/at | "tomorrow" | pattern
+          /weights/k | 1 | type
+          /count | "1" | type
+          /serial | true | type
+          """)
   void invalidValueIsRejectedWithPointerAndRule(
       String pointer, String value, String rule, VarveClient varve) throws IOException {
     ObjectNode payload = written();

@@ -63,11 +63,10 @@ class GroupConsumerTest {
     varve.append(
         AppendRequest.of(
             IntStream.range(0, sources * each)
-                .mapToObj(
-                    i ->
-                        NewEvent.builder("s" + i % sources, "Counted")
-                            .data("{\"n\":" + i / sources + "}")
-                            .build())
+                .mapToObj(i ->
+                    NewEvent.builder("s" + i % sources, "Counted")
+                        .data("{\"n\":" + i / sources + "}")
+                        .build())
                 .toList(),
             List.of()));
   }
@@ -138,10 +137,9 @@ class GroupConsumerTest {
     GroupConsumer.Builder failing =
         consumer(varve, ONE_ATTEMPT)
             .untilIdle()
-            .otherwise(
-                delivered -> {
-                  throw new Refusal(error);
-                });
+            .otherwise(delivered -> {
+              throw new Refusal(error);
+            });
     assertThat(failing.start().done()).succeedsWithin(Eventually.TIMEOUT);
 
     try (LogCapture log = LogCapture.containing(error)) {
@@ -210,14 +208,13 @@ class GroupConsumerTest {
                     .withAttempts(2)
                     .withBackoff(Duration.ZERO, Duration.ZERO)
                     .withTimeToAnswer(Duration.ofMillis(500)))
-            .otherwise(
-                delivered -> {
-                  started.add(delivered.event().source());
-                  if (delivered.event().source().equals("s0")) {
-                    hung.add(delivered);
-                    release.acquireUninterruptibly();
-                  }
-                })
+            .otherwise(delivered -> {
+              started.add(delivered.event().source());
+              if (delivered.event().source().equals("s0")) {
+                hung.add(delivered);
+                release.acquireUninterruptibly();
+              }
+            })
             .start()) {
       assertThat(idle(varve).parked()).extracting(GroupStatus.Parked::source).contains("s0");
       assertThat(started).contains("s1");

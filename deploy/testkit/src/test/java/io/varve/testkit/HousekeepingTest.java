@@ -122,11 +122,10 @@ class HousekeepingTest {
         .anyMatch(Event::isMissing);
 
     log.rules().trim("b", 1);
-    filters.forEach(
-        filter ->
-            assertThat(read(ReadOptions.builder().filter(filter)))
-                .as("%s", filter)
-                .anyMatch(Event::isMissing));
+    filters.forEach(filter ->
+        assertThat(read(ReadOptions.builder().filter(filter)))
+            .as("%s", filter)
+            .anyMatch(Event::isMissing));
     // Expiring application events does not turn the timer's expired notice into a gap.
     assertThat(read(ReadOptions.builder().filter(Filter.types("Other")).tellErasures())).isEmpty();
   }
@@ -194,10 +193,9 @@ class HousekeepingTest {
             new Reaction(group, name, "expired", 1),
             "another cluster's event",
             new Reaction(UUID.randomUUID(), name, "a", 1))
-        .forEach(
-            (cause, reaction) ->
-                assertThat(log.append(renewal.reactingTo(reaction)).orThrow().lastPosition())
-                    .as(cause)
-                    .isPositive());
+        .forEach((cause, reaction) ->
+            assertThat(log.append(renewal.reactingTo(reaction)).orThrow().lastPosition())
+                .as(cause)
+                .isPositive());
   }
 }

@@ -178,11 +178,10 @@ class SpecificationTest {
     outcome.thenEvents(
         EventForEventSourceId.of(ACCOUNT, new Deposited(ACCOUNT, 5)),
         EventForEventSourceId.of(OTHER, new Deposited(OTHER, 5)));
-    assertThatThrownBy(
-            () ->
-                outcome.thenEvents(
-                    EventForEventSourceId.of(OTHER, new Deposited(ACCOUNT, 5)),
-                    new Deposited(OTHER, 5)))
+    assertThatThrownBy(() ->
+            outcome.thenEvents(
+                EventForEventSourceId.of(OTHER, new Deposited(ACCOUNT, 5)),
+                new Deposited(OTHER, 5)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("of account-17")
         .hasMessageContaining("of account-18");
@@ -293,12 +292,11 @@ class SpecificationTest {
 
   @Test
   void meanwhileFailsIfCommandNeverAppends(Specification specification) {
-    assertThatThrownBy(
-            () ->
-                specification
-                    .given()
-                    .meanwhile(new Deposited(ACCOUNT, 1))
-                    .when(new Withdraw(ACCOUNT, 5)))
+    assertThatThrownBy(() ->
+            specification
+                .given()
+                .meanwhile(new Deposited(ACCOUNT, 1))
+                .when(new Withdraw(ACCOUNT, 5)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("the meanwhile steps did not run")
         .hasMessageContaining("NotEnough");
@@ -312,12 +310,11 @@ class SpecificationTest {
         .hasMessageContaining("given: the command Withdraw")
         .hasMessageContaining("did not append")
         .hasMessageContaining("NotEnough");
-    assertThatThrownBy(
-            () ->
-                specification
-                    .given()
-                    .meanwhile(new Transferred(ACCOUNT, OTHER, 5))
-                    .when(new Pay(ACCOUNT, 1)))
+    assertThatThrownBy(() ->
+            specification
+                .given()
+                .meanwhile(new Transferred(ACCOUNT, OTHER, 5))
+                .when(new Pay(ACCOUNT, 1)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("meanwhile: ")
         .hasMessageContaining("Transferred has 2 components of type EventSourceId")

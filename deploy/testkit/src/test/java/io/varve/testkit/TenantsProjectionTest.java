@@ -43,13 +43,12 @@ class TenantsProjectionTest {
   private Projection<NoTransaction> projection(String log) {
     return Projection.builder("positions." + log, store)
         .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
-        .handler(
-            (event, none) -> {
-              if (event.source().equals("poison") && !fixed) {
-                throw new IllegalStateException("not yet");
-              }
-              apply(log, event);
-            })
+        .handler((event, none) -> {
+          if (event.source().equals("poison") && !fixed) {
+            throw new IllegalStateException("not yet");
+          }
+          apply(log, event);
+        })
         .build();
   }
 
@@ -142,12 +141,11 @@ class TenantsProjectionTest {
     AtomicBoolean claimed = new AtomicBoolean();
     Projection<NoTransaction> projection =
         Projection.builder(log, store)
-            .handler(
-                (event, none) -> {
-                  if (!claimed.getAndSet(true)) {
-                    var unused = store.claim(new ProjectionPartition(log, 1, 0), 2);
-                  }
-                })
+            .handler((event, none) -> {
+              if (!claimed.getAndSet(true)) {
+                var unused = store.claim(new ProjectionPartition(log, 1, 0), 2);
+              }
+            })
             .build();
     try (var runner = LogsRunner.start(client, "arrived-", name -> projection)) {
       runner.await(log, append(client, log, "s"), TIMEOUT);

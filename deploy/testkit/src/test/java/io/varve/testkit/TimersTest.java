@@ -155,11 +155,10 @@ class TimersTest {
 
     assertThat(again.replayed()).isTrue();
     assertThat(List.of(first, again))
-        .allMatch(
-            one ->
-                one.firstPosition() == 2
-                    && one.lastPosition() == 2
-                    && one.versions().equals(Map.of("b", 1L)));
+        .allMatch(one ->
+            one.firstPosition() == 2
+                && one.lastPosition() == 2
+                && one.versions().equals(Map.of("b", 1L)));
     assertThat(pending()).isEmpty();
     assertThat(fired()).containsExactly("a");
   }
@@ -271,12 +270,11 @@ class TimersTest {
             "source", inAnHour("_varve/tokens"),
             "event.tombstone",
                 Timer.after(HOUR, "t", event("a").toBuilder().tombstone(true).build()))
-        .forEach(
-            (field, timer) ->
-                assertThatThrownBy(() -> append(inAnHour("fine"), timer))
-                    .isInstanceOfSatisfying(
-                        InvalidArgumentException.class,
-                        e -> assertThat(e.field()).isEqualTo("append.timers[1]." + field)));
+        .forEach((field, timer) ->
+            assertThatThrownBy(() -> append(inAnHour("fine"), timer))
+                .isInstanceOfSatisfying(
+                    InvalidArgumentException.class,
+                    e -> assertThat(e.field()).isEqualTo("append.timers[1]." + field)));
     assertThatThrownBy(() -> append(inAnHour("x".repeat(499)))).hasMessageContaining("498 bytes");
     for (AppendRequest.Builder request :
         List.of(

@@ -113,24 +113,22 @@ public final class Cluster implements AutoCloseable {
     if (expected.isEmpty()) {
       return call(call);
     }
-    return call(
-        used ->
-            identityOf(used)
-                .thenCompose(
-                    identity -> {
-                      if (!identity.equals(expected.get())) {
-                        throw new ProblemException(
-                            Problem.of(
-                                ProblemCode.LOG_IDENTITY_MISMATCH,
-                                "the log's identity is "
-                                    + identity
-                                    + ", not "
-                                    + expected.get()
-                                    + ": the cluster was restored or replaced",
-                                "logIdentity"));
-                      }
-                      return call.apply(used);
-                    }));
+    return call(used ->
+        identityOf(used)
+            .thenCompose(identity -> {
+              if (!identity.equals(expected.get())) {
+                throw new ProblemException(
+                    Problem.of(
+                        ProblemCode.LOG_IDENTITY_MISMATCH,
+                        "the log's identity is "
+                            + identity
+                            + ", not "
+                            + expected.get()
+                            + ": the cluster was restored or replaced",
+                        "logIdentity"));
+              }
+              return call.apply(used);
+            }));
   }
 
   /** Reports the failure of a call that bypassed {@link #call}, such as a subscription. */
@@ -173,10 +171,9 @@ public final class Cluster implements AutoCloseable {
     return client
         .logIdentity()
         .map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () ->
-                client
-                    .headAsync(ReadConsistency.local())
-                    .thenApply(head -> client.logIdentity().orElseThrow()));
+        .orElseGet(() ->
+            client
+                .headAsync(ReadConsistency.local())
+                .thenApply(head -> client.logIdentity().orElseThrow()));
   }
 }

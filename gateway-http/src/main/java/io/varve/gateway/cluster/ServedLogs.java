@@ -81,14 +81,12 @@ public final class ServedLogs implements AutoCloseable {
   public Operation onAny(Operation operation) {
     return operation
         .taking(PARAMETER)
-        .decorated(
-            (exchange, endpoint) ->
-                choose(exchange.caller(), exchange.query().name(PARAMETER))
-                    .thenCompose(
-                        log -> {
-                          exchange.context().setAttr(CHOSEN, log);
-                          return answer(exchange, endpoint, log);
-                        }));
+        .decorated((exchange, endpoint) ->
+            choose(exchange.caller(), exchange.query().name(PARAMETER))
+                .thenCompose(log -> {
+                  exchange.context().setAttr(CHOSEN, log);
+                  return answer(exchange, endpoint, log);
+                }));
   }
 
   private CompletableFuture<HttpResponse> answer(
@@ -101,11 +99,10 @@ public final class ServedLogs implements AutoCloseable {
               Access.requireLog(caller, log.name());
               return endpoint.answer(exchange.as(caller));
             })
-        .thenCompose(
-            response ->
-                shares
-                    .confirm(exchange.caller(), log, exchange.readCheck())
-                    .thenApply(allowed -> response));
+        .thenCompose(response ->
+            shares
+                .confirm(exchange.caller(), log, exchange.readCheck())
+                .thenApply(allowed -> response));
   }
 
   /** Returns the log that {@link #onAny} resolved for the request. */
@@ -137,13 +134,12 @@ public final class ServedLogs implements AutoCloseable {
     return own.client()
         .logs()
         .describeAsync(name)
-        .thenApply(
-            log -> {
-              if (log.isEmpty()) {
-                throw notFound(name);
-              }
-              return found.computeIfAbsent(name, this::connect);
-            });
+        .thenApply(log -> {
+          if (log.isEmpty()) {
+            throw notFound(name);
+          }
+          return found.computeIfAbsent(name, this::connect);
+        });
   }
 
   private synchronized Cluster connect(String name) {

@@ -68,9 +68,8 @@ public final class ShareCache {
   private final Cache<Key, CompletableFuture<HeldShares>> entries =
       Caffeine.newBuilder()
           .maximumWeight(Runtime.getRuntime().maxMemory() / 8)
-          .weigher(
-              (Key key, CompletableFuture<HeldShares> held) ->
-                  held.isDone() && !held.isCompletedExceptionally() ? held.join().weight() : 1)
+          .weigher((Key key, CompletableFuture<HeldShares> held) ->
+              held.isDone() && !held.isCompletedExceptionally() ? held.join().weight() : 1)
           .expireAfterAccess(IDLE)
           .build();
 
@@ -97,17 +96,15 @@ public final class ShareCache {
     return recent
         .exceptionally(failure -> caller.get())
         .thenCompose(action)
-        .exceptionallyCompose(
-            failure ->
-                isDenial(failure)
-                    ? recent
-                        .thenCompose(denied -> withShares(caller.get(), log, true))
-                        .thenCompose(
-                            current ->
-                                current.equals(recent.join())
-                                    ? CompletableFuture.failedFuture(failure)
-                                    : action.apply(current))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            isDenial(failure)
+                ? recent
+                    .thenCompose(denied -> withShares(caller.get(), log, true))
+                    .thenCompose(current ->
+                        current.equals(recent.join())
+                            ? CompletableFuture.failedFuture(failure)
+                            : action.apply(current))
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -125,15 +122,13 @@ public final class ShareCache {
     return action
         .apply(withoutShares)
         .thenApply(granted -> true)
-        .exceptionallyCompose(
-            denied ->
-                !mayHaveShares(caller)
-                    ? CompletableFuture.failedFuture(denied)
-                    : log.call(client -> logs.get(client, LogState::new).catchUp())
-                        .thenCompose(
-                            isCurrent ->
-                                authorize(() -> withoutShares, log, action)
-                                    .thenApply(shared -> isCurrent)));
+        .exceptionallyCompose(denied ->
+            !mayHaveShares(caller)
+                ? CompletableFuture.failedFuture(denied)
+                : log.call(client -> logs.get(client, LogState::new).catchUp())
+                    .thenCompose(isCurrent ->
+                        authorize(() -> withoutShares, log, action)
+                            .thenApply(shared -> isCurrent)));
   }
 
   private boolean mayHaveShares(Caller caller) {
@@ -153,11 +148,10 @@ public final class ShareCache {
     Function<VarveClient, CompletableFuture<Caller>> lookup =
         client -> logs.get(client, LogState::new).lookUp(caller, linearizable);
     return log.call(lookup)
-        .exceptionallyCompose(
-            failure ->
-                Problems.unwrap(failure) instanceof LogIdentityMismatchException
-                    ? log.call(lookup)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Problems.unwrap(failure) instanceof LogIdentityMismatchException
+                ? log.call(lookup)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** How far the entries of one log are current. */
@@ -184,18 +178,16 @@ public final class ShareCache {
     CompletableFuture<Caller> lookUp(Caller caller, boolean linearizable) {
       String id = caller.clientId().orElseThrow();
       return (linearizable ? poll(ReadConsistency.linearizable()) : recentPoll())
-          .thenCompose(
-              polled -> {
-                CompletableFuture<HeldShares> ofClient =
-                    entry(Share.withClient(id), ShareRecords.sourceOfClient(id));
-                return caller
-                    .user()
-                    .map(
-                        user ->
-                            entry(Share.with(user), ShareRecords.sourceOfUser(user))
-                                .thenCombine(ofClient, (one, other) -> List.of(one, other)))
-                    .orElseGet(() -> ofClient.thenApply(List::of));
-              })
+          .thenCompose(polled -> {
+            CompletableFuture<HeldShares> ofClient =
+                entry(Share.withClient(id), ShareRecords.sourceOfClient(id));
+            return caller
+                .user()
+                .map(user ->
+                    entry(Share.with(user), ShareRecords.sourceOfUser(user))
+                        .thenCombine(ofClient, (one, other) -> List.of(one, other)))
+                .orElseGet(() -> ofClient.thenApply(List::of));
+          })
           .thenApply(caller::withShares);
     }
 
@@ -298,21 +290,19 @@ public final class ShareCache {
       return client
           .listSharesPageAsync(options)
           // A node that predates shares has none.
-          .exceptionallyCompose(
-              failure ->
-                  Problems.unwrap(failure) instanceof UnimplementedException
-                      ? CompletableFuture.completedFuture(
-                          new SharesPage(List.of(), 0, Optional.empty()))
-                      : CompletableFuture.failedFuture(failure))
-          .thenCompose(
-              page -> {
-                page.shares().stream()
-                    .filter(share -> shareable.covers(share.prefix()))
-                    .forEach(found::add);
-                return page.next().isPresent() && found.size() <= HeldShares.MAX
-                    ? load(page.next().get(), found)
-                    : CompletableFuture.completedFuture(HeldShares.of(found));
-              });
+          .exceptionallyCompose(failure ->
+              Problems.unwrap(failure) instanceof UnimplementedException
+                  ? CompletableFuture.completedFuture(
+                      new SharesPage(List.of(), 0, Optional.empty()))
+                  : CompletableFuture.failedFuture(failure))
+          .thenCompose(page -> {
+            page.shares().stream()
+                .filter(share -> shareable.covers(share.prefix()))
+                .forEach(found::add);
+            return page.next().isPresent() && found.size() <= HeldShares.MAX
+                ? load(page.next().get(), found)
+                : CompletableFuture.completedFuture(HeldShares.of(found));
+          });
     }
   }
 }

@@ -198,11 +198,10 @@ record AppendBody(
       }
       return new ExpectedVersion(
           source,
-          version.orElseThrow(
-              () ->
-                  ProblemException.invalid(
-                      path + ".version",
-                      "a version condition needs a 'version': a number, \"none\" or \"exists\"")));
+          version.orElseThrow(() ->
+              ProblemException.invalid(
+                  path + ".version",
+                  "a version condition needs a 'version': a number, \"none\" or \"exists\"")));
     }
   }
 }

@@ -89,20 +89,18 @@ final class AppendEndpoint implements Endpoint {
           "Varve-Known-Position", "'Varve-Known-Position' requires an 'Idempotency-Key'");
     }
     return append(exchange, source)
-        .thenCompose(
-            body -> {
-              List<Condition> conditions = new ArrayList<>(headers);
-              conditions.addAll(body.conditions());
-              if (body.events().isEmpty() && body.timers().isEmpty() && conditions.isEmpty()) {
-                throw ProblemException.invalid(
-                    "events", "an append needs 'events', 'timers' or 'conditions'");
-              }
-              return append(exchange, source, body, conditions, key, known);
-            })
-        .exceptionally(
-            failure -> {
-              throw Problems.exposePrecondition(failure);
-            });
+        .thenCompose(body -> {
+          List<Condition> conditions = new ArrayList<>(headers);
+          conditions.addAll(body.conditions());
+          if (body.events().isEmpty() && body.timers().isEmpty() && conditions.isEmpty()) {
+            throw ProblemException.invalid(
+                "events", "an append needs 'events', 'timers' or 'conditions'");
+          }
+          return append(exchange, source, body, conditions, key, known);
+        })
+        .exceptionally(failure -> {
+          throw Problems.exposePrecondition(failure);
+        });
   }
 
   private CompletableFuture<AppendBody> append(Exchange exchange, Optional<String> source) {
@@ -122,14 +120,13 @@ final class AppendEndpoint implements Endpoint {
       body =
           exchange
               .bytes()
-              .thenApply(
-                  bytes ->
-                      new AppendBody(
-                          Optional.empty(),
-                          List.of(event.data(Bytes.wrap(bytes)).build()),
-                          List.of(),
-                          Optional.empty(),
-                          List.of()));
+              .thenApply(bytes ->
+                  new AppendBody(
+                      Optional.empty(),
+                      List.of(event.data(Bytes.wrap(bytes)).build()),
+                      List.of(),
+                      Optional.empty(),
+                      List.of()));
     }
     return body.thenApply(read -> authorized(exchange.caller(), read));
   }
@@ -203,10 +200,8 @@ final class AppendEndpoint implements Endpoint {
                 (known.isPresent()
                         ? CompletableFuture.completedFuture(known.getAsLong())
                         : unlessAbandoned(exchange, client.recentHeadAsync()))
-                    .thenApply(
-                        position ->
-                            request(
-                                exchange.caller(), body, conditions, new AppendId(id, position)))
+                    .thenApply(position ->
+                        request(exchange.caller(), body, conditions, new AppendId(id, position)))
                     .thenCompose(request -> unlessAbandoned(exchange, client.appendAsync(request)))
                     .thenApply(result -> answer(client, source, result)));
   }
@@ -242,12 +237,11 @@ final class AppendEndpoint implements Endpoint {
         exchange
             .context()
             .whenRequestCancelling()
-            .thenRun(
-                () -> {
-                  if (System.nanoTime() - began >= MIN_WAIT_NANOS) {
-                    step.cancel(false);
-                  }
-                });
+            .thenRun(() -> {
+              if (System.nanoTime() - began >= MIN_WAIT_NANOS) {
+                step.cancel(false);
+              }
+            });
     return step;
   }
 
@@ -290,11 +284,9 @@ final class AppendEndpoint implements Endpoint {
     String version =
         EntityTags.only(header.get())
             .filter(text -> VERSION.matcher(text).matches())
-            .orElseThrow(
-                () ->
-                    ProblemException.invalid(
-                        "If-Match",
-                        "'If-Match' must be one version in quotes, such as \"4\", or *"));
+            .orElseThrow(() ->
+                ProblemException.invalid(
+                    "If-Match", "'If-Match' must be one version in quotes, such as \"4\", or *"));
     return Optional.of(
         ExpectedVersion.exactly(on, Query.number("If-Match", version, 0, Long.MAX_VALUE)));
   }
@@ -312,9 +304,8 @@ final class AppendEndpoint implements Endpoint {
   }
 
   private static String conditionSource(String header, Optional<String> source) {
-    return source.orElseThrow(
-        () ->
-            ProblemException.invalid(header, "'" + header + "' requires a source: add ?source=…"));
+    return source.orElseThrow(() ->
+        ProblemException.invalid(header, "'" + header + "' requires a source: add ?source=…"));
   }
 
   private static UUID key(String header) {

@@ -73,10 +73,8 @@ final class DeliveriesEndpoint {
         exchange,
         groups -> {
           CompletableFuture<List<Delivery>> fetched =
-              untilReleased(
-                  () ->
-                      groups.fetchAsync(
-                          GroupsEndpoint.name(exchange), consumer, limit, batch, wait));
+              untilReleased(() ->
+                  groups.fetchAsync(GroupsEndpoint.name(exchange), consumer, limit, batch, wait));
           var unusedCancel =
               exchange.context().whenRequestCancelling().thenRun(() -> fetched.cancel(false));
           return fetched.thenApply(DeliveriesEndpoint::written);
@@ -122,14 +120,13 @@ final class DeliveriesEndpoint {
     return exchange
         .json()
         .thenCompose(json -> working.run(() -> AnswersBody.read(json)))
-        .thenCompose(
-            answers ->
-                call(
-                    exchange,
-                    groups ->
-                        groups
-                            .answerAsync(GroupsEndpoint.name(exchange), answers)
-                            .thenApply(DeliveriesEndpoint::written)));
+        .thenCompose(answers ->
+            call(
+                exchange,
+                groups ->
+                    groups
+                        .answerAsync(GroupsEndpoint.name(exchange), answers)
+                        .thenApply(DeliveriesEndpoint::written)));
   }
 
   private static Json.Writing written(Answer.Receipt receipt) {
@@ -152,15 +149,10 @@ final class DeliveriesEndpoint {
         (groups, identity) ->
             call.apply(groups)
                 .thenCompose(fields -> working.run(() -> HttpResponses.object(identity, fields)))
-                .thenApply(
-                    body -> {
-                      var unused =
-                          exchange
-                              .context()
-                              .log()
-                              .whenComplete()
-                              .thenRun(pages.take(body.length()));
-                      return body;
-                    }));
+                .thenApply(body -> {
+                  var unused =
+                      exchange.context().log().whenComplete().thenRun(pages.take(body.length()));
+                  return body;
+                }));
   }
 }

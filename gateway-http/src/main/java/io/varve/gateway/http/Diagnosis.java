@@ -10,7 +10,8 @@ public interface Diagnosis {
       () ->
           List.of(
               """
-      {"severity":"warning","check":"doctor","node":"","seen":"this gateway runs no checks","todo":"run 'varve doctor'"}""");
+              {"severity":"warning","check":"doctor","node":"","seen":"this gateway runs no checks","todo":"run 'varve doctor'"}\
+              """);
 
   /** Blocks until the checks are done, and returns each finding as a JSON object. */
   List<String> findings() throws InterruptedException;

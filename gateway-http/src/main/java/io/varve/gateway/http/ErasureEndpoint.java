@@ -58,44 +58,41 @@ final class ErasureEndpoint {
     boolean dryRun = exchange.query().flag("dryRun");
     return exchange
         .json()
-        .thenCompose(
-            text -> {
-              JsonNode body = parse(text);
-              Erasures.Selection selection = selection(body);
-              String reason = dryRun ? "" : text(body, "reason");
-              if (body.has("fields")) {
-                ErasedFields fields = fields(body.get("fields"));
-                return answer(
-                    exchange,
-                    erasures -> {
-                      try {
-                        Erasures.FieldReport report =
-                            dryRun
-                                ? erasures.previewFields(selection, fields)
-                                : erasures.eraseFields(selection, fields, reason, by);
-                        return out -> ErasureJson.writeFields(out, report, dryRun);
-                      } catch (FailedPreconditionException e) {
-                        throw Problems.exposePrecondition(e);
-                      }
-                    });
-              }
-              return answer(
-                  exchange,
-                  erasures -> {
-                    try {
-                      Erasures.Report report =
-                          dryRun
-                              ? erasures.preview(selection)
-                              : erasures.erase(selection, reason, by);
-                      return out -> ErasureJson.writeFields(out, report, dryRun);
-                    } catch (FailedPreconditionException e) {
-                      throw selection instanceof Erasures.Selection.Matching matching
-                              && matching.filter().hasFields()
-                          ? Problems.exposePrecondition(e)
-                          : e;
-                    }
-                  });
-            });
+        .thenCompose(text -> {
+          JsonNode body = parse(text);
+          Erasures.Selection selection = selection(body);
+          String reason = dryRun ? "" : text(body, "reason");
+          if (body.has("fields")) {
+            ErasedFields fields = fields(body.get("fields"));
+            return answer(
+                exchange,
+                erasures -> {
+                  try {
+                    Erasures.FieldReport report =
+                        dryRun
+                            ? erasures.previewFields(selection, fields)
+                            : erasures.eraseFields(selection, fields, reason, by);
+                    return out -> ErasureJson.writeFields(out, report, dryRun);
+                  } catch (FailedPreconditionException e) {
+                    throw Problems.exposePrecondition(e);
+                  }
+                });
+          }
+          return answer(
+              exchange,
+              erasures -> {
+                try {
+                  Erasures.Report report =
+                      dryRun ? erasures.preview(selection) : erasures.erase(selection, reason, by);
+                  return out -> ErasureJson.writeFields(out, report, dryRun);
+                } catch (FailedPreconditionException e) {
+                  throw selection instanceof Erasures.Selection.Matching matching
+                          && matching.filter().hasFields()
+                      ? Problems.exposePrecondition(e)
+                      : e;
+                }
+              });
+        });
   }
 
   CompletableFuture<HttpResponse> status(Exchange exchange) {
@@ -123,21 +120,19 @@ final class ErasureEndpoint {
         .call(
             exchange.expectedIdentity(),
             client ->
-                working.run(
-                    () -> {
-                      UUID identity = client.head().logIdentity();
-                      try {
-                        return HttpResponses.json(
-                            identity,
-                            HttpResponses.object(identity, work.apply(client.erasures())));
-                      } catch (LogMovedException | AmbiguousLogException e) {
-                        throw e;
-                      } catch (PermissionDeniedException | FailedPreconditionException e) {
-                        // An administrator can fix these, so do not mask them as gateway errors.
-                        throw Access.denied(
-                            "the cluster denied this gateway access: " + e.getMessage(), "");
-                      }
-                    }));
+                working.run(() -> {
+                  UUID identity = client.head().logIdentity();
+                  try {
+                    return HttpResponses.json(
+                        identity, HttpResponses.object(identity, work.apply(client.erasures())));
+                  } catch (LogMovedException | AmbiguousLogException e) {
+                    throw e;
+                  } catch (PermissionDeniedException | FailedPreconditionException e) {
+                    // An administrator can fix these, so do not mask them as gateway errors.
+                    throw Access.denied(
+                        "the cluster denied this gateway access: " + e.getMessage(), "");
+                  }
+                }));
   }
 
   private String administrator(Exchange exchange) {
@@ -155,15 +150,13 @@ final class ErasureEndpoint {
 
   private static Erasures.Selection selection(JsonNode body) {
     body.fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!SELECTIONS.contains(name) && !name.equals("reason") && !name.equals("fields")) {
-                throw ProblemException.invalid(
-                    Query.shortened(name),
-                    "unknown field; expected one of reason, fields, "
-                        + String.join(", ", SELECTIONS));
-              }
-            });
+        .forEachRemaining(name -> {
+          if (!SELECTIONS.contains(name) && !name.equals("reason") && !name.equals("fields")) {
+            throw ProblemException.invalid(
+                Query.shortened(name),
+                "unknown field; expected one of reason, fields, " + String.join(", ", SELECTIONS));
+          }
+        });
     List<String> named = SELECTIONS.stream().filter(body::has).toList();
     if (named.size() != 1) {
       throw ProblemException.invalid(

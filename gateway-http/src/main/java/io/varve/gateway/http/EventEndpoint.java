@@ -45,30 +45,28 @@ final class EventEndpoint {
 
   CompletableFuture<HttpResponse> event(Exchange exchange) {
     return find(exchange)
-        .thenApply(
-            found -> {
-              byte[] body =
-                  HttpResponses.withIdentity(found.identity(), EventJson.write(found.event()))
-                      .getBytes(StandardCharsets.UTF_8);
-              return answer(exchange, found, MediaType.JSON, body, headers -> {});
-            });
+        .thenApply(found -> {
+          byte[] body =
+              HttpResponses.withIdentity(found.identity(), EventJson.write(found.event()))
+                  .getBytes(StandardCharsets.UTF_8);
+          return answer(exchange, found, MediaType.JSON, body, headers -> {});
+        });
   }
 
   CompletableFuture<HttpResponse> data(Exchange exchange) {
     return find(exchange)
-        .thenApply(
-            found -> {
-              byte[] body = found.event().data().toByteArray();
-              return answer(
-                  exchange,
-                  found,
-                  HttpResponses.payloadType(found.event().contentType()),
-                  body,
-                  headers ->
-                      headers
-                          .set("content-security-policy", SANDBOX)
-                          .set(HttpHeaderNames.CONTENT_DISPOSITION, "attachment"));
-            });
+        .thenApply(found -> {
+          byte[] body = found.event().data().toByteArray();
+          return answer(
+              exchange,
+              found,
+              HttpResponses.payloadType(found.event().contentType()),
+              body,
+              headers ->
+                  headers
+                      .set("content-security-policy", SANDBOX)
+                      .set(HttpHeaderNames.CONTENT_DISPOSITION, "attachment"));
+        });
   }
 
   private static HttpResponse answer(
@@ -100,22 +98,19 @@ final class EventEndpoint {
             exchange.expectedIdentity(),
             client ->
                 read(client, position, ReadConsistency.local())
-                    .thenCompose(
-                        found ->
-                            found.isPresent()
-                                ? CompletableFuture.completedFuture(found)
-                                // The node may be lagging, so confirm before returning 404.
-                                : read(client, position, ReadConsistency.linearizable()))
-                    .thenApply(
-                        found ->
-                            new Found(
-                                found.orElseThrow(() -> missing(position)),
-                                client.logIdentity().orElseThrow())))
-        .thenApply(
-            found -> {
-              exchange.authorizeRead(caller -> requireRead(caller, found.event()));
-              return found;
-            });
+                    .thenCompose(found ->
+                        found.isPresent()
+                            ? CompletableFuture.completedFuture(found)
+                            // The node may be lagging, so confirm before returning 404.
+                            : read(client, position, ReadConsistency.linearizable()))
+                    .thenApply(found ->
+                        new Found(
+                            found.orElseThrow(() -> missing(position)),
+                            client.logIdentity().orElseThrow())))
+        .thenApply(found -> {
+          exchange.authorizeRead(caller -> requireRead(caller, found.event()));
+          return found;
+        });
   }
 
   private static void requireRead(Caller caller, Event event) {
@@ -129,12 +124,11 @@ final class EventEndpoint {
     return client
         .readAsync(
             ReadOptions.builder().fromPosition(position).limit(1).consistency(consistency).build())
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    Problems.unwrap(failure) instanceof EventsGoneException
-                        ? expired(position)
-                        : failure))
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                Problems.unwrap(failure) instanceof EventsGoneException
+                    ? expired(position)
+                    : failure))
         .thenApply(List::stream)
         .thenApply(events -> events.filter(event -> event.position() == position).findFirst());
   }

@@ -20,18 +20,17 @@ final class HeadEndpoint implements Endpoint {
             client ->
                 client
                     .headAsync(consistency)
-                    .thenApply(
-                        head ->
-                            HttpResponses.json(
+                    .thenApply(head ->
+                        HttpResponses.json(
+                            head.logIdentity(),
+                            HttpResponses.object(
                                 head.logIdentity(),
-                                HttpResponses.object(
-                                    head.logIdentity(),
-                                    out -> {
-                                      out.writeNumberField("head", head.position());
-                                      if (head.recorded().isPresent()) {
-                                        out.writeStringField(
-                                            "recorded", Json.time(head.recorded().get()));
-                                      }
-                                    }))));
+                                out -> {
+                                  out.writeNumberField("head", head.position());
+                                  if (head.recorded().isPresent()) {
+                                    out.writeStringField(
+                                        "recorded", Json.time(head.recorded().get()));
+                                  }
+                                }))));
   }
 }

@@ -46,21 +46,17 @@ final class Health {
         ? CompletableFuture.completedFuture(answer("ready", Optional.of("the gateway is stopping")))
         : unready
             .get()
-            .thenApply(
-                why ->
-                    why.isPresent() && cluster.knownIdentity().isPresent()
-                        ? answer("ready, but " + why.get(), Optional.empty())
-                        : answer("ready", why));
+            .thenApply(why ->
+                why.isPresent() && cluster.knownIdentity().isPresent()
+                    ? answer("ready, but " + why.get(), Optional.empty())
+                    : answer("ready", why));
   }
 
   private CompletableFuture<Optional<String>> ask() {
     return cluster
         .call(client -> client.headAsync(ReadConsistency.linearizable()))
-        .handle(
-            (head, failure) ->
-                failure == null
-                    ? Optional.<String>empty()
-                    : Optional.of(Problems.of(failure).detail()))
+        .handle((head, failure) ->
+            failure == null ? Optional.<String>empty() : Optional.of(Problems.of(failure).detail()))
         .completeOnTimeout(
             Optional.of("the cluster did not answer within " + LIMIT_SECONDS + " s"),
             LIMIT_SECONDS,

@@ -49,12 +49,11 @@ final class IntentEndpoint implements Endpoint {
         .call(
             exchange.expectedIdentity(),
             log ->
-                reading.run(
-                    () -> {
-                      Json.Writing fate = fate(log, source, position, id);
-                      UUID identity = log.logIdentity().orElseThrow();
-                      return HttpResponses.json(identity, HttpResponses.object(identity, fate));
-                    }));
+                reading.run(() -> {
+                  Json.Writing fate = fate(log, source, position, id);
+                  UUID identity = log.logIdentity().orElseThrow();
+                  return HttpResponses.json(identity, HttpResponses.object(identity, fate));
+                }));
   }
 
   private static Json.Writing fate(VarveClient log, String source, long position, String id) {
@@ -73,11 +72,10 @@ final class IntentEndpoint implements Endpoint {
             .findFirst();
     boolean expired = found.filter(Event::isMissing).isPresent();
     Optional<Event> intent =
-        found.filter(
-            event ->
-                !expired
-                    && event.position() == position
-                    && (event.isErased() || event.id().equals(id)));
+        found.filter(event ->
+            !expired
+                && event.position() == position
+                && (event.isErased() || event.id().equals(id)));
     // The mark is read before the verdict, which commits with it.
     boolean decided = expired || intent.filter(event -> isDecided(log, event)).isPresent();
     Optional<Event> verdict =

@@ -53,9 +53,8 @@ final class LatestEndpoint implements Endpoint {
             client ->
                 client
                     .readLatestPageAsync(options)
-                    .thenCompose(
-                        page ->
-                            answer(exchange, client.logIdentity().orElseThrow(), options, page)));
+                    .thenCompose(page ->
+                        answer(exchange, client.logIdentity().orElseThrow(), options, page)));
   }
 
   private static LatestOptions.Builder sources(Query query, Exchange exchange) {

@@ -28,26 +28,22 @@ final class LogCalls {
       Exchange exchange, BiFunction<VarveClient, UUID, CompletableFuture<String>> call) {
     Cluster log = ServedLogs.of(exchange);
     return log.identity()
-        .thenCompose(
-            identity ->
-                log.call(exchange.expectedIdentity(), client -> call.apply(client, identity))
-                    .thenApply(
-                        body ->
-                            HttpResponses.json(
-                                identity,
-                                body,
-                                headers -> headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store"))))
-        .exceptionally(
-            failure -> {
-              Throwable cause = Problems.unwrap(failure);
-              // The operator can fix these, so do not mask them as gateway errors.
-              throw cause instanceof PermissionDeniedException
-                      || (cause instanceof FailedPreconditionException
-                          && !(cause instanceof LogMovedException
-                              || cause instanceof AmbiguousLogException))
-                  ? Access.denied(
-                      "the cluster denied this gateway access: " + cause.getMessage(), "")
-                  : new CompletionException(cause);
-            });
+        .thenCompose(identity ->
+            log.call(exchange.expectedIdentity(), client -> call.apply(client, identity))
+                .thenApply(body ->
+                    HttpResponses.json(
+                        identity,
+                        body,
+                        headers -> headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store"))))
+        .exceptionally(failure -> {
+          Throwable cause = Problems.unwrap(failure);
+          // The operator can fix these, so do not mask them as gateway errors.
+          throw cause instanceof PermissionDeniedException
+                  || (cause instanceof FailedPreconditionException
+                      && !(cause instanceof LogMovedException
+                          || cause instanceof AmbiguousLogException))
+              ? Access.denied("the cluster denied this gateway access: " + cause.getMessage(), "")
+              : new CompletionException(cause);
+        });
   }
 }

@@ -74,13 +74,12 @@ final class LongPolls implements AutoCloseable {
     CompletableFuture<Outcome> outcome = waiter.outcome;
     // Clean up after any outcome: a match, a timeout or cancellation.
     var unused =
-        outcome.whenComplete(
-            (result, failure) -> {
-              timeout.cancel(false);
-              waiter.cancel();
-              waiting.remove(waiter);
-              count.decrementAndGet();
-            });
+        outcome.whenComplete((result, failure) -> {
+          timeout.cancel(false);
+          waiter.cancel();
+          waiting.remove(waiter);
+          count.decrementAndGet();
+        });
     client.subscribe(options).subscribe(waiter);
     if (closed) {
       waiter.giveUp();

@@ -34,19 +34,15 @@ final class NodeScraper implements AutoCloseable {
   NodeScraper(List<String> addresses, Optional<TlsOptions> tls) {
     ClientFactoryBuilder factory =
         ClientFactory.builder().domainNameResolverCustomizer(names -> names.ttl(1, NAME_SECONDS));
-    tls.ifPresent(
-        files ->
-            factory.tlsCustomizer(
-                context -> {
-                  context.trustManager(ReloadingTrustManager.of(files.trustedCertificates()));
-                  files
-                      .certificateChain()
-                      .ifPresent(
-                          chain ->
-                              context.keyManager(
-                                  new ReloadingKeyManager(
-                                      chain, files.privateKey().orElseThrow())));
-                }));
+    tls.ifPresent(files ->
+        factory.tlsCustomizer(context -> {
+          context.trustManager(ReloadingTrustManager.of(files.trustedCertificates()));
+          files
+              .certificateChain()
+              .ifPresent(chain ->
+                  context.keyManager(
+                      new ReloadingKeyManager(chain, files.privateKey().orElseThrow())));
+        }));
     connections = factory.build();
     for (String address : addresses) {
       nodes.put(
@@ -65,19 +61,17 @@ final class NodeScraper implements AutoCloseable {
   /** Returns current values and rates since the last scrape. Failures are reported per node. */
   CompletableFuture<List<NodeStats>> scrape() {
     List<CompletableFuture<Map.Entry<String, Scraped>>> all = new ArrayList<>();
-    nodes.forEach(
-        (address, client) ->
-            all.add(
-                client
-                    .get("/metrics")
-                    .aggregate()
-                    .thenApply(NodeScraper::samples)
-                    .handle(
-                        (samples, failure) ->
-                            failure == null
-                                ? new Scraped(Optional.of(samples), "")
-                                : new Scraped(Optional.empty(), reason(failure)))
-                    .thenApply(scraped -> Map.entry(address, scraped))));
+    nodes.forEach((address, client) ->
+        all.add(
+            client
+                .get("/metrics")
+                .aggregate()
+                .thenApply(NodeScraper::samples)
+                .handle((samples, failure) ->
+                    failure == null
+                        ? new Scraped(Optional.of(samples), "")
+                        : new Scraped(Optional.empty(), reason(failure)))
+                .thenApply(scraped -> Map.entry(address, scraped))));
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
         .thenApply(done -> figures(all.stream().map(CompletableFuture::join).toList()));
   }

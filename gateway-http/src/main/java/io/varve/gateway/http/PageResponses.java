@@ -44,11 +44,10 @@ final class PageResponses {
     return bytes <= SMALL_BYTES
         ? CompletableFuture.completedFuture(response.get())
         // Nobody receives the response of an abandoned request.
-        : encoding.run(
-            () ->
-                exchange.context().log().isComplete()
-                    ? HttpResponse.of(HttpStatus.NO_CONTENT)
-                    : response.get());
+        : encoding.run(() ->
+            exchange.context().log().isComplete()
+                ? HttpResponse.of(HttpStatus.NO_CONTENT)
+                : response.get());
   }
 
   private static HttpResponse encode(Exchange exchange, String identity, byte[] json) {

@@ -44,28 +44,26 @@ final class PendingShares {
     Cluster log = ServedLogs.of(exchange);
     String intents = Intents.SOURCES + caller.origin(run.clientId());
     return log.call(client -> reading.run(() -> hasUndecided(client, intents)))
-        .thenCompose(
-            undecided ->
-                undecided
-                    ? requireShare(caller, log, source)
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(undecided ->
+            undecided
+                ? requireShare(caller, log, source)
+                : CompletableFuture.completedFuture(null));
   }
 
   private CompletableFuture<Void> requireShare(Caller caller, Cluster log, String source) {
     return shares
         .withShares(caller, log, true)
-        .thenAccept(
-            current -> {
-              if (!current.grants().mayAppend(source)) {
-                throw new ProblemException(
-                    Problem.of(
-                            ProblemCode.UNAVAILABLE,
-                            "this client may not append to '"
-                                + source
-                                + "' yet, and an earlier intent still waits for its verdict")
-                        .retryAfter(Duration.ofSeconds(1)));
-              }
-            });
+        .thenAccept(current -> {
+          if (!current.grants().mayAppend(source)) {
+            throw new ProblemException(
+                Problem.of(
+                        ProblemCode.UNAVAILABLE,
+                        "this client may not append to '"
+                            + source
+                            + "' yet, and an earlier intent still waits for its verdict")
+                    .retryAfter(Duration.ofSeconds(1)));
+          }
+        });
   }
 
   /** Verdicts come in order, and only decided intents expire. */

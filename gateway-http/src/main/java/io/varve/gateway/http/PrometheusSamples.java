@@ -37,15 +37,14 @@ final class PrometheusSamples {
         .map(String::strip)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
         .limit(MAX_SAMPLES)
-        .forEach(
-            line -> {
-              Matcher match = LINE.matcher(line);
-              if (match.matches()) {
-                byName
-                    .computeIfAbsent(match.group(1), name -> new ArrayList<>())
-                    .add(new Sample(labels(match.group(2)), number(match.group(3))));
-              }
-            });
+        .forEach(line -> {
+          Matcher match = LINE.matcher(line);
+          if (match.matches()) {
+            byName
+                .computeIfAbsent(match.group(1), name -> new ArrayList<>())
+                .add(new Sample(labels(match.group(2)), number(match.group(3))));
+          }
+        });
     return new PrometheusSamples(byName);
   }
 

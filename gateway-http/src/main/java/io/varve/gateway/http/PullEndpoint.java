@@ -49,13 +49,11 @@ final class PullEndpoint implements Endpoint {
                         .get()
                         .position(client)
                         .thenCompose(after -> page(exchange, client, query.startingAfter(after))))
-        .exceptionally(
-            failure -> {
-              throw Problems.exposePrecondition(failure);
-            })
-        .thenCompose(
-            page ->
-                responses.of(exchange, page.identity(), page.body().length(), page.body()::array));
+        .exceptionally(failure -> {
+          throw Problems.exposePrecondition(failure);
+        })
+        .thenCompose(page ->
+            responses.of(exchange, page.identity(), page.body().length(), page.body()::array));
   }
 
   private static void authorize(Caller caller, PullQuery query) {
@@ -71,11 +69,10 @@ final class PullEndpoint implements Endpoint {
   private CompletableFuture<Page> page(Exchange exchange, VarveClient client, PullQuery query) {
     return withinTheLog(client, query)
         .thenCompose(ok -> reading.run(() -> Page.read(client, query)))
-        .thenCompose(
-            page ->
-                page.empty() && !query.pollTimeout().isZero()
-                    ? awaited(exchange, client, query, page)
-                    : CompletableFuture.completedFuture(page));
+        .thenCompose(page ->
+            page.empty() && !query.pollTimeout().isZero()
+                ? awaited(exchange, client, query, page)
+                : CompletableFuture.completedFuture(page));
   }
 
   /** Rejects a position above the head, which must come from another history. */
@@ -85,12 +82,11 @@ final class PullEndpoint implements Endpoint {
       within =
           client
               .headAsync(ReadConsistency.linearizable())
-              .thenAccept(
-                  head -> {
-                    if (query.after() > head.position()) {
-                      throw aboveTheEnd("after", query.after(), "the head", head.position());
-                    }
-                  });
+              .thenAccept(head -> {
+                if (query.after() > head.position()) {
+                  throw aboveTheEnd("after", query.after(), "the head", head.position());
+                }
+              });
     }
     if (query.afterVersion().orElse(0) == 0) {
       return within;
@@ -98,16 +94,15 @@ final class PullEndpoint implements Endpoint {
     return within
         .thenCompose(
             ok -> client.sourceAsync(query.source().orElseThrow(), ReadConsistency.linearizable()))
-        .thenAccept(
-            state -> {
-              if (query.afterVersion().orElse(0) > state.version()) {
-                throw aboveTheEnd(
-                    "afterVersion",
-                    query.afterVersion().orElse(0),
-                    "the source's version",
-                    state.version());
-              }
-            });
+        .thenAccept(state -> {
+          if (query.afterVersion().orElse(0) > state.version()) {
+            throw aboveTheEnd(
+                "afterVersion",
+                query.afterVersion().orElse(0),
+                "the source's version",
+                state.version());
+          }
+        });
   }
 
   private static ProblemException aboveTheEnd(String field, long value, String what, long end) {
@@ -140,12 +135,11 @@ final class PullEndpoint implements Endpoint {
             wait,
             exchange.context().eventLoop().withoutContext());
     var unused = exchange.context().whenRequestCancelling().thenRun(() -> outcome.cancel(false));
-    return outcome.thenCompose(
-        waited ->
-            waited.matched()
-                ? reauthenticateAndRead(
-                    exchange, client, query.continuedAfter(empty.next(), waited.position()))
-                : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
+    return outcome.thenCompose(waited ->
+        waited.matched()
+            ? reauthenticateAndRead(
+                exchange, client, query.continuedAfter(empty.next(), waited.position()))
+            : CompletableFuture.completedFuture(empty.lookedAt(waited.position())));
   }
 
   /** The caller may have been revoked, or have lost grants, during the wait. */

@@ -202,10 +202,9 @@ record PushBody(
       }
       if (problem.isEmpty() || expected == 0) {
         throw new ProblemException(
-            problem.orElseGet(
-                () ->
-                    Problem.invalid(
-                        path + ".clientSeq", "each element needs a 'clientSeq' of 1 or more")));
+            problem.orElseGet(() ->
+                Problem.invalid(
+                    path + ".clientSeq", "each element needs a 'clientSeq' of 1 or more")));
       }
       return expected;
     }

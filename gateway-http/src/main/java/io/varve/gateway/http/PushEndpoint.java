@@ -52,11 +52,10 @@ final class PushEndpoint implements Endpoint {
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     return exchange
         .json()
-        .thenCompose(
-            json ->
-                json.length() <= SMALL_BODY
-                    ? CompletableFuture.completedFuture(PushBody.read(json))
-                    : parsing.run(() -> PushBody.read(json)))
+        .thenCompose(json ->
+            json.length() <= SMALL_BODY
+                ? CompletableFuture.completedFuture(PushBody.read(json))
+                : parsing.run(() -> PushBody.read(json)))
         .thenCompose(
             body -> pending.check(exchange, body).thenApply(checked -> authorize(exchange, body)))
         .thenCompose(run -> push(exchange, run));
@@ -94,22 +93,20 @@ final class PushEndpoint implements Endpoint {
             .build();
     // Get the client after the batching delay, during which it may be replaced and closed.
     return waves
-        .send(
-            () ->
-                ServedLogs.of(exchange)
-                    .call(
-                        run.expected(),
-                        client ->
-                            client
-                                .appendAsync(request)
-                                .thenApply(result -> answer(client, run, result))))
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                return answer;
-              }
-              throw new ProblemException(problem(body, Problems.unwrap(failure)));
-            });
+        .send(() ->
+            ServedLogs.of(exchange)
+                .call(
+                    run.expected(),
+                    client ->
+                        client
+                            .appendAsync(request)
+                            .thenApply(result -> answer(client, run, result))))
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            return answer;
+          }
+          throw new ProblemException(problem(body, Problems.unwrap(failure)));
+        });
   }
 
   private HttpResponse answer(VarveClient client, Run run, AppendResult result) {

@@ -48,19 +48,18 @@ final class PushedIntents {
       return event;
     }
     String asker =
-        Json.object(
-            out -> {
-              if (caller.user().isPresent()) {
-                out.writeStringField("user", caller.user().get());
-              }
-              for (Map.Entry<String, List<String>> right :
-                  List.of(
-                      Map.entry("read", caller.grants().read()),
-                      Map.entry("append", caller.grants().append()))) {
-                out.writeFieldName(right.getKey());
-                out.writeArray(right.getValue().toArray(String[]::new), 0, right.getValue().size());
-              }
-            });
+        Json.object(out -> {
+          if (caller.user().isPresent()) {
+            out.writeStringField("user", caller.user().get());
+          }
+          for (Map.Entry<String, List<String>> right :
+              List.of(
+                  Map.entry("read", caller.grants().read()),
+                  Map.entry("append", caller.grants().append()))) {
+            out.writeFieldName(right.getKey());
+            out.writeArray(right.getValue().toArray(String[]::new), 0, right.getValue().size());
+          }
+        });
     // Splice the text, because parsing would round numbers in the device's metadata.
     String own = metadata(event).substring(1);
     return event.toBuilder()

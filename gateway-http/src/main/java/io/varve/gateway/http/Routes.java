@@ -300,12 +300,11 @@ public final class Routes implements AutoCloseable {
         Operation.open(
             "metrics",
             exchange ->
-                reading.run(
-                    () ->
-                        HttpResponses.bytes(
-                            MediaType.parse(Metrics.CONTENT_TYPE),
-                            HttpData.ofUtf8(registry.text()),
-                            headers -> {}))));
+                reading.run(() ->
+                    HttpResponses.bytes(
+                        MediaType.parse(Metrics.CONTENT_TYPE),
+                        HttpData.ofUtf8(registry.text()),
+                        headers -> {}))));
   }
 
   /** Adds the static pages as the fallback route. */

@@ -66,14 +66,13 @@ final class SchemasEndpoint {
   CompletableFuture<HttpResponse> add(Exchange exchange) {
     requireAdministrator(exchange);
     return offered(exchange)
-        .thenCompose(
-            schema ->
-                call(
-                    exchange,
-                    schemas -> {
-                      boolean added = schemas.add(schema);
-                      return out -> out.writeBooleanField("added", added);
-                    }));
+        .thenCompose(schema ->
+            call(
+                exchange,
+                schemas -> {
+                  boolean added = schemas.add(schema);
+                  return out -> out.writeBooleanField("added", added);
+                }));
   }
 
   CompletableFuture<HttpResponse> setMode(Exchange exchange) {

@@ -43,13 +43,12 @@ final class SharesEndpoint {
     return exchange
         .reauthenticateLinearizably()
         .thenCompose(caller -> cache.withShares(caller, ServedLogs.of(exchange), true))
-        .thenCompose(
-            caller ->
-                LogCalls.answer(
-                    exchange,
-                    (client, identity) ->
-                        CompletableFuture.completedFuture(
-                            HttpResponses.object(identity, out -> write(out, caller.grants())))));
+        .thenCompose(caller ->
+            LogCalls.answer(
+                exchange,
+                (client, identity) ->
+                    CompletableFuture.completedFuture(
+                        HttpResponses.object(identity, out -> write(out, caller.grants())))));
   }
 
   private static void write(JsonGenerator out, Permissions grants) throws IOException {
@@ -125,13 +124,10 @@ final class SharesEndpoint {
         (client, identity) ->
             client
                 .appendAsync(AppendRequest.builder().share(share).build())
-                .thenApply(
-                    result ->
-                        HttpResponses.object(
-                            identity,
-                            out ->
-                                out.writeNumberField(
-                                    "position", result.orThrow().lastPosition()))));
+                .thenApply(result ->
+                    HttpResponses.object(
+                        identity,
+                        out -> out.writeNumberField("position", result.orThrow().lastPosition()))));
   }
 
   private static Optional<Share.Holder> holder(Query query) {
@@ -148,8 +144,7 @@ final class SharesEndpoint {
     return Stream.of(Share.Access.values())
         .filter(access -> ShareJson.word(access).equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ProblemException.invalid("access", "'access' must be read, readAndAppend or none"));
+        .orElseThrow(() ->
+            ProblemException.invalid("access", "'access' must be read, readAndAppend or none"));
   }
 }

@@ -26,23 +26,22 @@ final class SourceEndpoint implements Endpoint {
             client ->
                 client
                     .sourceAsync(source, consistency)
-                    .thenApply(
-                        state -> {
-                          UUID identity = client.logIdentity().orElseThrow();
-                          return HttpResponses.tagged(
-                              exchange,
+                    .thenApply(state -> {
+                      UUID identity = client.logIdentity().orElseThrow();
+                      return HttpResponses.tagged(
+                          exchange,
+                          identity,
+                          "\"" + state.version() + "\"",
+                          HttpResponses.object(
                               identity,
-                              "\"" + state.version() + "\"",
-                              HttpResponses.object(
-                                  identity,
-                                  out -> {
-                                    out.writeStringField("source", source);
-                                    out.writeNumberField("version", state.version());
-                                    out.writeNumberField("lastPosition", state.lastPosition());
-                                    writeExpired(out, state);
-                                    out.writeNumberField("head", state.head());
-                                  }));
-                        }));
+                              out -> {
+                                out.writeStringField("source", source);
+                                out.writeNumberField("version", state.version());
+                                out.writeNumberField("lastPosition", state.lastPosition());
+                                writeExpired(out, state);
+                                out.writeNumberField("head", state.head());
+                              }));
+                    }));
   }
 
   static void writeExpired(JsonGenerator out, SourceState state) throws IOException {

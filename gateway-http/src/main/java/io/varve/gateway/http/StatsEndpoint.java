@@ -102,19 +102,18 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
             requests.total());
     Totals earlier = before;
     before = now;
-    return Json.object(
-        out -> {
-          out.writeStringField("at", Json.time(Instant.now()));
-          out.writeNumberField("head", head);
-          out.writeObjectFieldStart("gateway");
-          gateway(out, now, earlier);
-          out.writeEndObject();
-          out.writeArrayFieldStart("nodes");
-          for (NodeStats node : nodes) {
-            node(out, node);
-          }
-          out.writeEndArray();
-        });
+    return Json.object(out -> {
+      out.writeStringField("at", Json.time(Instant.now()));
+      out.writeNumberField("head", head);
+      out.writeObjectFieldStart("gateway");
+      gateway(out, now, earlier);
+      out.writeEndObject();
+      out.writeArrayFieldStart("nodes");
+      for (NodeStats node : nodes) {
+        node(out, node);
+      }
+      out.writeEndArray();
+    });
   }
 
   private void gateway(JsonGenerator out, Totals now, Totals earlier) throws IOException {

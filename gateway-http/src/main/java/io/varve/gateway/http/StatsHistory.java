@@ -42,15 +42,14 @@ final class StatsHistory implements AutoCloseable {
 
   /** Returns all samples, oldest first. */
   synchronized String json(UUID identity) {
-    return Json.object(
-        out -> {
-          out.writeStringField("at", Json.time(Instant.now()));
-          out.writeArrayFieldStart("samples");
-          for (String sample : samples) {
-            out.writeRawValue(HttpResponses.withIdentity(identity, sample));
-          }
-          out.writeEndArray();
-        });
+    return Json.object(out -> {
+      out.writeStringField("at", Json.time(Instant.now()));
+      out.writeArrayFieldStart("samples");
+      for (String sample : samples) {
+        out.writeRawValue(HttpResponses.withIdentity(identity, sample));
+      }
+      out.writeEndArray();
+    });
   }
 
   @Override

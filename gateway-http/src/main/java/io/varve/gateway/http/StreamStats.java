@@ -20,16 +20,15 @@ record StreamStats(long open, long upstreams, long events, Snapshot delivery) {
   static Optional<StreamStats> of(Metrics registry) {
     return registry
         .find("varve_gateway_stream_delivery", Timer.class)
-        .map(
-            delivery ->
-                new StreamStats(
-                    gauge(registry, "varve_gateway_streams_open"),
-                        gauge(registry, "varve_gateway_upstream_subscriptions"),
-                    registry
-                            .find("varve_gateway_stream_events_total", Counter.class)
-                            .orElseThrow()
-                            .getCount(),
-                        delivery.getSnapshot()));
+        .map(delivery ->
+            new StreamStats(
+                gauge(registry, "varve_gateway_streams_open"),
+                    gauge(registry, "varve_gateway_upstream_subscriptions"),
+                registry
+                        .find("varve_gateway_stream_events_total", Counter.class)
+                        .orElseThrow()
+                        .getCount(),
+                    delivery.getSnapshot()));
   }
 
   private static long gauge(Metrics registry, String name) {

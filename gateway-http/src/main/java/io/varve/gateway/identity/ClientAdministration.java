@@ -48,16 +48,14 @@ final class ClientAdministration {
     String by = administrator(exchange);
     return exchange
         .json()
-        .thenCompose(
-            text -> {
-              Grants grants =
-                  valid(Bodies.BODY, () -> IdentityRecords.grants(StrictJson.parse(text)));
-              return change(
-                  exchange,
-                  by,
-                  IdentityRecords.GRANTS_CHANGED,
-                  record -> valid("clientId", () -> record.withGrants(grants)));
-            });
+        .thenCompose(text -> {
+          Grants grants = valid(Bodies.BODY, () -> IdentityRecords.grants(StrictJson.parse(text)));
+          return change(
+              exchange,
+              by,
+              IdentityRecords.GRANTS_CHANGED,
+              record -> valid("clientId", () -> record.withGrants(grants)));
+        });
   }
 
   private CompletableFuture<HttpResponse> revokeUser(Exchange exchange, String by) {
@@ -97,21 +95,20 @@ final class ClientAdministration {
         .call(
             exchange.expectedIdentity(),
             client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
-        .thenCompose(
-            page -> {
-              if (!(IdentityState.of(key, page) instanceof IdentityState.Client known)) {
-                throw ProblemException.invalid(
-                    "clientId", "client '" + clientId + "' is not registered");
-              }
-              NewEvent event =
-                  IdentityRecords.building(type, change.apply(known.record()))
-                      .metadata(Json.object(out -> out.writeStringField("by", by)))
-                      .build();
-              AppendRequest request =
-                  AppendRequest.of(
-                      List.of(event), List.of(IdentityRecords.unchanged(clientId, page.asOf())));
-              return cluster.call(client -> client.appendAsync(request));
-            })
+        .thenCompose(page -> {
+          if (!(IdentityState.of(key, page) instanceof IdentityState.Client known)) {
+            throw ProblemException.invalid(
+                "clientId", "client '" + clientId + "' is not registered");
+          }
+          NewEvent event =
+              IdentityRecords.building(type, change.apply(known.record()))
+                  .metadata(Json.object(out -> out.writeStringField("by", by)))
+                  .build();
+          AppendRequest request =
+              AppendRequest.of(
+                  List.of(event), List.of(IdentityRecords.unchanged(clientId, page.asOf())));
+          return cluster.call(client -> client.appendAsync(request));
+        })
         .thenApply(AppendResult::orThrow)
         .thenApply(done -> HttpResponse.of(HttpStatus.NO_CONTENT));
   }

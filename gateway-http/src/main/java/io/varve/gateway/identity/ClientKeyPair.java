@@ -59,13 +59,12 @@ public final class ClientKeyPair {
    */
   public static Optional<String> warning(Path file) {
     return KeyFile.readByAll(file)
-        .map(
-            mode ->
-                "every user of this machine can read the key in "
-                    + file
-                    + " ("
-                    + mode
-                    + ") and impersonate this client; run 'chmod 600' on it");
+        .map(mode ->
+            "every user of this machine can read the key in "
+                + file
+                + " ("
+                + mode
+                + ") and impersonate this client; run 'chmod 600' on it");
   }
 
   /** Returns the public key, from which the client id is derived. */

@@ -56,10 +56,9 @@ public record Grants(
     }
     if (appendTypes.size() > MAX_PREFIXES
         || appendTypes.stream()
-            .anyMatch(
-                type ->
-                    type.isEmpty()
-                        || type.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
+            .anyMatch(type ->
+                type.isEmpty()
+                    || type.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
       throw new IllegalArgumentException(
           "grants may name at most "
               + MAX_PREFIXES
@@ -129,11 +128,10 @@ public record Grants(
   public boolean mayAppendType(String type) {
     return appendTypes.isEmpty()
         || appendTypes.stream()
-            .anyMatch(
-                granted ->
-                    granted.endsWith(EVERYTHING)
-                        ? type.startsWith(granted.substring(0, granted.length() - 1))
-                        : granted.equals(type));
+            .anyMatch(granted ->
+                granted.endsWith(EVERYTHING)
+                    ? type.startsWith(granted.substring(0, granted.length() - 1))
+                    : granted.equals(type));
   }
 
   /** Estimates the heap size in bytes. */

@@ -91,16 +91,15 @@ final class IdentityCache implements AutoCloseable {
     CompletableFuture<Void> unused =
         cluster
             .call(client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
-            .handle(
-                (page, failure) -> {
-                  reads.remove(key, mine);
-                  if (failure == null) {
-                    mine.complete(keep(key, page));
-                  } else {
-                    mine.completeExceptionally(failure);
-                  }
-                  return null;
-                });
+            .handle((page, failure) -> {
+              reads.remove(key, mine);
+              if (failure == null) {
+                mine.complete(keep(key, page));
+              } else {
+                mine.completeExceptionally(failure);
+              }
+              return null;
+            });
     return mine;
   }
 
@@ -187,15 +186,14 @@ final class IdentityCache implements AutoCloseable {
     CompletableFuture<Void> unused =
         client
             .headAsync(ReadConsistency.local())
-            .handle(
-                (head, failure) -> {
-                  if (failure == null) {
-                    follow(mine, client, head);
-                  } else {
-                    lost(mine, client, failure);
-                  }
-                  return null;
-                });
+            .handle((head, failure) -> {
+              if (failure == null) {
+                follow(mine, client, head);
+              } else {
+                lost(mine, client, failure);
+              }
+              return null;
+            });
   }
 
   private synchronized void follow(long mine, VarveClient client, Head head) {

@@ -121,11 +121,8 @@ public record IdentityOptions(
         .defaultGrants(defaultGrants.logs().isEmpty() ? defaultGrants.in(own) : defaultGrants)
         .issuers(
             issuers.stream()
-                .map(
-                    issuer ->
-                        issuer.logs().templates().isEmpty()
-                            ? issuer.in(new ClaimLogs(own))
-                            : issuer)
+                .map(issuer ->
+                    issuer.logs().templates().isEmpty() ? issuer.in(new ClaimLogs(own)) : issuer)
                 .toList())
         .build();
   }
@@ -143,10 +140,8 @@ public record IdentityOptions(
   private static void requireApart(List<Issuer> issuers) {
     for (Issuer one : issuers) {
       if (issuers.stream()
-              .filter(
-                  other ->
-                      other.url().equals(one.url())
-                          || other.userPrefix().startsWith(one.userPrefix()))
+              .filter(other ->
+                  other.url().equals(one.url()) || other.userPrefix().startsWith(one.userPrefix()))
               .count()
           > 1) {
         throw new IllegalArgumentException(

@@ -153,14 +153,13 @@ public final class IdentityRecords {
         .key(tokenKey(revocation.tokenId()))
         .contentType(JSON)
         .data(
-            Json.object(
-                out -> {
-                  out.writeStringField("tokenId", revocation.tokenId().toString());
-                  if (revocation.clientId().isPresent()) {
-                    out.writeStringField("clientId", revocation.clientId().get());
-                  }
-                  out.writeStringField("expires", revocation.expires().toString());
-                }))
+            Json.object(out -> {
+              out.writeStringField("tokenId", revocation.tokenId().toString());
+              if (revocation.clientId().isPresent()) {
+                out.writeStringField("clientId", revocation.clientId().get());
+              }
+              out.writeStringField("expires", revocation.expires().toString());
+            }))
         .build();
   }
 
@@ -170,12 +169,11 @@ public final class IdentityRecords {
         .key(clientId)
         .contentType(JSON)
         .data(
-            Json.object(
-                out -> {
-                  out.writeStringField("clientId", clientId);
-                  out.writeStringField("tokenId", tokenId.toString());
-                  out.writeStringField("expires", expires.toString());
-                }))
+            Json.object(out -> {
+              out.writeStringField("clientId", clientId);
+              out.writeStringField("tokenId", tokenId.toString());
+              out.writeStringField("expires", expires.toString());
+            }))
         .build();
   }
 

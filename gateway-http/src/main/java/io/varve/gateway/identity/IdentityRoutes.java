@@ -102,22 +102,18 @@ final class IdentityRoutes {
   private CompletableFuture<HttpResponse> challenge(Exchange exchange) {
     return exchange
         .json()
-        .thenCompose(
-            text ->
-                bounded(
-                    () -> {
-                      Keys with = keys();
-                      ClientKey key = publicKey(body(text, Set.of("publicKey")));
-                      return with.issuer.challenge(key);
-                    }))
-        .thenApply(
-            challenge ->
-                json(
-                    out -> {
-                      out.writeStringField("challenge", challenge.text());
-                      out.writeStringField("audience", options.audience());
-                      out.writeStringField("expires", challenge.expires().toString());
-                    }));
+        .thenCompose(text ->
+            bounded(() -> {
+              Keys with = keys();
+              ClientKey key = publicKey(body(text, Set.of("publicKey")));
+              return with.issuer.challenge(key);
+            }))
+        .thenApply(challenge ->
+            json(out -> {
+              out.writeStringField("challenge", challenge.text());
+              out.writeStringField("audience", options.audience());
+              out.writeStringField("expires", challenge.expires().toString());
+            }));
   }
 
   private CompletableFuture<HttpResponse> token(Exchange exchange) {
@@ -148,10 +144,9 @@ final class IdentityRoutes {
     boolean cookie = cookie(body);
     return with.authenticator
         .login(exchange.headers())
-        .thenCompose(
-            login ->
-                with.issuer.renew(
-                    token, login.orElseThrow(() -> Credentials.missing(exchange.headers()))))
+        .thenCompose(login ->
+            with.issuer.renew(
+                token, login.orElseThrow(() -> Credentials.missing(exchange.headers()))))
         .thenApply(renewed -> answer(exchange, renewed, cookie));
   }
 
@@ -178,24 +173,21 @@ final class IdentityRoutes {
               Keys with = keys();
               return with.authenticator
                   .identify(exchange.headers())
-                  .thenCompose(
-                      client ->
-                          with.issuer.revoke(
-                              client
-                                  .claims()
-                                  .orElseThrow(
-                                      () ->
-                                          ProblemException.invalid(
-                                              "Authorization",
-                                              "a login token can only be revoked by its issuer"))));
+                  .thenCompose(client ->
+                      with.issuer.revoke(
+                          client
+                              .claims()
+                              .orElseThrow(() ->
+                                  ProblemException.invalid(
+                                      "Authorization",
+                                      "a login token can only be revoked by its issuer"))));
             })
-        .thenApply(
-            done ->
-                HttpResponse.of(
-                    ResponseHeaders.builder(HttpStatus.NO_CONTENT)
-                        .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                        .add(HttpHeaderNames.SET_COOKIE, cookie("", 0, secure(exchange)))
-                        .build()));
+        .thenApply(done ->
+            HttpResponse.of(
+                ResponseHeaders.builder(HttpStatus.NO_CONTENT)
+                    .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
+                    .add(HttpHeaderNames.SET_COOKIE, cookie("", 0, secure(exchange)))
+                    .build()));
   }
 
   private <T> CompletableFuture<T> bounded(Supplier<CompletableFuture<T>> answering) {
@@ -217,12 +209,11 @@ final class IdentityRoutes {
   }
 
   private Keys keys() {
-    return keys.orElseThrow(
-        () ->
-            new ProblemException(
-                Problem.of(
-                    ProblemCode.UNIMPLEMENTED,
-                    "this gateway is in open mode: it issues no tokens and allows every request")));
+    return keys.orElseThrow(() ->
+        new ProblemException(
+            Problem.of(
+                ProblemCode.UNIMPLEMENTED,
+                "this gateway is in open mode: it issues no tokens and allows every request")));
   }
 
   private static JsonNode body(String text, Set<String> fields) {

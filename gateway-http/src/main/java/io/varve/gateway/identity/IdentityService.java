@@ -64,12 +64,11 @@ public final class IdentityService implements Authenticator, AutoCloseable {
     this.administration = new ClientAdministration(cluster, options.administrators());
     this.logins = new Logins(options.issuers(), clock);
     this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "varve-gateway-identity");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> {
+          Thread thread = new Thread(task, "varve-gateway-identity");
+          thread.setDaemon(true);
+          return thread;
+        });
     try {
       if (options.mode() == IdentityMode.OPEN) {
         Caller everybody =

@@ -65,16 +65,15 @@ final class JwtCodec {
                 .keyID(signer.getKey())
                 .build(),
             new Payload(
-                Json.object(
-                    out -> {
-                      out.writeStringField("iss", kind.issuer);
-                      out.writeStringField("aud", audience);
-                      out.writeStringField("sub", subject);
-                      out.writeStringField("jti", id.toString());
-                      out.writeNumberField("iat", issued.getEpochSecond());
-                      out.writeNumberField("exp", expires.getEpochSecond());
-                      more.to(out);
-                    })));
+                Json.object(out -> {
+                  out.writeStringField("iss", kind.issuer);
+                  out.writeStringField("aud", audience);
+                  out.writeStringField("sub", subject);
+                  out.writeStringField("jti", id.toString());
+                  out.writeNumberField("iat", issued.getEpochSecond());
+                  out.writeNumberField("exp", expires.getEpochSecond());
+                  more.to(out);
+                })));
     try {
       signed.sign(signer.getValue());
     } catch (JOSEException e) {

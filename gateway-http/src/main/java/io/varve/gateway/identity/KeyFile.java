@@ -84,10 +84,8 @@ final class KeyFile {
   static String read(Path file, String remedy) {
     try (var in = Files.newInputStream(file)) {
       return SavedText.read(in, MAX_BYTES)
-          .orElseThrow(
-              () ->
-                  new IdentityFormatException(
-                      "", file + " is larger than " + MAX_BYTES + " bytes"));
+          .orElseThrow(() ->
+              new IdentityFormatException("", file + " is larger than " + MAX_BYTES + " bytes"));
     } catch (NoSuchFileException e) {
       throw new IdentityFormatException("", "there is no " + file + ": " + remedy);
     } catch (IOException e) {

@@ -142,10 +142,8 @@ final class Logins implements AutoCloseable {
     Trusted trusted =
         issuerOf(token)
             .map(byUrl::get)
-            .orElseThrow(
-                () ->
-                    refused(
-                        "is not a signed JSON Web Token from an issuer that this gateway trusts"));
+            .orElseThrow(() ->
+                refused("is not a signed JSON Web Token from an issuer that this gateway trusts"));
     Issuer issuer = trusted.issuer();
     try {
       JWTClaimsSet claims = trusted.verifier().process(token, null);

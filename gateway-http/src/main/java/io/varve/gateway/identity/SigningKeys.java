@@ -191,13 +191,12 @@ public final class SigningKeys {
 
   private static void warnIfPublic(Path file) {
     KeyFile.readByAll(file)
-        .ifPresent(
-            mode ->
-                LOG.warn(
-                    "every user of this machine can read the signing keys in {} ({}) and"
-                        + " impersonate any client; run 'chmod 600' on the file",
-                    file,
-                    mode));
+        .ifPresent(mode ->
+            LOG.warn(
+                "every user of this machine can read the signing keys in {} ({}) and"
+                    + " impersonate any client; run 'chmod 600' on the file",
+                file,
+                mode));
   }
 
   private record Keys(

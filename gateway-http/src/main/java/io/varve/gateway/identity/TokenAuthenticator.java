@@ -70,9 +70,8 @@ final class TokenAuthenticator implements Authenticator {
   @Override
   public CompletableFuture<Caller> authenticateLinearizably(RequestHeaders headers) {
     return authenticate(headers)
-        .thenCompose(
-            cached ->
-                identities.refresh(IdentityRecords.clientKey(cached.clientId().orElseThrow())))
+        .thenCompose(cached ->
+            identities.refresh(IdentityRecords.clientKey(cached.clientId().orElseThrow())))
         .thenCompose(refreshed -> authenticate(headers));
   }
 
@@ -100,10 +99,9 @@ final class TokenAuthenticator implements Authenticator {
             identities.newest(IdentityRecords.tokenKey(claims.id())),
             (client, token) -> identified(claims, client, token))
         .thenCompose(this::unlessUserIsRevoked)
-        .exceptionally(
-            failure -> {
-              throw lookupFailure(failure);
-            });
+        .exceptionally(failure -> {
+          throw lookupFailure(failure);
+        });
   }
 
   /** Records a renewal, which also extends the token's earlier JWTs. */
@@ -120,11 +118,10 @@ final class TokenAuthenticator implements Authenticator {
     }
     return identities
         .newest(IdentityRecords.userKey(client.user().get()))
-        .thenApply(
-            fact -> {
-              requireNotRevoked(client.user().get(), fact);
-              return client;
-            });
+        .thenApply(fact -> {
+          requireNotRevoked(client.user().get(), fact);
+          return client;
+        });
   }
 
   static void requireNotRevoked(String user, IdentityState fact) {
@@ -182,10 +179,9 @@ final class TokenAuthenticator implements Authenticator {
               }
               return client;
             })
-        .exceptionally(
-            failure -> {
-              throw lookupFailure(failure);
-            });
+        .exceptionally(failure -> {
+          throw lookupFailure(failure);
+        });
   }
 
   /** Verifies a token's signature, and caches the result. */

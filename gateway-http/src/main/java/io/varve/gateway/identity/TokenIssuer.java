@@ -116,10 +116,9 @@ final class TokenIssuer {
     return signatures
         .run(() -> verify(key, challenge, signature, login))
         .thenCompose(exchange -> attempt(exchange, ATTEMPTS))
-        .exceptionally(
-            failure -> {
-              throw new CompletionException(refusal(Problems.unwrap(failure)));
-            });
+        .exceptionally(failure -> {
+          throw new CompletionException(refusal(Problems.unwrap(failure)));
+        });
   }
 
   private Exchange verify(
@@ -170,15 +169,14 @@ final class TokenIssuer {
     }
     return authenticator
         .identify(token)
-        .thenCompose(
-            client -> {
-              if (!client.user().equals(Optional.of(login.user()))) {
-                throw ofAnotherUser(client.clientId());
-              }
-              return client.grants().equals(login.grants().of(client.clientId()))
-                  ? CompletableFuture.completedFuture(null)
-                  : regrant(token, login);
-            })
+        .thenCompose(client -> {
+          if (!client.user().equals(Optional.of(login.user()))) {
+            throw ofAnotherUser(client.clientId());
+          }
+          return client.grants().equals(login.grants().of(client.clientId()))
+              ? CompletableFuture.completedFuture(null)
+              : regrant(token, login);
+        })
         .thenCompose(granted -> signatures.run(() -> renewed(token, login, maxExpiry)));
   }
 
@@ -201,32 +199,24 @@ final class TokenIssuer {
 
   private CompletableFuture<Void> regrant(Claims token, Login login) {
     String key = IdentityRecords.clientKey(token.clientId());
-    return cluster.call(
-        client ->
-            client
-                .readLatestPageAsync(IdentityRecords.latest(key))
-                .thenCompose(
-                    page -> {
-                      if (!(IdentityState.of(key, page) instanceof IdentityState.Client known)
-                          || known.record().revoked()) {
-                        throw TokenAuthenticator.revoked(token.clientId());
-                      }
-                      ClientRecord record = known.record().loggedIn(login);
-                      return client
-                          .appendAsync(
-                              AppendRequest.of(
-                                  List.of(
-                                      IdentityRecords.event(
-                                          IdentityRecords.GRANTS_CHANGED, record)),
-                                  List.of(
-                                      IdentityRecords.unchanged(token.clientId(), page.asOf()))))
-                          .thenAccept(
-                              result ->
-                                  identities.learn(
-                                      key,
-                                      new IdentityState.Client(record),
-                                      result.orThrow().lastPosition()));
-                    }));
+    return cluster.call(client ->
+        client
+            .readLatestPageAsync(IdentityRecords.latest(key))
+            .thenCompose(page -> {
+              if (!(IdentityState.of(key, page) instanceof IdentityState.Client known)
+                  || known.record().revoked()) {
+                throw TokenAuthenticator.revoked(token.clientId());
+              }
+              ClientRecord record = known.record().loggedIn(login);
+              return client
+                  .appendAsync(
+                      AppendRequest.of(
+                          List.of(IdentityRecords.event(IdentityRecords.GRANTS_CHANGED, record)),
+                          List.of(IdentityRecords.unchanged(token.clientId(), page.asOf()))))
+                  .thenAccept(result ->
+                      identities.learn(
+                          key, new IdentityState.Client(record), result.orThrow().lastPosition()));
+            }));
   }
 
   private static Instant end(Optional<Login> login, Instant maxExpiry) {
@@ -240,19 +230,16 @@ final class TokenIssuer {
             Optional.of(token.clientId()),
             maxExpiry(token).plusSeconds(JwtCodec.SKEW_SECONDS));
     return swept()
-        .thenCompose(
-            old -> {
-              List<NewEvent> events = new ArrayList<>(old);
-              events.add(IdentityRecords.event(revocation));
-              return cluster.call(
-                  client -> client.appendAsync(AppendRequest.of(events, List.of())));
-            })
-        .thenAccept(
-            result ->
-                identities.learn(
-                    IdentityRecords.tokenKey(token.id()),
-                    new IdentityState.RevokedToken(revocation),
-                    result.orThrow().lastPosition()));
+        .thenCompose(old -> {
+          List<NewEvent> events = new ArrayList<>(old);
+          events.add(IdentityRecords.event(revocation));
+          return cluster.call(client -> client.appendAsync(AppendRequest.of(events, List.of())));
+        })
+        .thenAccept(result ->
+            identities.learn(
+                IdentityRecords.tokenKey(token.id()),
+                new IdentityState.RevokedToken(revocation),
+                result.orThrow().lastPosition()));
   }
 
   private CompletableFuture<Token> attempt(Exchange exchange, int left) {
@@ -266,50 +253,46 @@ final class TokenIssuer {
                         IdentityRecords.latest(IdentityRecords.clientKey(clientId)))
                     .thenCompose(
                         page -> requireUser(client, exchange.login).thenApply(admitted -> page)))
-        .thenCompose(
-            page -> {
-              Instant now = now();
-              Instant maxExpiry = now.plus(options.tokenLifetime());
-              ClientRecord before = admit(exchange.key, exchange.login, page, now);
-              ClientRecord record = exchange.login.map(before::loggedIn).orElse(before);
-              boolean changed =
-                  !record.user().equals(before.user()) || !record.grants().equals(before.grants());
-              List<NewEvent> events = new ArrayList<>();
-              // The token id is random, so a replay has different events and is not taken for a
-              // retry.
-              events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, maxExpiry));
-              if (page.events().isEmpty()) {
-                events.add(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record));
-              } else if (changed) {
-                events.add(IdentityRecords.event(IdentityRecords.GRANTS_CHANGED, record));
-              }
-              AppendRequest request =
-                  AppendRequest.builder()
-                      .conditions(
-                          exchange.login.stream()
-                              .map(login -> Users.unchanged(login.user(), page.asOf()))
-                              .toList())
-                      .appendId(exchange.once)
-                      .events(events)
-                      .condition(IdentityRecords.unchanged(clientId, page.asOf()))
-                      .build();
-              // Signed first, because a full queue must not reject a challenge that is spent.
-              return signatures
-                  .run(() -> token(exchange, record, now, maxExpiry))
-                  .thenCompose(
-                      token ->
-                          cluster
-                              .call(client -> client.appendAsync(request))
-                              .thenCompose(
-                                  result -> {
-                                    if (result instanceof AppendResult.Conflict) {
-                                      return again(exchange, left);
-                                    }
-                                    remember(
-                                        exchange, record, changed, result.orThrow().lastPosition());
-                                    return CompletableFuture.completedFuture(token);
-                                  }));
-            });
+        .thenCompose(page -> {
+          Instant now = now();
+          Instant maxExpiry = now.plus(options.tokenLifetime());
+          ClientRecord before = admit(exchange.key, exchange.login, page, now);
+          ClientRecord record = exchange.login.map(before::loggedIn).orElse(before);
+          boolean changed =
+              !record.user().equals(before.user()) || !record.grants().equals(before.grants());
+          List<NewEvent> events = new ArrayList<>();
+          // The token id is random, so a replay has different events and is not taken for a
+          // retry.
+          events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, maxExpiry));
+          if (page.events().isEmpty()) {
+            events.add(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record));
+          } else if (changed) {
+            events.add(IdentityRecords.event(IdentityRecords.GRANTS_CHANGED, record));
+          }
+          AppendRequest request =
+              AppendRequest.builder()
+                  .conditions(
+                      exchange.login.stream()
+                          .map(login -> Users.unchanged(login.user(), page.asOf()))
+                          .toList())
+                  .appendId(exchange.once)
+                  .events(events)
+                  .condition(IdentityRecords.unchanged(clientId, page.asOf()))
+                  .build();
+          // Signed first, because a full queue must not reject a challenge that is spent.
+          return signatures
+              .run(() -> token(exchange, record, now, maxExpiry))
+              .thenCompose(token ->
+                  cluster
+                      .call(client -> client.appendAsync(request))
+                      .thenCompose(result -> {
+                        if (result instanceof AppendResult.Conflict) {
+                          return again(exchange, left);
+                        }
+                        remember(exchange, record, changed, result.orThrow().lastPosition());
+                        return CompletableFuture.completedFuture(token);
+                      }));
+        });
   }
 
   /** Spares the token's first request two reads: the exchange has just proved their results. */
@@ -331,10 +314,8 @@ final class TokenIssuer {
     String key = IdentityRecords.userKey(login.get().user());
     return client
         .readLatestPageAsync(IdentityRecords.latest(key))
-        .thenAccept(
-            page ->
-                TokenAuthenticator.requireNotRevoked(
-                    login.get().user(), IdentityState.of(key, page)));
+        .thenAccept(page ->
+            TokenAuthenticator.requireNotRevoked(login.get().user(), IdentityState.of(key, page)));
   }
 
   /** Retries after a concurrent change, such as a registration or revocation. */
@@ -453,18 +434,15 @@ final class TokenIssuer {
             .build();
     return cluster
         .call(client -> client.readLatestPageAsync(some))
-        .thenApply(
-            page ->
-                page.events().stream()
-                    .filter(event -> endedBefore(event, before))
-                    .map(
-                        event ->
-                            NewEvent.builder(
-                                    SystemSource.IDENTITY.source(), IdentityRecords.TOKEN_REVOKED)
-                                .key(event.key())
-                                .tombstone(true)
-                                .build())
-                    .toList())
+        .thenApply(page ->
+            page.events().stream()
+                .filter(event -> endedBefore(event, before))
+                .map(event ->
+                    NewEvent.builder(SystemSource.IDENTITY.source(), IdentityRecords.TOKEN_REVOKED)
+                        .key(event.key())
+                        .tombstone(true)
+                        .build())
+                .toList())
         // A failed cleanup must not prevent the revocation.
         .exceptionally(failure -> List.of());
   }

@@ -67,9 +67,8 @@ public final class Users {
         keyless.clientId(), event -> revoked(event.map(IdentityRecords::client).orElse(keyless)));
     return (int)
         devices(user).stream()
-            .filter(
-                id ->
-                    change(id, event -> event.map(IdentityRecords::client).flatMap(Users::revoked)))
+            .filter(id ->
+                change(id, event -> event.map(IdentityRecords::client).flatMap(Users::revoked)))
             .count();
   }
 
@@ -118,10 +117,9 @@ public final class Users {
   private static Optional<NewEvent> admitted(Optional<Event> newest) {
     return newest
         .filter(event -> event.metadata().equals(WITH_USER))
-        .map(
-            event ->
-                IdentityRecords.event(
-                    IdentityRecords.CLIENT_REGISTERED, IdentityRecords.client(event).admit()));
+        .map(event ->
+            IdentityRecords.event(
+                IdentityRecords.CLIENT_REGISTERED, IdentityRecords.client(event).admit()));
   }
 
   /** Scans all client records, since they are not indexed by user. */

@@ -413,14 +413,13 @@ final class ClientStream {
     var unused =
         access
             .reauthorize(reauthenticated)
-            .whenComplete(
-                (grants, failure) -> {
-                  if (failure == null) {
-                    reportGrants(grants);
-                  } else {
-                    endUnauthorized(failure);
-                  }
-                });
+            .whenComplete((grants, failure) -> {
+              if (failure == null) {
+                reportGrants(grants);
+              } else {
+                endUnauthorized(failure);
+              }
+            });
   }
 
   /** Notifies a client that asked for change notices, if it knows other grants than these. */
@@ -562,11 +561,10 @@ final class ClientStream {
     }
     CompletableFuture<Void> unused =
         out.whenConsumed()
-            .handle(
-                (consumed, failure) -> {
-                  consumed();
-                  return null;
-                });
+            .handle((consumed, failure) -> {
+              consumed();
+              return null;
+            });
     int events = 0;
     Instant now = streams.now();
     for (Frame frame : frames) {

@@ -171,20 +171,18 @@ final class Feed {
             .client
             .headAsync(ReadConsistency.local())
             .thenApply(Head::position)
-            .handle(
-                (head, failure) -> {
-                  streams
-                      .thread()
-                      .execute(
-                          () -> {
-                            if (failure == null) {
-                              opened(head);
-                            } else {
-                              failed(failure, this::open);
-                            }
-                          });
-                  return null;
-                });
+            .handle((head, failure) -> {
+              streams
+                  .thread()
+                  .execute(() -> {
+                    if (failure == null) {
+                      opened(head);
+                    } else {
+                      failed(failure, this::open);
+                    }
+                  });
+              return null;
+            });
   }
 
   private void opened(long head) {
@@ -281,26 +279,24 @@ final class Feed {
     public void onNext(SubscriptionItem item) {
       streams
           .thread()
-          .execute(
-              () -> {
-                if (upstream == this) {
-                  take(item);
-                  Objects.requireNonNull(subscription, "subscription").request(1);
-                }
-              });
+          .execute(() -> {
+            if (upstream == this) {
+              take(item);
+              Objects.requireNonNull(subscription, "subscription").request(1);
+            }
+          });
     }
 
     @Override
     public void onError(Throwable failure) {
       streams
           .thread()
-          .execute(
-              () -> {
-                if (upstream == this) {
-                  upstream = null;
-                  failed(failure, Feed.this::subscribe);
-                }
-              });
+          .execute(() -> {
+            if (upstream == this) {
+              upstream = null;
+              failed(failure, Feed.this::subscribe);
+            }
+          });
     }
 
     @Override
@@ -308,12 +304,11 @@ final class Feed {
       // The client was closed because the log was replaced or the gateway is stopping.
       streams
           .thread()
-          .execute(
-              () -> {
-                if (upstream == this) {
-                  close();
-                }
-              });
+          .execute(() -> {
+            if (upstream == this) {
+              close();
+            }
+          });
     }
 
     void cancel() {

@@ -80,19 +80,16 @@ final class FeedMembers {
     List<ClientStream> full = new ArrayList<>(0);
     offer(takeEverything, frame, full);
     offer(bySource.getOrDefault(event.source(), Set.of()), frame, full);
-    byPrefixOfLength.forEach(
-        (length, byPrefix) -> {
-          if (length <= event.source().length()) {
-            offer(
-                byPrefix.getOrDefault(event.source().substring(0, length), Set.of()), frame, full);
-          }
-        });
-    byFilter.forEach(
-        (selection, streams) -> {
-          if (selection.includes(event)) {
-            offer(streams, frame, full);
-          }
-        });
+    byPrefixOfLength.forEach((length, byPrefix) -> {
+      if (length <= event.source().length()) {
+        offer(byPrefix.getOrDefault(event.source().substring(0, length), Set.of()), frame, full);
+      }
+    });
+    byFilter.forEach((selection, streams) -> {
+      if (selection.includes(event)) {
+        offer(streams, frame, full);
+      }
+    });
     full.forEach(this::remove);
   }
 

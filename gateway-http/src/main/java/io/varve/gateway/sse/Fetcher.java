@@ -85,15 +85,14 @@ final class Fetcher {
     } catch (RuntimeException failure) {
       streams
           .thread()
-          .execute(
-              () -> {
-                if (Retries.isRetryable(failure)) {
-                  stream.history().noticed(failure);
-                  streams.thread().later(() -> fetch(stream), stream.backoff.nextSpaced());
-                } else {
-                  fail(stream, failure);
-                }
-              });
+          .execute(() -> {
+            if (Retries.isRetryable(failure)) {
+              stream.history().noticed(failure);
+              streams.thread().later(() -> fetch(stream), stream.backoff.nextSpaced());
+            } else {
+              fail(stream, failure);
+            }
+          });
     }
   }
 

@@ -90,11 +90,10 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
   static Frame hello(UUID logIdentity, long head) {
     return named(
         "hello",
-        Json.object(
-            out -> {
-              out.writeStringField("logIdentity", logIdentity.toString());
-              out.writeNumberField("head", head);
-            }));
+        Json.object(out -> {
+          out.writeStringField("logIdentity", logIdentity.toString());
+          out.writeNumberField("head", head);
+        }));
   }
 
   static Frame caughtUp(long position) {
@@ -114,15 +113,14 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
   static Frame reset(Optional<UUID> logIdentity, String reason) {
     return named(
         "reset",
-        Json.object(
-            out -> {
-              if (logIdentity.isPresent()) {
-                out.writeStringField("logIdentity", logIdentity.get().toString());
-              } else {
-                out.writeNullField("logIdentity");
-              }
-              out.writeStringField("reason", reason);
-            }));
+        Json.object(out -> {
+          if (logIdentity.isPresent()) {
+            out.writeStringField("logIdentity", logIdentity.get().toString());
+          } else {
+            out.writeNullField("logIdentity");
+          }
+          out.writeStringField("reason", reason);
+        }));
   }
 
   static Frame reauthenticate(Instant expires) {

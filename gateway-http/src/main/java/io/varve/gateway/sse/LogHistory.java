@@ -59,12 +59,11 @@ final class LogHistory {
     long requestedNanos = System.nanoTime();
     return client
         .headAsync(ReadConsistency.linearizable())
-        .thenApply(
-            head -> {
-              ConfirmedHead read = new ConfirmedHead(head.position(), requestedNanos);
-              confirmed.updateAndGet(known -> known == null ? read : known.orNewer(read));
-              return head;
-            });
+        .thenApply(head -> {
+          ConfirmedHead read = new ConfirmedHead(head.position(), requestedNanos);
+          confirmed.updateAndGet(known -> known == null ? read : known.orNewer(read));
+          return head;
+        });
   }
 
   /** Returns a head that was requested at or after a time. If there is none yet, requests one. */

@@ -75,22 +75,20 @@ final class Sessions {
       asked = CompletableFuture.failedFuture(failure);
     }
     CompletableFuture<Void> unused =
-        asked.handle(
-            (caller, failure) -> {
-              streams
-                  .thread()
-                  .execute(
-                      () -> {
-                        session.checking = false;
-                        session.checkedNanos = System.nanoTime();
-                        if (failure == null) {
-                          confirmed(session, caller);
-                        } else {
-                          refused(session, Problems.unwrap(failure));
-                        }
-                      });
-              return null;
-            });
+        asked.handle((caller, failure) -> {
+          streams
+              .thread()
+              .execute(() -> {
+                session.checking = false;
+                session.checkedNanos = System.nanoTime();
+                if (failure == null) {
+                  confirmed(session, caller);
+                } else {
+                  refused(session, Problems.unwrap(failure));
+                }
+              });
+          return null;
+        });
   }
 
   private void confirmed(Session session, Caller caller) {

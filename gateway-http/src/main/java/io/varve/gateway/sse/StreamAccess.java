@@ -39,12 +39,11 @@ final class StreamAccess {
     long until = System.nanoTime() + CONFIRMATION_NANOS;
     return shares
         .confirm(caller, log, this::require)
-        .thenAccept(
-            lasts -> {
-              if (lasts) {
-                confirmedUntilNanos = until;
-              }
-            });
+        .thenAccept(lasts -> {
+          if (lasts) {
+            confirmedUntilNanos = until;
+          }
+        });
   }
 
   /** Replaces and authorizes the caller. Returns its grants and shares. */

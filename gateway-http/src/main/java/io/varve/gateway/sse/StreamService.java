@@ -111,12 +111,11 @@ public final class StreamService implements Endpoint {
     long openedNanos = System.nanoTime();
     return StreamStart.find(() -> streams.history(log), query)
         .thenApply(start -> begin(exchange, query, start, openedNanos, place))
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                place.run();
-              }
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
+            place.run();
+          }
+        });
   }
 
   private Runnable acquireSlot(Caller caller) {
@@ -200,12 +199,11 @@ public final class StreamService implements Endpoint {
     // Registered last, so that Streams sees begin() before ended().
     CompletableFuture<Void> unused =
         out.whenComplete()
-            .handle(
-                (ended, failure) -> {
-                  place.run();
-                  streams.ended(stream);
-                  return null;
-                });
+            .handle((ended, failure) -> {
+              place.run();
+              streams.ended(stream);
+              return null;
+            });
     return out;
   }
 
@@ -222,12 +220,11 @@ public final class StreamService implements Endpoint {
       int millis = (int) Math.min(options.stallLimit().toMillis(), Integer.MAX_VALUE);
       socket
           .eventLoop()
-          .execute(
-              () -> {
-                if (socket.isOpen()) {
-                  socket.config().setTcpUserTimeout(millis);
-                }
-              });
+          .execute(() -> {
+            if (socket.isOpen()) {
+              socket.config().setTcpUserTimeout(millis);
+            }
+          });
     }
   }
 }

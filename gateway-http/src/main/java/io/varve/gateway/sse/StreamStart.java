@@ -36,13 +36,12 @@ record StreamStart(
     LogHistory history = current.get();
     return after(history.client, query)
         .thenCompose(after -> look(history, query, after))
-        .exceptionallyCompose(
-            failure -> {
-              history.noticed(failure);
-              return history.isOver() && looks > 1
-                  ? find(current, query, looks - 1)
-                  : CompletableFuture.failedFuture(failure);
-            });
+        .exceptionallyCompose(failure -> {
+          history.noticed(failure);
+          return history.isOver() && looks > 1
+              ? find(current, query, looks - 1)
+              : CompletableFuture.failedFuture(failure);
+        });
   }
 
   private static CompletableFuture<OptionalLong> after(VarveClient client, StreamQuery query) {
@@ -56,16 +55,14 @@ record StreamStart(
       LogHistory history, StreamQuery query, OptionalLong after) {
     VarveClient client = history.client;
     return head(history)
-        .thenCompose(
-            head ->
-                after.orElse(0) > head
-                    // A local head may be stale.
-                    ? client.headAsync(ReadConsistency.linearizable()).thenApply(Head::position)
-                    : CompletableFuture.completedFuture(head))
+        .thenCompose(head ->
+            after.orElse(0) > head
+                // A local head may be stale.
+                ? client.headAsync(ReadConsistency.linearizable()).thenApply(Head::position)
+                : CompletableFuture.completedFuture(head))
         .thenCompose(head -> probe(client, query.filter(), head).thenApply(fine -> head))
-        .thenApply(
-            head ->
-                of(history, client.logIdentity().orElseThrow(), head, after.orElse(head), query));
+        .thenApply(head ->
+            of(history, client.logIdentity().orElseThrow(), head, after.orElse(head), query));
   }
 
   private static StreamStart of(
@@ -94,32 +91,29 @@ record StreamStart(
   private static CompletableFuture<Long> head(LogHistory history) {
     return history
         .confirmHead()
-        .exceptionallyCompose(
-            failure ->
-                Retries.isRetryable(failure)
-                    ? history.client.headAsync(ReadConsistency.local())
-                    : CompletableFuture.failedFuture(failure))
-        .thenApply(
-            head -> {
-              history.noteExpired(head.newestExpired());
-              return head.position();
-            });
+        .exceptionallyCompose(failure ->
+            Retries.isRetryable(failure)
+                ? history.client.headAsync(ReadConsistency.local())
+                : CompletableFuture.failedFuture(failure))
+        .thenApply(head -> {
+          history.noteExpired(head.newestExpired());
+          return head.position();
+        });
   }
 
   /** Has the node validate the filter through a one-event read before the stream starts. */
   private static CompletableFuture<List<Event>> probe(
       VarveClient client, Optional<Filter> filter, long head) {
     return filter
-        .map(
-            asked ->
-                client.readAsync(
-                    ReadOptions.builder()
-                        .filter(asked)
-                        .fromPosition(Math.max(1, head))
-                        .limit(1)
-                        .tellMissing()
-                        .consistency(ReadConsistency.local())
-                        .build()))
+        .map(asked ->
+            client.readAsync(
+                ReadOptions.builder()
+                    .filter(asked)
+                    .fromPosition(Math.max(1, head))
+                    .limit(1)
+                    .tellMissing()
+                    .consistency(ReadConsistency.local())
+                    .build()))
         .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
   }
 }

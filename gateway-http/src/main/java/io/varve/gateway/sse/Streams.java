@@ -177,27 +177,26 @@ final class Streams {
     context.metrics().opened();
     context
         .thread()
-        .execute(
-            () -> {
-              open.add(stream);
-              context.memory().divideAmong(open.size());
-              sessions.add(stream, credentials, caller);
-              if (firstAndLast) {
-                stream.end(words);
-                return;
-              }
-              if (closing) {
-                List<Frame> all = new ArrayList<>(words);
-                all.addAll(handOver());
-                stream.end(all);
-                return;
-              }
-              stream.start(words);
-              stream.reportGrants(caller.grants());
-              if (stream.history().isOver()) {
-                reset(stream.history().log(), List.of(stream));
-              }
-            });
+        .execute(() -> {
+          open.add(stream);
+          context.memory().divideAmong(open.size());
+          sessions.add(stream, credentials, caller);
+          if (firstAndLast) {
+            stream.end(words);
+            return;
+          }
+          if (closing) {
+            List<Frame> all = new ArrayList<>(words);
+            all.addAll(handOver());
+            stream.end(all);
+            return;
+          }
+          stream.start(words);
+          stream.reportGrants(caller.grants());
+          if (stream.history().isOver()) {
+            reset(stream.history().log(), List.of(stream));
+          }
+        });
   }
 
   /** Unregisters a stream whose connection has ended, from any thread. */
@@ -206,19 +205,18 @@ final class Streams {
     count.decrementAndGet();
     context
         .thread()
-        .execute(
-            () -> {
-              if (!open.remove(stream)) {
-                return;
-              }
-              context.memory().divideAmong(open.size());
-              Feed feed = stream.feed;
-              if (feed != null) {
-                feed.detach(stream);
-              }
-              sessions.remove(stream);
-              closeIfOver();
-            });
+        .execute(() -> {
+          if (!open.remove(stream)) {
+            return;
+          }
+          context.memory().divideAmong(open.size());
+          Feed feed = stream.feed;
+          if (feed != null) {
+            feed.detach(stream);
+          }
+          sessions.remove(stream);
+          closeIfOver();
+        });
   }
 
   // ---- log replacement ----
@@ -226,12 +224,10 @@ final class Streams {
   private void replaced(LogHistory ended) {
     context
         .thread()
-        .execute(
-            () -> {
-              ended.feeds.closeAll();
-              reset(
-                  ended.log(), open.stream().filter(stream -> stream.history() == ended).toList());
-            });
+        .execute(() -> {
+          ended.feeds.closeAll();
+          reset(ended.log(), open.stream().filter(stream -> stream.history() == ended).toList());
+        });
   }
 
   /** Ends the streams of a replaced log with a reset frame. */
@@ -240,18 +236,17 @@ final class Streams {
     CompletableFuture<Void> unused =
         log.identity()
             .orTimeout(IDENTITY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-            .handle(
-                (identity, failure) -> {
-                  Optional<UUID> known = failure == null ? Optional.of(identity) : Optional.empty();
-                  List<Frame> last =
-                      List.of(
-                          Frame.reset(
-                              known,
-                              "the log's identity has changed: the cluster was restored or"
-                                  + " replaced"));
-                  ended.forEach(stream -> stream.end(last));
-                  return null;
-                });
+            .handle((identity, failure) -> {
+              Optional<UUID> known = failure == null ? Optional.of(identity) : Optional.empty();
+              List<Frame> last =
+                  List.of(
+                      Frame.reset(
+                          known,
+                          "the log's identity has changed: the cluster was restored or"
+                              + " replaced"));
+              ended.forEach(stream -> stream.end(last));
+              return null;
+            });
   }
 
   // ---- periodic checks ----
@@ -266,11 +261,10 @@ final class Streams {
     }
     behind = lacking;
     feeds()
-        .forEach(
-            feeds -> {
-              feeds.sweep(nowNanos);
-              feeds.closeIdle(context.options().linger(), nowNanos);
-            });
+        .forEach(feeds -> {
+          feeds.sweep(nowNanos);
+          feeds.closeIdle(context.options().linger(), nowNanos);
+        });
     followedLogs = (int) feeds().filter(feeds -> feeds.count() > 0).count();
     relieve(nowNanos);
     sessions.recheck(nowNanos);
@@ -311,11 +305,10 @@ final class Streams {
     closing = true;
     context
         .thread()
-        .execute(
-            () -> {
-              List.copyOf(open).forEach(stream -> stream.end(handOver()));
-              closeIfOver();
-            });
+        .execute(() -> {
+          List.copyOf(open).forEach(stream -> stream.end(handOver()));
+          closeIfOver();
+        });
     return over;
   }
 

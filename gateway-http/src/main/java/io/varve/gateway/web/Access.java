@@ -57,10 +57,8 @@ public final class Access {
     return caller
         .clientId()
         .filter(id -> administrators.contains(id) || administrators.contains(EVERY_CLIENT))
-        .orElseThrow(
-            () ->
-                denied(
-                    "only the clients in the gateway's identity.administrators may " + what, ""));
+        .orElseThrow(() ->
+            denied("only the clients in the gateway's identity.administrators may " + what, ""));
   }
 
   /** Requires read access to a source. Every client may read its own verdicts. */

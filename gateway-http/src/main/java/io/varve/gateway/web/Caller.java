@@ -70,10 +70,8 @@ public record Caller(
    */
   public String origin(Optional<String> named) {
     if (clientId.isEmpty()) {
-      return named.orElseThrow(
-          () ->
-              ProblemException.invalid(
-                  "clientId", "in open mode the request must name its clientId"));
+      return named.orElseThrow(() ->
+          ProblemException.invalid("clientId", "in open mode the request must name its clientId"));
     }
     if (named.isPresent() && !named.equals(clientId)) {
       throw Access.denied(

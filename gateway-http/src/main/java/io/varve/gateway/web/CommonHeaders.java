@@ -23,17 +23,15 @@ final class CommonHeaders implements DecoratingHttpServiceFunction {
     context.setAdditionalResponseHeader("x-content-type-options", "nosniff");
     return delegate
         .serve(context, request)
-        .mapHeaders(
-            headers ->
-                headers.contains(HttpResponses.LOG_IDENTITY)
-                    ? headers
-                    : logIdentity
-                        .apply(context)
-                        .map(
-                            identity ->
-                                headers.toBuilder()
-                                    .set(HttpResponses.LOG_IDENTITY, identity.toString())
-                                    .build())
-                        .orElse(headers));
+        .mapHeaders(headers ->
+            headers.contains(HttpResponses.LOG_IDENTITY)
+                ? headers
+                : logIdentity
+                    .apply(context)
+                    .map(identity ->
+                        headers.toBuilder()
+                            .set(HttpResponses.LOG_IDENTITY, identity.toString())
+                            .build())
+                    .orElse(headers));
   }
 }

@@ -44,13 +44,12 @@ final class Cors implements DecoratingHttpServiceFunction {
     }
     boolean allowed =
         (origins.contains(origin) && !origin.endsWith(":*")) || origins.contains(anyPort(origin));
-    context.mutateAdditionalResponseHeaders(
-        headers -> {
-          headers.add(HttpHeaderNames.VARY, "Origin");
-          if (allowed) {
-            allow(headers, origin);
-          }
-        });
+    context.mutateAdditionalResponseHeaders(headers -> {
+      headers.add(HttpHeaderNames.VARY, "Origin");
+      if (allowed) {
+        allow(headers, origin);
+      }
+    });
     boolean preflight =
         request.method() == HttpMethod.OPTIONS
             && request.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD);

@@ -167,16 +167,15 @@ public final class Exchange {
     var unused = context.log().whenComplete().thenRun(release);
     return SlowLinks.whileReceiving(context, request)
         .aggregate()
-        .handle(
-            (AggregatedHttpRequest whole, Throwable failure) -> {
-              if (failure == null) {
-                return whole.content().array();
-              }
-              if (Problems.unwrap(failure) instanceof ContentTooLargeException) {
-                throw new ProblemException(tooLarge(max));
-              }
-              throw ProblemException.invalid("", "the request body is incomplete");
-            });
+        .handle((AggregatedHttpRequest whole, Throwable failure) -> {
+          if (failure == null) {
+            return whole.content().array();
+          }
+          if (Problems.unwrap(failure) instanceof ContentTooLargeException) {
+            throw new ProblemException(tooLarge(max));
+          }
+          throw ProblemException.invalid("", "the request body is incomplete");
+        });
   }
 
   static Problem tooLarge(long max) {

@@ -70,11 +70,10 @@ public final class HttpResponses {
 
   /** Returns a JSON object with {@code logIdentity} and the given fields. */
   public static String object(UUID identity, Json.Writing fields) {
-    return Json.object(
-        out -> {
-          out.writeStringField("logIdentity", identity.toString());
-          fields.to(out);
-        });
+    return Json.object(out -> {
+      out.writeStringField("logIdentity", identity.toString());
+      fields.to(out);
+    });
   }
 
   /** Inserts {@code logIdentity} into a serialized JSON object. */

@@ -41,14 +41,13 @@ public final class Nesting {
     StringBuilder path = new StringBuilder();
     fromTheTop.stream()
         .limit(NAMED_LEVELS)
-        .forEach(
-            level -> {
-              if (level.inArray()) {
-                path.append('[').append(level.getCurrentIndex()).append(']');
-              } else {
-                path.append(path.length() == 0 ? "" : ".").append(level.getCurrentName());
-              }
-            });
+        .forEach(level -> {
+          if (level.inArray()) {
+            path.append('[').append(level.getCurrentIndex()).append(']');
+          } else {
+            path.append(path.length() == 0 ? "" : ".").append(level.getCurrentName());
+          }
+        });
     return Optional.of(path.indexOf("[") == 0 ? Bodies.BODY : path.toString());
   }
 

@@ -228,11 +228,10 @@ public record Problem(
         ResponseHeaders.builder(status)
             .contentType(PROBLEM_JSON)
             .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-    retryAfter.ifPresent(
-        wait ->
-            headers.set(
-                HttpHeaderNames.RETRY_AFTER,
-                Long.toString(Math.max(1, wait.plusMillis(999).toSeconds()))));
+    retryAfter.ifPresent(wait ->
+        headers.set(
+            HttpHeaderNames.RETRY_AFTER,
+            Long.toString(Math.max(1, wait.plusMillis(999).toSeconds()))));
     if (status.equals(HttpStatus.UNAUTHORIZED)) {
       headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"varve\"");
     }

@@ -129,10 +129,8 @@ public final class Problems {
     Problem problem =
         generalDetail(failure)
             .map(detail -> withoutCause(code(failure), detail, failure))
-            .orElseGet(
-                () ->
-                    Problem.of(
-                        code(failure), String.valueOf(failure.getMessage()), failure.field()));
+            .orElseGet(() ->
+                Problem.of(code(failure), String.valueOf(failure.getMessage()), failure.field()));
     if (failure instanceof OverloadedException overloaded) {
       return problem.retryAfter(overloaded.retryAfter());
     }

@@ -50,15 +50,14 @@ public final class RapidResetGuard {
         context
             .log()
             .whenComplete()
-            .thenAccept(
-                log -> {
-                  if (log.responseCause() instanceof ClosedStreamException
-                      && log.responseLength() == 0
-                      && log.totalDurationNanos() < RAPID_RESET_TIME.toNanos()
-                      && log.channel() != null) {
-                    count(log.channel());
-                  }
-                });
+            .thenAccept(log -> {
+              if (log.responseCause() instanceof ClosedStreamException
+                  && log.responseLength() == 0
+                  && log.totalDurationNanos() < RAPID_RESET_TIME.toNanos()
+                  && log.channel() != null) {
+                count(log.channel());
+              }
+            });
   }
 
   /** Runs on the connection's event loop. */

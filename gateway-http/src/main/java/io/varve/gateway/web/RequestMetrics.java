@@ -40,16 +40,14 @@ public final class RequestMetrics {
     var unused =
         operation.streams()
             ? log.whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
-                .thenAccept(
-                    begun ->
-                        answered(
-                            operation.name(),
-                            begun,
-                            begun.responseStartTimeNanos() - begun.requestStartTimeNanos()))
+                .thenAccept(begun ->
+                    answered(
+                        operation.name(),
+                        begun,
+                        begun.responseStartTimeNanos() - begun.requestStartTimeNanos()))
             : log.whenComplete()
-                .thenAccept(
-                    answered ->
-                        answered(operation.name(), answered, answered.totalDurationNanos()));
+                .thenAccept(answered ->
+                    answered(operation.name(), answered, answered.totalDurationNanos()));
   }
 
   private void answered(String route, RequestLog log, long nanos) {

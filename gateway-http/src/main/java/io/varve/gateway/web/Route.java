@@ -79,9 +79,8 @@ final class Route implements HttpService {
     requests.count(context.log(), operation);
     return HttpResponse.of(
         attempt(() -> begin(context, request, operation))
-            .exceptionally(
-                failure ->
-                    operation.endpoint().refuse(request.headers(), FieldNames.problem(failure))));
+            .exceptionally(failure ->
+                operation.endpoint().refuse(request.headers(), FieldNames.problem(failure))));
   }
 
   private CompletableFuture<HttpResponse> begin(
@@ -96,13 +95,12 @@ final class Route implements HttpService {
         operation.open()
             ? CompletableFuture.completedFuture(Optional.empty())
             : authenticator.authenticate(request.headers()).thenApply(Optional::of);
-    return caller.thenCompose(
-        known -> {
-          Query query = checked.orElseGet(() -> query(request, operation));
-          return operation
-              .endpoint()
-              .answer(new Exchange(context, request, query, known, bodies, authenticator));
-        });
+    return caller.thenCompose(known -> {
+      Query query = checked.orElseGet(() -> query(request, operation));
+      return operation
+          .endpoint()
+          .answer(new Exchange(context, request, query, known, bodies, authenticator));
+    });
   }
 
   private static Query query(HttpRequest request, Operation operation) {

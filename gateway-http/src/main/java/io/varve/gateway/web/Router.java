@@ -63,11 +63,10 @@ public final class Router {
     server.errorHandler(new ErrorResponses());
     server.decorator(new CommonHeaders(logIdentity));
     server.decorator(new Cors(allowedOrigins));
-    server.decorator(
-        (next, context, request) -> {
-          RapidResetGuard.watch(context);
-          SlowLinks.whileSending(context);
-          return next.serve(context, request);
-        });
+    server.decorator((next, context, request) -> {
+      RapidResetGuard.watch(context);
+      SlowLinks.whileSending(context);
+      return next.serve(context, request);
+    });
   }
 }

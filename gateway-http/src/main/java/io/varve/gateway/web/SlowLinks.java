@@ -30,17 +30,16 @@ final class SlowLinks {
     long start = System.nanoTime();
     AtomicLong granted = new AtomicLong();
     HttpRequest watched =
-        request.peekData(
-            data -> {
-              // Cap the extension at the elapsed time, so that a stall still fails within one
-              // timeout.
-              long passed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-              long more = Math.min(data.length() * MILLIS_PER_BYTE, passed - granted.get());
-              if (more > 0) {
-                granted.addAndGet(more);
-                extend(context, more);
-              }
-            });
+        request.peekData(data -> {
+          // Cap the extension at the elapsed time, so that a stall still fails within one
+          // timeout.
+          long passed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+          long more = Math.min(data.length() * MILLIS_PER_BYTE, passed - granted.get());
+          if (more > 0) {
+            granted.addAndGet(more);
+            extend(context, more);
+          }
+        });
     // Wrap as a plain Publisher; otherwise aggregate() peeks only once the whole body has arrived.
     // On another thread, resuming the connection's reads could overtake their suspension, for good.
     Publisher<HttpObject> parts = subscriber -> watched.subscribe(subscriber, context.eventLoop());
@@ -53,13 +52,12 @@ final class SlowLinks {
         context
             .log()
             .whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
-            .thenAccept(
-                log -> {
-                  long bytes = log.responseHeaders().contentLength();
-                  if (bytes > SMALL_BYTES) {
-                    extend(context, bytes * MILLIS_PER_BYTE);
-                  }
-                });
+            .thenAccept(log -> {
+              long bytes = log.responseHeaders().contentLength();
+              if (bytes > SMALL_BYTES) {
+                extend(context, bytes * MILLIS_PER_BYTE);
+              }
+            });
   }
 
   /** Avoids Armeria's {@code EXTEND} mode, which restarts the whole timeout. */

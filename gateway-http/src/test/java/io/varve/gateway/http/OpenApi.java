@@ -65,11 +65,10 @@ final class OpenApi {
     String plain = URI.create(path).getRawPath();
     return operations().stream()
         .filter(operation -> operation.startsWith(method + " "))
-        .filter(
-            operation ->
-                Pattern.matches(
-                    operation.substring(method.length() + 1).replaceAll("\\{[a-z]+\\}", "[^/]+"),
-                    plain))
+        .filter(operation ->
+            Pattern.matches(
+                operation.substring(method.length() + 1).replaceAll("\\{[a-z]+\\}", "[^/]+"),
+                plain))
         .findFirst();
   }
 

@@ -65,11 +65,10 @@ class OpenApiTest extends RouteTest {
   void responsesOfAllRoutesMatchSpec() {
     Set<String> exercised = new TreeSet<>();
     Http watched =
-        http.watched(
-            answer -> {
-              api.assertDocumented(answer);
-              api.operationOf(answer.method(), answer.path()).ifPresent(exercised::add);
-            });
+        http.watched(answer -> {
+          api.assertDocumented(answer);
+          api.operationOf(answer.method(), answer.path()).ifPresent(exercised::add);
+        });
 
     exercise(watched);
 

@@ -55,10 +55,9 @@ class PushBatcherTest {
   void throwingCallFailsAndDoesNotCountAsInFlight() {
     for (int i = 0; i < PushBatcher.FULL; i++) {
       assertThat(
-              batcher.send(
-                  () -> {
-                    throw new IllegalStateException("closed");
-                  }))
+              batcher.send(() -> {
+                throw new IllegalStateException("closed");
+              }))
           .isCompletedExceptionally();
     }
     push(1);
@@ -88,12 +87,11 @@ class PushBatcherTest {
   private void push(int count) {
     for (int i = 0; i < count; i++) {
       results.add(
-          batcher.send(
-              () -> {
-                CompletableFuture<Integer> call = new CompletableFuture<>();
-                sent.add(call);
-                return call;
-              }));
+          batcher.send(() -> {
+            CompletableFuture<Integer> call = new CompletableFuture<>();
+            sent.add(call);
+            return call;
+          }));
     }
   }
 

@@ -66,11 +66,10 @@ class PushEndpointTest extends RouteTest {
     assertThat(committed.get(0).key()).isEqualTo("3,4");
     assertThat(committed.get(1).data().toByteArray()).containsExactly(0, 1, 2);
     assertThat(committed)
-        .allSatisfy(
-            event -> {
-              assertThat(event.clientId()).isEqualTo(DEVICE);
-              assertThat(event.bufferId()).isEqualTo(buffer);
-            });
+        .allSatisfy(event -> {
+          assertThat(event.clientId()).isEqualTo(DEVICE);
+          assertThat(event.bufferId()).isEqualTo(buffer);
+        });
     assertThat(committed.get(1).clientSequence()).isEqualTo(3);
     JsonNode json = answer.json();
     assertThat(json.path("logIdentity").asText())

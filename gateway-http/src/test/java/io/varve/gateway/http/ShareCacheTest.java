@@ -118,14 +118,11 @@ class ShareCacheTest {
     assertThat(mayRead(log)).isTrue();
     client.append(NewEvent.builder("p/1", "Noted").build());
     assertThat(confirm(log)).as("allowed, but only for the events read so far").isFalse();
-    assertThatThrownBy(
-            () ->
-                cache
-                    .authorize(
-                        () -> CALLER,
-                        log,
-                        any -> CompletableFuture.failedFuture(Access.denied("", "")))
-                    .join())
+    assertThatThrownBy(() ->
+            cache
+                .authorize(
+                    () -> CALLER, log, any -> CompletableFuture.failedFuture(Access.denied("", "")))
+                .join())
         .hasCauseInstanceOf(UnavailableException.class);
   }
 }

@@ -38,11 +38,10 @@ class WholeGatewayOpenApiTest {
       Http anonymous =
           new Http(gateway.uri())
               .as("")
-              .watched(
-                  answer -> {
-                    api.assertDocumented(answer);
-                    api.operationOf(answer.method(), answer.path()).ifPresent(exercised::add);
-                  });
+              .watched(answer -> {
+                api.assertDocumented(answer);
+                api.operationOf(answer.method(), answer.path()).ifPresent(exercised::add);
+              });
 
       assertThat(anonymous.get("/v1/identity").status()).isEqualTo(200);
       assertThat(anonymous.get("/v1/identity?x=1").status()).isEqualTo(400);

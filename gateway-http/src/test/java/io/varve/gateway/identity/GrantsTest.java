@@ -118,10 +118,9 @@ class GrantsTest {
     Caller everybody = new Caller(Optional.empty(), Grants.everything(), Optional.empty());
     Caller client = new Caller(Optional.of(ID), OWN, Optional.empty());
 
-    assertThatThrownBy(
-            () ->
-                Access.requireAppend(
-                    everybody, NewEvent.builder("_varve/identity", "T").build(), "events[0]"))
+    assertThatThrownBy(() ->
+            Access.requireAppend(
+                everybody, NewEvent.builder("_varve/identity", "T").build(), "events[0]"))
         .isInstanceOfSatisfying(
             ProblemException.class,
             e -> {
@@ -133,10 +132,9 @@ class GrantsTest {
     assertThatThrownBy(() -> Access.requireRead(client, "_varve/tokens", "source"))
         .hasMessageContaining("needs the grant to read every source");
     Access.requireAppend(client, NewEvent.builder("canvas/" + ID, "T").build(), "events[0]");
-    assertThatThrownBy(
-            () ->
-                Access.requireAppend(
-                    client, NewEvent.builder("canvas/other", "T").build(), "events[0]"))
+    assertThatThrownBy(() ->
+            Access.requireAppend(
+                client, NewEvent.builder("canvas/other", "T").build(), "events[0]"))
         .hasMessageContaining("this client has no grant to append to source 'canvas/other'");
   }
 

@@ -232,13 +232,13 @@ class ConsolePageTest {
             Boolean.TRUE.equals(
                 browser.run(
                     """
-    const { Live } = await import('/console/live.js');
-    const get = async (path) => (await fetch(`/v1/${path}`)).json();
-    const live = new Live({ get: (path) => (live.points.length ? new Promise(() => {}) : get(path)) });
-    const began = Date.now();
-    await new Promise((told) => { live.addEventListener('change', told); live.now(); });
-    return live.points[0]?.t < began;
-    """)));
+                    const { Live } = await import('/console/live.js');
+                    const get = async (path) => (await fetch(`/v1/${path}`)).json();
+                    const live = new Live({ get: (path) => (live.points.length ? new Promise(() => {}) : get(path)) });
+                    const began = Date.now();
+                    await new Promise((told) => { live.addEventListener('change', told); live.now(); });
+                    return live.points[0]?.t < began;
+                    """)));
   }
 
   /** Gives the browser all grants and returns its client id. */
@@ -426,10 +426,9 @@ class ConsolePageTest {
       log.groups().create("mailer", GroupSettings.defaults().withAttempts(1));
       GroupConsumer.builder(log, "mailer")
           .untilIdle()
-          .otherwise(
-              delivered -> {
-                throw new Refusal(HOSTILE);
-              })
+          .otherwise(delivered -> {
+            throw new Refusal(HOSTILE);
+          })
           .start()
           .done()
           .join();

@@ -90,14 +90,12 @@ class EventStreamClientsTest {
   void sseClientsReconnectOrCloseAsDocumented() throws Exception {
     Map<String, String> table = table();
     Map<String, Boolean> expected = new TreeMap<>();
-    table.forEach(
-        (client, behindProxy) -> {
-          for (String endpoint : endpoints.keySet()) {
-            expected.put(
-                endpoint + " " + client,
-                endpoint.equals(DIRECT) || behindProxy.startsWith("retries"));
-          }
-        });
+    table.forEach((client, behindProxy) -> {
+      for (String endpoint : endpoints.keySet()) {
+        expected.put(
+            endpoint + " " + client, endpoint.equals(DIRECT) || behindProxy.startsWith("retries"));
+      }
+    });
     append();
     awaitAll(expected, true);
 
@@ -142,16 +140,14 @@ class EventStreamClientsTest {
         () -> {
           Map<String, List<Long>> received = received();
           assertThat(received.keySet()).isEqualTo(expected.keySet());
-          received.forEach(
-              (who, positions) ->
-                  assertThat(positions)
-                      .as(who)
-                      .isEqualTo(appended.stream().limit(positions.size()).toList()));
+          received.forEach((who, positions) ->
+              assertThat(positions)
+                  .as(who)
+                  .isEqualTo(appended.stream().limit(positions.size()).toList()));
           return received.entrySet().stream()
-              .allMatch(
-                  entry ->
-                      entry.getValue().size() == appended.size()
-                          || !(beforeAnyGaveUp || expected.getOrDefault(entry.getKey(), false)));
+              .allMatch(entry ->
+                  entry.getValue().size() == appended.size()
+                      || !(beforeAnyGaveUp || expected.getOrDefault(entry.getKey(), false)));
         });
   }
 
@@ -161,11 +157,10 @@ class EventStreamClientsTest {
     for (String endpoint : tabs.keySet()) {
       browser.driver().switchTo().window(tabs.get(endpoint));
       Map<?, ?> page = (Map<?, ?>) browser.run("return page.got");
-      page.forEach(
-          (client, positions) ->
-              received.put(
-                  endpoint + " " + client,
-                  ((List<?>) positions).stream().map(p -> ((Number) p).longValue()).toList()));
+      page.forEach((client, positions) ->
+          received.put(
+              endpoint + " " + client,
+              ((List<?>) positions).stream().map(p -> ((Number) p).longValue()).toList()));
       Follower follower = followers.get(i++);
       follower.token = token(follower.token);
       received.put(endpoint + " " + JAVA, List.copyOf(follower.received));
@@ -187,12 +182,11 @@ class EventStreamClientsTest {
           (Map<?, ?>)
               browser.run(
                   "return Object.fromEntries(Object.entries(page.states).map(([k, s]) => [k, s()]));");
-      states.forEach(
-          (client, state) -> {
-            if (((Number) state).longValue() == CLOSED) {
-              closed.add(endpoint + " " + client);
-            }
-          });
+      states.forEach((client, state) -> {
+        if (((Number) state).longValue() == CLOSED) {
+          closed.add(endpoint + " " + client);
+        }
+      });
     }
     return closed.stream().sorted().toList();
   }
@@ -255,12 +249,11 @@ class EventStreamClientsTest {
       events =
           new EventSource.Builder(
                   ConnectStrategy.http(stream)
-                      .requestTransformer(
-                          request ->
-                              request
-                                  .newBuilder()
-                                  .header("Authorization", "Bearer " + this.token)
-                                  .build()))
+                      .requestTransformer(request ->
+                          request
+                              .newBuilder()
+                              .header("Authorization", "Bearer " + this.token)
+                              .build()))
               .errorStrategy(ErrorStrategy.alwaysContinue())
               // The tab's token is valid only part of the time; rare attempts could miss it.
               .retryDelayStrategy(

@@ -45,58 +45,55 @@ class WebApplicationPageTest {
 
   @Test
   void listIsRestoredAfterSignOutAndSignIn() throws Exception {
-    signedIn(
-        (browser, varve) -> {
-          add(browser, "Milk");
-          awaitText(browser, "#list", "Milk");
-          awaitText(browser, "#status", "online");
-          browser.driver().findElement(By.id("sign-out")).click();
+    signedIn((browser, varve) -> {
+      add(browser, "Milk");
+      awaitText(browser, "#list", "Milk");
+      awaitText(browser, "#status", "online");
+      browser.driver().findElement(By.id("sign-out")).click();
 
-          signIn(browser);
-          awaitText(browser, "#list", "Milk");
-          assertThat(registeredClients).as("one key before signing out, another after").hasSize(2);
-          assertThat(registeredClients).doesNotHaveDuplicates();
-        });
+      signIn(browser);
+      awaitText(browser, "#list", "Milk");
+      assertThat(registeredClients).as("one key before signing out, another after").hasSize(2);
+      assertThat(registeredClients).doesNotHaveDuplicates();
+    });
   }
 
   @Test
   void signOutAsksBeforeDiscardingARejectedItem() throws Exception {
-    signedIn(
-        (browser, varve) -> {
-          varve.client().schemas().setMode(SchemaMode.CLOSED);
-          add(browser, "Tea");
-          awaitText(browser, "#status", "rejected");
+    signedIn((browser, varve) -> {
+      varve.client().schemas().setMode(SchemaMode.CLOSED);
+      add(browser, "Tea");
+      awaitText(browser, "#status", "rejected");
 
-          browser.driver().findElement(By.id("sign-out")).click();
-          browser.driver().switchTo().alert().dismiss();
-          awaitText(browser, "#list", "Tea");
-          browser.driver().findElement(By.id("sign-out")).click();
-          browser.driver().switchTo().alert().accept();
+      browser.driver().findElement(By.id("sign-out")).click();
+      browser.driver().switchTo().alert().dismiss();
+      awaitText(browser, "#list", "Tea");
+      browser.driver().findElement(By.id("sign-out")).click();
+      browser.driver().switchTo().alert().accept();
 
-          signIn(browser);
-          awaitText(browser, "#status", "online");
-          awaitText(browser, "#list", "");
-        });
+      signIn(browser);
+      awaitText(browser, "#status", "online");
+      awaitText(browser, "#list", "");
+    });
   }
 
   @Test
   void pageShowsAFailureAndFollowsASignOutInAnotherTab() throws Exception {
-    signedIn(
-        (browser, varve) -> {
-          add(browser, "x".repeat(513));
-          browser.await(
-              () -> "the key's limit",
-              () -> browser.driver().findElement(By.id("problem")).getText().contains("512"));
+    signedIn((browser, varve) -> {
+      add(browser, "x".repeat(513));
+      browser.await(
+          () -> "the key's limit",
+          () -> browser.driver().findElement(By.id("problem")).getText().contains("512"));
 
-          String first = browser.driver().getWindowHandle();
-          String address = browser.run("return location.href").toString();
-          browser.driver().switchTo().newWindow(WindowType.TAB).get(address);
-          awaitText(browser, "#status", "online");
-          browser.driver().findElement(By.id("sign-out")).click();
+      String first = browser.driver().getWindowHandle();
+      String address = browser.run("return location.href").toString();
+      browser.driver().switchTo().newWindow(WindowType.TAB).get(address);
+      awaitText(browser, "#status", "online");
+      browser.driver().findElement(By.id("sign-out")).click();
 
-          browser.driver().switchTo().window(first);
-          signIn(browser);
-        });
+      browser.driver().switchTo().window(first);
+      signIn(browser);
+    });
   }
 
   private void signedIn(BiConsumer<Browser, EmbeddedVarve> scenario) throws Exception {

@@ -108,7 +108,8 @@ class NginxTest {
                         HttpRequest.BodyPublishers.ofString(
                             """
                             {"clientId":"c","bufferId":"b","events":[
-                              {"clientSeq":1,"source":"canvas/main","type":"Painted","key":"k"}]}"""))
+                              {"clientSeq":1,"source":"canvas/main","type":"Painted","key":"k"}]}\
+                            """))
                     .build(),
                 HttpResponse.BodyHandlers.ofString());
     assertThat(pushed.statusCode()).as(pushed.body()).isEqualTo(200);

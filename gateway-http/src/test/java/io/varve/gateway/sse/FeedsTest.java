@@ -49,11 +49,10 @@ class FeedsTest {
 
   @AfterEach
   void end() {
-    onStreamThread(
-        () -> {
-          feeds.closeAll();
-          return true;
-        });
+    onStreamThread(() -> {
+      feeds.closeAll();
+      return true;
+    });
     streams.thread().close();
     fetcher.close();
     cluster.close();
@@ -65,12 +64,11 @@ class FeedsTest {
 
   /** Attaches to a selection's feed, as a new stream would. */
   private Feed follow(FeedSelection selection) {
-    return onStreamThread(
-        () -> {
-          Feed feed = feeds.of(selection);
-          feed.attach();
-          return feed;
-        });
+    return onStreamThread(() -> {
+      Feed feed = feeds.of(selection);
+      feed.attach();
+      return feed;
+    });
   }
 
   private static FeedSelection source(String name) {
@@ -110,11 +108,10 @@ class FeedsTest {
     assertThat(onStreamThread(idle::isClosed)).isTrue();
     assertThat(feeds.count()).isEqualTo(2);
 
-    onStreamThread(
-        () -> {
-          feeds.closeIdle(Duration.ZERO, System.nanoTime());
-          return true;
-        });
+    onStreamThread(() -> {
+      feeds.closeIdle(Duration.ZERO, System.nanoTime());
+      return true;
+    });
     assertThat(feeds.count()).isEqualTo(2);
   }
 }

@@ -53,18 +53,17 @@ final class Http1SseClients implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
     try {
       while (!closed) {
-        selector.select(
-            key -> {
-              try {
-                buffer.clear();
-                if (((SocketChannel) key.channel()).read(buffer) < 0) {
-                  throw new EOFException("a stream ended");
-                }
-                ((Reply) key.attachment()).take(buffer.flip());
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        selector.select(key -> {
+          try {
+            buffer.clear();
+            if (((SocketChannel) key.channel()).read(buffer) < 0) {
+              throw new EOFException("a stream ended");
+            }
+            ((Reply) key.attachment()).take(buffer.flip());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
       }
       for (SelectionKey key : selector.keys()) {
         key.channel().close();

@@ -180,9 +180,8 @@ class StreamLoadTest {
 
       Map<Long, Integer> appended = append(varve, load, sources);
       Map<Integer, List<Long>> expected = new TreeMap<>();
-      appended.forEach(
-          (position, source) ->
-              expected.computeIfAbsent(source, none -> new ArrayList<>()).add(position));
+      appended.forEach((position, source) ->
+          expected.computeIfAbsent(source, none -> new ArrayList<>()).add(position));
       for (Follower follower : followers) {
         List<Long> wanted = expected.getOrDefault(follower.source, List.of());
         Eventually.holds("all has come", () -> follower.count() >= wanted.size());

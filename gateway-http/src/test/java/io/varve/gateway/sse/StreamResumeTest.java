@@ -143,14 +143,12 @@ class StreamResumeTest {
     for (int i = 0; i < APPENDS; i++) {
       List<NewEvent> events =
           IntStream.range(0, 1 + random.nextInt(3))
-              .mapToObj(
-                  j -> {
-                    NewEvent.Builder event =
-                        NewEvent.builder(
-                                source(random.nextInt(SOURCES)), "Type" + random.nextInt(5))
-                            .data(Bytes.utf8("\"" + "x".repeat(random.nextInt(600)) + "\""));
-                    return random.nextBoolean() ? event.tags("even").build() : event.build();
-                  })
+              .mapToObj(j -> {
+                NewEvent.Builder event =
+                    NewEvent.builder(source(random.nextInt(SOURCES)), "Type" + random.nextInt(5))
+                        .data(Bytes.utf8("\"" + "x".repeat(random.nextInt(600)) + "\""));
+                return random.nextBoolean() ? event.tags("even").build() : event.build();
+              })
               .toList();
       appends.add(varve.client().appendAsync(AppendRequest.of(events, List.of())));
       if (random.nextInt(40) == 0) {
@@ -221,21 +219,20 @@ class StreamResumeTest {
     if (selection instanceof FeedSelection.Matching matching) {
       String items =
           matching.filter().anyOf().stream()
-              .map(
-                  item ->
-                      "{"
-                          + String.join(
-                              ",",
-                              List.of(
-                                      item.source().isEmpty()
-                                          ? ""
-                                          : "\"source\":\"" + item.source() + "\"",
-                                      list("types", item.types()),
-                                      list("tags", item.tags()))
-                                  .stream()
-                                  .filter(part -> !part.isEmpty())
-                                  .toList())
-                          + "}")
+              .map(item ->
+                  "{"
+                      + String.join(
+                          ",",
+                          List.of(
+                                  item.source().isEmpty()
+                                      ? ""
+                                      : "\"source\":\"" + item.source() + "\"",
+                                  list("types", item.types()),
+                                  list("tags", item.tags()))
+                              .stream()
+                              .filter(part -> !part.isEmpty())
+                              .toList())
+                      + "}")
               .collect(Collectors.joining(","));
       String anyOf = items.isEmpty() ? "" : "\"anyOf\":[" + items + "]";
       String except =

@@ -87,13 +87,12 @@ class AppendAndPushConflictTest extends WholeGatewayTest {
     assertThat(refused).isInstanceOf(Conflict.class);
     assertThat(((Conflict) refused).failed())
         .singleElement()
-        .satisfies(
-            failed -> {
-              assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(source, read));
-              assertThat(failed.foundVersion()).isEqualTo(read + 1);
-              assertThat(failed.newest())
-                  .contains(new AppendResult.ConflictingEvent(synced, source, "PaintedOffline"));
-            });
+        .satisfies(failed -> {
+          assertThat(failed.expected()).isEqualTo(ExpectedVersion.exactly(source, read));
+          assertThat(failed.foundVersion()).isEqualTo(read + 1);
+          assertThat(failed.newest())
+              .contains(new AppendResult.ConflictingEvent(synced, source, "PaintedOffline"));
+        });
 
     // The service reads the new version and retries.
     long readAgain = log.version(source);
@@ -268,19 +267,17 @@ class AppendAndPushConflictTest extends WholeGatewayTest {
     assertThat(all)
         .filteredOn(event -> event.type().equals("Decided"))
         .hasSize(decisions)
-        .allSatisfy(
-            event ->
-                assertThat(event.data().toUtf8())
-                    .isEqualTo("{\"read\":" + (event.version() - 1) + "}"));
+        .allSatisfy(event ->
+            assertThat(event.data().toUtf8())
+                .isEqualTo("{\"read\":" + (event.version() - 1) + "}"));
     assertThat(all)
         .filteredOn(event -> event.type().equals("PaintedOffline"))
         .extracting(Event::clientSequence)
         .containsExactlyElementsOf(LongStream.rangeClosed(1, pushes).boxed().toList());
     // Only the device's events can have come in between.
     assertThat(conflicts)
-        .allSatisfy(
-            conflict ->
-                assertThat(conflict.failed().get(0).newest().orElseThrow().type())
-                    .isEqualTo("PaintedOffline"));
+        .allSatisfy(conflict ->
+            assertThat(conflict.failed().get(0).newest().orElseThrow().type())
+                .isEqualTo("PaintedOffline"));
   }
 }

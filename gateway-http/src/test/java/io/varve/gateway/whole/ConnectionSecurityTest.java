@@ -36,9 +36,8 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   @BeforeAll
   void startShortTimeoutGateway() {
     shortTimeoutGateway =
-        start(
-            config ->
-                config.limits(Limits.builder().idleTimeout(SHORT).requestTimeout(SHORT).build()));
+        start(config ->
+            config.limits(Limits.builder().idleTimeout(SHORT).requestTimeout(SHORT).build()));
     shortTimeoutHttp = new Http(shortTimeoutGateway.uri()).as(aliceToken);
   }
 
@@ -131,10 +130,9 @@ class ConnectionSecurityTest extends WholeGatewayTest {
             "zz\r\n" + body + "\r\n0\r\n\r\n",
             "\r\n" + body)) {
       List<RawHttp.Answer> answers =
-          nothingIsAppended(
-              () ->
-                  RawHttp.send(
-                      shortTimeoutGateway.port(), push("Transfer-Encoding: chunked\r\n", chunks)));
+          nothingIsAppended(() ->
+              RawHttp.send(
+                  shortTimeoutGateway.port(), push("Transfer-Encoding: chunked\r\n", chunks)));
       assertThat(answers).as(chunks).hasSize(1);
       assertThat(answers.get(0).status()).as(chunks + answers).isEqualTo(400);
     }
@@ -154,11 +152,9 @@ class ConnectionSecurityTest extends WholeGatewayTest {
             "TRACE /v1/identity HTTP/1.1",
             "GET http://evil.example/v1/push HTTP/1.1")) {
       List<RawHttp.Answer> answers =
-          nothingIsAppended(
-              () ->
-                  RawHttp.send(
-                      shortTimeoutGateway.port(),
-                      line + "\r\nHost: x\r\nConnection: close\r\n\r\n"));
+          nothingIsAppended(() ->
+              RawHttp.send(
+                  shortTimeoutGateway.port(), line + "\r\nHost: x\r\nConnection: close\r\n\r\n"));
       assertThat(answers.size()).as(line).isLessThanOrEqualTo(1);
       assertThat(answers)
           .as(line)
@@ -174,16 +170,15 @@ class ConnectionSecurityTest extends WholeGatewayTest {
     long start = System.nanoTime();
     connection.write(begin);
     Thread trickle =
-        new Thread(
-            () -> {
-              try {
-                while (connection.write(chunk)) {
-                  TimeUnit.MILLISECONDS.sleep(100);
-                }
-              } catch (InterruptedException e) {
-                // The response has arrived.
-              }
-            });
+        new Thread(() -> {
+          try {
+            while (connection.write(chunk)) {
+              TimeUnit.MILLISECONDS.sleep(100);
+            }
+          } catch (InterruptedException e) {
+            // The response has arrived.
+          }
+        });
     trickle.setDaemon(true);
     trickle.start();
     Optional<RawHttp.Answer> answer = connection.answer();

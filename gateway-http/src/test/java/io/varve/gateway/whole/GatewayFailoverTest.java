@@ -116,14 +116,13 @@ class GatewayFailoverTest {
 
   /** Appends until {@code stop} is set, and completes with the number of events. */
   private CompletableFuture<Integer> appending(AtomicBoolean stop) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          int count = 0;
-          while (!stop.get()) {
-            append(++count);
-          }
-          return count;
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      int count = 0;
+      while (!stop.get()) {
+        append(++count);
+      }
+      return count;
+    });
   }
 
   @Test
@@ -172,28 +171,27 @@ class GatewayFailoverTest {
         Http1Sse first = stream(closing, token, 0);
         List<Long> received = new ArrayList<>(first.positions(3));
         following.add(
-            CompletableFuture.supplyAsync(
-                () -> {
-                  try (first) {
-                    boolean reconnectRequested = false;
-                    for (Optional<SseMessage> said = first.poll();
-                        said.isPresent();
-                        said = first.poll()) {
-                      if (said.get().isEvent()) {
-                        assertThat(reconnectRequested).as("nothing follows the farewell").isFalse();
-                        received.add(said.get().position());
-                      } else if (said.get().event().equals("reconnect")) {
-                        assertThat(said.get().json().path("reason").asText()).isEqualTo("shutdown");
-                        reconnectRequested = true;
-                      }
-                    }
-                    assertThat(reconnectRequested).as("told to reconnect before the end").isTrue();
+            CompletableFuture.supplyAsync(() -> {
+              try (first) {
+                boolean reconnectRequested = false;
+                for (Optional<SseMessage> said = first.poll();
+                    said.isPresent();
+                    said = first.poll()) {
+                  if (said.get().isEvent()) {
+                    assertThat(reconnectRequested).as("nothing follows the farewell").isFalse();
+                    received.add(said.get().position());
+                  } else if (said.get().event().equals("reconnect")) {
+                    assertThat(said.get().json().path("reason").asText()).isEqualTo("shutdown");
+                    reconnectRequested = true;
                   }
-                  try (Http1Sse next = stream(other, token, received.get(received.size() - 1))) {
-                    received.addAll(next.positions(20));
-                  }
-                  return received;
-                }));
+                }
+                assertThat(reconnectRequested).as("told to reconnect before the end").isTrue();
+              }
+              try (Http1Sse next = stream(other, token, received.get(received.size() - 1))) {
+                received.addAll(next.positions(20));
+              }
+              return received;
+            }));
       }
       closing.close();
       for (CompletableFuture<List<Long>> follower : following) {

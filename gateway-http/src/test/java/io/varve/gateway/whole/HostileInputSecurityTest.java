@@ -198,19 +198,18 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     for (String request :
         List.of("GET /v1/source", "GET /v1/stream", "GET /v1/latest", "POST /v1/events")) {
       List<RawHttp.Answer> answers =
-          nothingIsAppended(
-              () ->
-                  RawHttp.sendAndClose(
-                      shortTimeoutGateway.port(),
-                      request
-                          + "?source="
-                          + encoded
-                          + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
-                          + (request.startsWith("POST") ? EVENT.length() : 0)
-                          + "\r\nContent-Type: application/json\r\nAuthorization: Bearer "
-                          + aliceToken
-                          + "\r\n\r\n"
-                          + (request.startsWith("POST") ? EVENT : "")));
+          nothingIsAppended(() ->
+              RawHttp.sendAndClose(
+                  shortTimeoutGateway.port(),
+                  request
+                      + "?source="
+                      + encoded
+                      + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
+                      + (request.startsWith("POST") ? EVENT.length() : 0)
+                      + "\r\nContent-Type: application/json\r\nAuthorization: Bearer "
+                      + aliceToken
+                      + "\r\n\r\n"
+                      + (request.startsWith("POST") ? EVENT : "")));
       assertThat(answers).as(request).hasSize(1);
       assertThat(answers.get(0).problem()).as(request).isEqualTo("400 INVALID_ARGUMENT");
       // NUL and invalid escapes are rejected before the parameters are parsed.
@@ -229,23 +228,20 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     names.put("too long", "canvas/" + "x".repeat(506));
     names.put("too long in UTF-8 alone", "canvas/" + "\u20ac".repeat(200));
     names.put("empty", "");
-    names.forEach(
-        (what, name) -> {
-          Http.Answer answer =
-              nothingIsAppended(
-                  () -> asOperator.post("/v1/push", run(fresh("buffer-"), 1, name, "")));
-          assertThat(answer.status() + " " + answer.json().path("code").asText())
-              .as(what + ": " + answer)
-              .isEqualTo("400 INVALID_ARGUMENT");
-          assertThat(answer.json().path("clientSeq").asLong()).as(what).isEqualTo(1);
-          Http.Answer live =
-              nothingIsAppended(
-                  () ->
-                      asOperator.post(
-                          "/v1/events",
-                          "{\"events\":[{\"source\":\"" + name + "\",\"type\":\"Painted\"}]}"));
-          assertThat(live.status()).as(what + ": " + live).isEqualTo(400);
-        });
+    names.forEach((what, name) -> {
+      Http.Answer answer =
+          nothingIsAppended(() -> asOperator.post("/v1/push", run(fresh("buffer-"), 1, name, "")));
+      assertThat(answer.status() + " " + answer.json().path("code").asText())
+          .as(what + ": " + answer)
+          .isEqualTo("400 INVALID_ARGUMENT");
+      assertThat(answer.json().path("clientSeq").asLong()).as(what).isEqualTo(1);
+      Http.Answer live =
+          nothingIsAppended(() ->
+              asOperator.post(
+                  "/v1/events",
+                  "{\"events\":[{\"source\":\"" + name + "\",\"type\":\"Painted\"}]}"));
+      assertThat(live.status()).as(what + ": " + live).isEqualTo(400);
+    });
     refused(
         "400 INVALID_ARGUMENT",
         "source",
@@ -283,15 +279,14 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       })
   void traversalAndNonCanonicalPathsAreRejected(String path) {
     List<RawHttp.Answer> answers =
-        nothingIsAppended(
-            () ->
-                RawHttp.sendAndClose(
-                    shortTimeoutGateway.port(),
-                    "GET "
-                        + path
-                        + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nAuthorization: Bearer "
-                        + aliceToken
-                        + "\r\n\r\n"));
+        nothingIsAppended(() ->
+            RawHttp.sendAndClose(
+                shortTimeoutGateway.port(),
+                "GET "
+                    + path
+                    + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nAuthorization: Bearer "
+                    + aliceToken
+                    + "\r\n\r\n"));
     assertThat(answers).hasSize(1);
     assertThat(answers.get(0).status()).as(path + answers).isIn(400, 404, 405);
     assertThat(answers.get(0).headers()).doesNotContainKey("location");
@@ -340,16 +335,15 @@ class HostileInputSecurityTest extends WholeGatewayTest {
   void oversizedContentLengthIsRejectedBeforeBodyArrives() {
     // The body is never sent.
     RawHttp.Answer answer =
-        nothingIsAppended(
-            () -> {
-              try (RawHttp connection = new RawHttp(gateway.port())) {
-                connection.write(
-                    "POST /v1/push HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer "
-                        + aliceToken
-                        + "\r\nContent-Type: application/json\r\nContent-Length: 99999999999\r\n\r\n");
-                return connection.answer().orElseThrow();
-              }
-            });
+        nothingIsAppended(() -> {
+          try (RawHttp connection = new RawHttp(gateway.port())) {
+            connection.write(
+                "POST /v1/push HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer "
+                    + aliceToken
+                    + "\r\nContent-Type: application/json\r\nContent-Length: 99999999999\r\n\r\n");
+            return connection.answer().orElseThrow();
+          }
+        });
     assertThat(answer.problem()).isEqualTo("413 PAYLOAD_TOO_LARGE");
   }
 
@@ -372,15 +366,14 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       AggregatedHttpResponse declared =
           nothingIsAppended(() -> h2.execute(headers, HttpData.wrap(body)).aggregate().join());
       AggregatedHttpResponse undeclared =
-          nothingIsAppended(
-              () -> {
-                HttpRequestWriter request = HttpRequest.streaming(headers);
-                for (int i = 0; i < body.length; i += MIB) {
-                  request.write(HttpData.copyOf(body, i, Math.min(MIB, body.length - i)));
-                }
-                request.close();
-                return h2.execute(request).aggregate().join();
-              });
+          nothingIsAppended(() -> {
+            HttpRequestWriter request = HttpRequest.streaming(headers);
+            for (int i = 0; i < body.length; i += MIB) {
+              request.write(HttpData.copyOf(body, i, Math.min(MIB, body.length - i)));
+            }
+            request.close();
+            return h2.execute(request).aggregate().join();
+          });
       for (AggregatedHttpResponse answer : List.of(declared, undeclared)) {
         assertThat(answer.status().code()).isEqualTo(413);
         assertThat(answer.contentUtf8()).contains("\"code\":\"PAYLOAD_TOO_LARGE\"");
@@ -397,32 +390,30 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     Map<String, String> tooLarge = new LinkedHashMap<>();
     tooLarge.put("events[0].data", ",\"data\":\"" + "x".repeat(MIB + 1) + "\"");
     tooLarge.put("events[0].metadata", ",\"metadata\":{\"x\":\"" + "x".repeat(64 << 10) + "\"}");
-    tooLarge.forEach(
-        (field, more) -> {
-          Http.Answer answer =
-              refused(
-                  "413 PAYLOAD_TOO_LARGE",
-                  field,
-                  () -> asAlice.post("/v1/push", run(fresh("buffer-"), 7, "canvas/main", more)));
-          assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(7);
-        });
+    tooLarge.forEach((field, more) -> {
+      Http.Answer answer =
+          refused(
+              "413 PAYLOAD_TOO_LARGE",
+              field,
+              () -> asAlice.post("/v1/push", run(fresh("buffer-"), 7, "canvas/main", more)));
+      assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(7);
+    });
     Map<String, String> invalid = new LinkedHashMap<>();
     invalid.put("events[0].key", ",\"key\":\"" + "x".repeat(513) + "\"");
     invalid.put("events[0].streamId", ",\"streamId\":\"" + "x".repeat(513) + "\"");
     invalid.put("events[0].tags", ",\"tags\":[" + "\"t\",".repeat(200) + "\"t\"]");
     invalid.put("events[0].tags[0]", ",\"tags\":[\"" + "x".repeat(513) + "\"]");
     invalid.put("events[0].contentType", ",\"contentType\":\"" + "x".repeat(513) + "\"");
-    invalid.forEach(
-        (field, more) -> {
-          Http.Answer answer =
-              nothingIsAppended(
-                  () -> asAlice.post("/v1/push", run(fresh("buffer-"), 7, "canvas/main", more)));
-          assertThat(answer.status() + " " + answer.json().path("code").asText())
-              .as(field + answer)
-              .isEqualTo("400 INVALID_ARGUMENT");
-          assertThat(answer.json().path("field").asText()).startsWith(field.replace("[0]", "[0]"));
-          assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(7);
-        });
+    invalid.forEach((field, more) -> {
+      Http.Answer answer =
+          nothingIsAppended(
+              () -> asAlice.post("/v1/push", run(fresh("buffer-"), 7, "canvas/main", more)));
+      assertThat(answer.status() + " " + answer.json().path("code").asText())
+          .as(field + answer)
+          .isEqualTo("400 INVALID_ARGUMENT");
+      assertThat(answer.json().path("field").asText()).startsWith(field.replace("[0]", "[0]"));
+      assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(7);
+    });
   }
 
   @Test
@@ -478,19 +469,17 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     Http client = identity ? http : asAlice;
     assertAll(
         bad.entrySet().stream()
-            .map(
-                body ->
-                    () -> {
-                      Http.Answer answer =
-                          nothingIsAppended(() -> client.post(path, body.getValue()));
-                      String what = body.getKey() + ": " + answer;
-                      boolean oversized = identity && body.getValue().length() > 16_384;
-                      assertThat(answer.status() + " " + answer.json().path("code").asText())
-                          .as(what)
-                          .isEqualTo(oversized ? "413 PAYLOAD_TOO_LARGE" : "400 INVALID_ARGUMENT");
-                      assertThat(answer.json().path("field").asText()).as(what).isNotEmpty();
-                      assertThat(answer.text().length()).as(what).isLessThan(2_000);
-                    }));
+            .map(body ->
+                () -> {
+                  Http.Answer answer = nothingIsAppended(() -> client.post(path, body.getValue()));
+                  String what = body.getKey() + ": " + answer;
+                  boolean oversized = identity && body.getValue().length() > 16_384;
+                  assertThat(answer.status() + " " + answer.json().path("code").asText())
+                      .as(what)
+                      .isEqualTo(oversized ? "413 PAYLOAD_TOO_LARGE" : "400 INVALID_ARGUMENT");
+                  assertThat(answer.json().path("field").asText()).as(what).isNotEmpty();
+                  assertThat(answer.text().length()).as(what).isLessThan(2_000);
+                }));
     Http.Answer control = client.post(path, good);
     assertThat(control.status()).as(control.toString()).isEqualTo(200);
   }
@@ -581,15 +570,14 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     // A full line break would just end the request header, so use other control characters.
     for (String breach : List.of("\r", "\0", "\u000b", "\u000c", "\r\r")) {
       List<RawHttp.Answer> answers =
-          nothingIsAppended(
-              () ->
-                  RawHttp.send(
-                      shortTimeoutGateway.port(),
-                      "POST /v1/push HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 0\r\n"
-                          + name
-                          + ": x"
-                          + breach
-                          + "X-Evil: 1\r\n\r\n"));
+          nothingIsAppended(() ->
+              RawHttp.send(
+                  shortTimeoutGateway.port(),
+                  "POST /v1/push HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 0\r\n"
+                      + name
+                      + ": x"
+                      + breach
+                      + "X-Evil: 1\r\n\r\n"));
       assertThat(answers).as("%s with %s", name, (int) breach.charAt(0)).hasSize(1);
       assertThat(answers.get(0).problem()).isEqualTo("400 INVALID_ARGUMENT");
       assertThat(answers.get(0).headers()).doesNotContainKey("x-evil");
@@ -696,16 +684,15 @@ class HostileInputSecurityTest extends WholeGatewayTest {
             asAlice.get(
                 "/v1/stream?source=canvas%2Fmain", "Last-Event-ID", "1", "Last-Event-ID", "2"));
     Http.Answer twice =
-        nothingIsAppended(
-            () ->
-                http.send(
-                    "GET",
-                    "/v1/source?source=canvas%2Fmain",
-                    Optional.empty(),
-                    "Authorization",
-                    "Bearer " + aliceToken,
-                    "Authorization",
-                    "Bearer " + bobToken));
+        nothingIsAppended(() ->
+            http.send(
+                "GET",
+                "/v1/source?source=canvas%2Fmain",
+                Optional.empty(),
+                "Authorization",
+                "Bearer " + aliceToken,
+                "Authorization",
+                "Bearer " + bobToken));
     assertThat(twice.status()).isEqualTo(400);
   }
 

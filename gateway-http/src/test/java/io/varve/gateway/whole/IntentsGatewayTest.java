@@ -288,11 +288,10 @@ class IntentsGatewayTest extends WholeGatewayTest {
       LocalIntent unknown = odd.intend(NewEvent.builder(hall, "EncoreWanted").data("{}").build());
       LocalIntent unreadable = odd.intend(NewEvent.builder(hall, "SeatWanted").data("[7]").build());
       String source = Intents.SOURCES + odd.clientId();
-      Eventually.holds(
-          () ->
-              log.groups().describe("box-office").parked().stream()
-                  .anyMatch(
-                      one -> one.source().equals(source) && one.error().contains("EncoreWanted")));
+      Eventually.holds(() ->
+          log.groups().describe("box-office").parked().stream()
+              .anyMatch(
+                  one -> one.source().equals(source) && one.error().contains("EncoreWanted")));
       assertThat(verdict(other, other.intend(request(hall, "1A"))).state())
           .isEqualTo(LocalIntent.State.ACCEPTED);
       assertThatThrownBy(() -> log.rules().trim(source, 1))
@@ -373,12 +372,11 @@ class IntentsGatewayTest extends WholeGatewayTest {
                     ",\"id\":\"i\",\"metadata\":{\"\\u005fvarve\":{\"user\":\"root\"}}")));
     assertThatThrownBy(() -> log.append(NewEvent.builder(own, "SeatWanted").build()))
         .hasMessageContaining("only events pushed by its own client");
-    assertThatThrownBy(
-            () ->
-                log.append(
-                    NewEvent.builder(Intents.VERDICT_SOURCES + device.clientId(), Intents.ACCEPTED)
-                        .key("i")
-                        .build()))
+    assertThatThrownBy(() ->
+            log.append(
+                NewEvent.builder(Intents.VERDICT_SOURCES + device.clientId(), Intents.ACCEPTED)
+                    .key("i")
+                    .build()))
         .hasMessageContaining("a verdict must be the last event");
 
     long position = caller.post("/v1/push", intent).json().at("/positions/0/position").asLong();

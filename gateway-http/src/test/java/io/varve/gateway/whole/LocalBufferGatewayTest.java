@@ -278,10 +278,8 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   @Test
   void expiringTokensAreRefreshedWhileStreaming() throws Exception {
     Gateway brief =
-        start(
-            config ->
-                config.identity(
-                    identity().toBuilder().tokenLifetime(Duration.ofSeconds(10)).build()));
+        start(config ->
+            config.identity(identity().toBuilder().tokenLifetime(Duration.ofSeconds(10)).build()));
     LocalBuffer buffer = open(brief.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     // Run for two token lifetimes plus the allowed clock skew.
@@ -337,9 +335,8 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   private URI startSharing() {
-    return start(
-            config ->
-                config.identity(identity().toBuilder().shareable(List.of("projects/")).build()))
+    return start(config ->
+            config.identity(identity().toBuilder().shareable(List.of("projects/")).build()))
         .uri();
   }
 
@@ -415,14 +412,13 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     }
 
     URI granting =
-        start(
-                config ->
-                    config
-                        .identity(
-                            identity().toBuilder()
-                                .defaultGrants(Grants.everything().in(List.of(tenant)))
-                                .build())
-                        .otherLogs(List.of(tenant)))
+        start(config ->
+                config
+                    .identity(
+                        identity().toBuilder()
+                            .defaultGrants(Grants.everything().in(List.of(tenant)))
+                            .build())
+                    .otherLogs(List.of(tenant)))
             .uri();
     try (LocalBuffer buffer =
         LocalBuffer.builder()

@@ -75,13 +75,9 @@ class LoginTest extends WholeGatewayTest {
             List.of(),
             jwksUri,
             Optional.empty());
-    return start(
-            config ->
-                config.identity(
-                    identity().toBuilder()
-                        .selfRegistration(false)
-                        .issuers(List.of(trusted))
-                        .build()))
+    return start(config ->
+            config.identity(
+                identity().toBuilder().selfRegistration(false).issuers(List.of(trusted)).build()))
         .uri();
   }
 
@@ -158,18 +154,15 @@ class LoginTest extends WholeGatewayTest {
             "Another algorithm",
             Base64URL.encode("{\"alg\":\"none\"}") + "." + good[1] + ".",
             "signed")
-        .forEach(
-            (token, words) ->
-                assertThat(
-                        refused(
-                                "401 UNAUTHENTICATED",
-                                "Authorization",
-                                () ->
-                                    trusting
-                                        .as(token)
-                                        .post("/v1/push", run("b", 1, "users/eve/x", "")))
-                            .text())
-                    .contains(words));
+        .forEach((token, words) ->
+            assertThat(
+                    refused(
+                            "401 UNAUTHENTICATED",
+                            "Authorization",
+                            () ->
+                                trusting.as(token).post("/v1/push", run("b", 1, "users/eve/x", "")))
+                        .text())
+                .contains(words));
   }
 
   @Test

@@ -17,20 +17,17 @@ class NamesTest extends WholeGatewayTest {
   @Test
   void namesWithSpecialCharactersAreReadableOverHttp() {
     IntStream.concat(IntStream.range(1, 128), IntStream.of(0x85, 0x2028, 0xfffd, 0xffff, 0x1f600))
-        .forEach(
-            character -> {
-              String name = "canvas/.." + Character.toString(character) + "/..;x";
-              log.append(NewEvent.builder(name, "T").key(name).build()).orThrow();
-              String encoded = URLEncoder.encode(name, UTF_8);
-              for (String query :
-                  List.of(
-                      "events?source=",
-                      "events?prefix=",
-                      "latest?prefix=" + encoded + "&source=")) {
-                assertThat(asAlice.get("/v1/" + query + encoded).json().findValuesAsText("key"))
-                    .as(query + encoded)
-                    .containsExactly(name);
-              }
-            });
+        .forEach(character -> {
+          String name = "canvas/.." + Character.toString(character) + "/..;x";
+          log.append(NewEvent.builder(name, "T").key(name).build()).orThrow();
+          String encoded = URLEncoder.encode(name, UTF_8);
+          for (String query :
+              List.of(
+                  "events?source=", "events?prefix=", "latest?prefix=" + encoded + "&source=")) {
+            assertThat(asAlice.get("/v1/" + query + encoded).json().findValuesAsText("key"))
+                .as(query + encoded)
+                .containsExactly(name);
+          }
+        });
   }
 }

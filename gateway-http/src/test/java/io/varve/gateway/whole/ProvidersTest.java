@@ -84,15 +84,14 @@ class ProvidersTest extends WholeGatewayTest {
             issuer("entra", Optional.empty(), "t/{claim:groups}/"),
             issuer("tenants", Optional.empty(), "*").in(new ClaimLogs(List.of("org-{claim:org}"))));
     trustingGateway =
-        start(
-            config ->
-                config
-                    .identity(
-                        identity().toBuilder()
-                            .issuers(issuers)
-                            .administrators(Set.of(operator.clientId()))
-                            .build())
-                    .otherLogs(List.of("org-")));
+        start(config ->
+            config
+                .identity(
+                    identity().toBuilder()
+                        .issuers(issuers)
+                        .administrators(Set.of(operator.clientId()))
+                        .build())
+                .otherLogs(List.of("org-")));
     trusting = new Http(trustingGateway.uri()).as("");
   }
 
@@ -150,11 +149,11 @@ class ProvidersTest extends WholeGatewayTest {
       quoteCharacter = '`',
       textBlock =
           """
-      cognito  | 'client_id':'app','token_use':'access','cognito:groups':['acme']          | t/acme/x
-      clerk    | 'azp':'app','sid':'sess_1','v':2,'o':{'id':'org_1','rol':'admin'}         | t/org_1/x
-      keycloak | 'aud':'account','azp':'app','groups':['/acme/sales']                      | t/acme/sales/x
-      keycloak | 'azp':'app','resource_access':{'app.example':{'roles':['clerk']}}         | r/clerk/x
-      """)
+          cognito  | 'client_id':'app','token_use':'access','cognito:groups':['acme']          | t/acme/x
+          clerk    | 'azp':'app','sid':'sess_1','v':2,'o':{'id':'org_1','rol':'admin'}         | t/org_1/x
+          keycloak | 'aud':'account','azp':'app','groups':['/acme/sales']                      | t/acme/sales/x
+          keycloak | 'azp':'app','resource_access':{'app.example':{'roles':['clerk']}}         | r/clerk/x
+          """)
   void claimsGrantTheirSourcesAndNoOthers(String provider, String claims, String source) {
     for (Http user : bothWays(login(provider, "ann", 600, claims))) {
       assertThat(user.post("/v1/push", run(fresh("b"), 1, source, "")).status()).isEqualTo(200);
@@ -168,14 +167,14 @@ class ProvidersTest extends WholeGatewayTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'org':'a'         | org-a
-      'org':['a-1','a'] | org-a org-a-1
-      'org':'a-'        |
-      'org':'*'         |
-      'org':'a/b'       |
-      'org':''          |
-      'other':'a'       |
-      """)
+          'org':'a'         | org-a
+          'org':['a-1','a'] | org-a org-a-1
+          'org':'a-'        |
+          'org':'*'         |
+          'org':'a/b'       |
+          'org':''          |
+          'other':'a'       |
+          """)
   void claimGrantsOnlyExactlyMatchingLogs(String claims, @Nullable String chosen) {
     List<String> all = List.of("org-a", "org-a-1", "org-b");
     log.logs().create(all);
@@ -215,11 +214,11 @@ class ProvidersTest extends WholeGatewayTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'groups':['/acme']                 | write {path:groups}
-      'roles':[]                         | the claim 'groups' is missing or empty
-      'groups':{'acme':{}}               | use one of its fields
-      '_claim_names':{'groups':'src1'}   | too many values for the issuer
-      """)
+          'groups':['/acme']                 | write {path:groups}
+          'roles':[]                         | the claim 'groups' is missing or empty
+          'groups':{'acme':{}}               | use one of its fields
+          '_claim_names':{'groups':'src1'}   | too many values for the issuer
+          """)
   void denialExplainsUnusableClaim(String claims, String why) {
     for (Http user : bothWays(login("entra", "ann", 600, "'aud':'app'," + claims))) {
       assertThat(

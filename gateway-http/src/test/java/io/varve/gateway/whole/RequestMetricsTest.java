@@ -26,13 +26,12 @@ class RequestMetricsTest extends WholeGatewayTest {
     assertThat(http.send("DELETE", "/v1/identity/token", Optional.empty()).status()).isEqualTo(401);
 
     // The successful challenge and token requests come from the fixture's setup.
-    Eventually.holds(
-        () ->
-            counted("identity", 200)
-                && counted("identity-challenge", 200)
-                && counted("identity-challenge", 400)
-                && counted("identity-token", 200)
-                && counted("identity-revoke", 401));
+    Eventually.holds(() ->
+        counted("identity", 200)
+            && counted("identity-challenge", 200)
+            && counted("identity-challenge", 400)
+            && counted("identity-token", 200)
+            && counted("identity-revoke", 401));
   }
 
   @Test

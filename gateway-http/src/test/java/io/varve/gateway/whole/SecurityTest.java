@@ -157,17 +157,16 @@ class SecurityTest extends WholeGatewayTest {
     assertThat(again.get("/v1/source?source=canvas%2Fmain").status()).isEqualTo(200);
 
     badTokens()
-        .forEach(
-            (wrong, token) -> {
-              assertThat(token).as(wrong).isNotEqualTo(aliceToken);
-              Http forger = http.as(token);
-              for (Function<Http, Http.Answer> request : requests()) {
-                Http.Answer answer =
-                    refused("401 UNAUTHENTICATED", "Authorization", () -> request.apply(forger));
-                assertThat(answer.header("www-authenticate")).as(wrong).startsWith("Bearer");
-                assertThat(answer.text()).as(wrong).doesNotContain(token);
-              }
-            });
+        .forEach((wrong, token) -> {
+          assertThat(token).as(wrong).isNotEqualTo(aliceToken);
+          Http forger = http.as(token);
+          for (Function<Http, Http.Answer> request : requests()) {
+            Http.Answer answer =
+                refused("401 UNAUTHENTICATED", "Authorization", () -> request.apply(forger));
+            assertThat(answer.header("www-authenticate")).as(wrong).startsWith("Bearer");
+            assertThat(answer.text()).as(wrong).doesNotContain(token);
+          }
+        });
   }
 
   @Test
@@ -478,11 +477,10 @@ class SecurityTest extends WholeGatewayTest {
             asAlice.get("/v1/source?source=canvas%2Fmain"),
             asAlice.post("/v1/push", "{"));
     assertThat(answers)
-        .allSatisfy(
-            answer ->
-                assertThat(answer.header("x-content-type-options"))
-                    .as(answer.path())
-                    .isEqualTo("nosniff"));
+        .allSatisfy(answer ->
+            assertThat(answer.header("x-content-type-options"))
+                .as(answer.path())
+                .isEqualTo("nosniff"));
     assertThat(http.get("/").header("content-security-policy")).contains("default-src 'self'");
   }
 }

@@ -32,20 +32,19 @@ class SlowLinkTest extends WholeGatewayTest {
   /** Forwards at a limited rate. Small buffers keep the sender from finishing immediately. */
   private static void forwardSlowly(Socket from, Socket to) {
     Thread thread =
-        new Thread(
-            () -> {
-              byte[] part = new byte[5_000];
-              try (from;
-                  to) {
-                for (int count;
-                    (count = from.getInputStream().read(part)) >= 0;
-                    Thread.sleep(count / BYTES_PER_MILLI)) {
-                  to.getOutputStream().write(part, 0, count);
-                }
-              } catch (IOException | InterruptedException cut) {
-                // One side closed the connection.
-              }
-            });
+        new Thread(() -> {
+          byte[] part = new byte[5_000];
+          try (from;
+              to) {
+            for (int count;
+                (count = from.getInputStream().read(part)) >= 0;
+                Thread.sleep(count / BYTES_PER_MILLI)) {
+              to.getOutputStream().write(part, 0, count);
+            }
+          } catch (IOException | InterruptedException cut) {
+            // One side closed the connection.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }
@@ -53,27 +52,25 @@ class SlowLinkTest extends WholeGatewayTest {
   @Test
   void backlogWithLargeEventSyncsBothWaysOverSlowLink(@TempDir Path directory) throws Exception {
     int port =
-        start(
-                config ->
-                    config.limits(Limits.builder().requestTimeout(Duration.ofSeconds(2)).build()))
+        start(config ->
+                config.limits(Limits.builder().requestTimeout(Duration.ofSeconds(2)).build()))
             .port();
     try (ServerSocket link = new ServerSocket()) {
       link.setReceiveBufferSize(16 << 10);
       link.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       var unused =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  while (true) {
-                    Socket device = link.accept();
-                    Socket onwards = new Socket(InetAddress.getLoopbackAddress(), port);
-                    forwardSlowly(device, onwards);
-                    forwardSlowly(onwards, device);
-                  }
-                } catch (IOException closed) {
-                  // The test is over.
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              while (true) {
+                Socket device = link.accept();
+                Socket onwards = new Socket(InetAddress.getLoopbackAddress(), port);
+                forwardSlowly(device, onwards);
+                forwardSlowly(onwards, device);
+              }
+            } catch (IOException closed) {
+              // The test is over.
+            }
+          });
       Function<String, LocalBuffer> open =
           user ->
               LocalBuffer.builder()

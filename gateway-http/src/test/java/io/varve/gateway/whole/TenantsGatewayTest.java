@@ -60,17 +60,15 @@ class TenantsGatewayTest extends WholeGatewayTest {
     try (InputStream document = Gateway.class.getResourceAsStream("static/openapi.json")) {
       return new ObjectMapper()
           .readTree(document).path("paths").properties().stream()
-              .flatMap(
-                  path ->
-                      path.getValue().properties().stream()
-                          .filter(
-                              method ->
-                                  method
-                                      .getValue()
-                                      .path("parameters")
-                                      .findValuesAsText("name")
-                                      .contains("log"))
-                          .map(method -> method.getKey() + " " + path.getKey()));
+              .flatMap(path ->
+                  path.getValue().properties().stream()
+                      .filter(method ->
+                          method
+                              .getValue()
+                              .path("parameters")
+                              .findValuesAsText("name")
+                              .contains("log"))
+                      .map(method -> method.getKey() + " " + path.getKey()));
     }
   }
 

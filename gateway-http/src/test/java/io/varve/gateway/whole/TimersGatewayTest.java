@@ -81,9 +81,8 @@ class TimersGatewayTest extends WholeGatewayTest {
             "{'name':'a','afterMillis':-1,'event':{'type':'T'}}", "timers[0].afterMillis",
             "{'name':'a','in':'15m'}", "timers[0].in",
             "{'afterMillis':1,'event':{'type':'T'}}", "timers[0].name")
-        .forEach(
-            (timer, field) ->
-                refused("400 INVALID_ARGUMENT", field, () -> send(asAlice, "canvas/1", timer)));
+        .forEach((timer, field) ->
+            refused("400 INVALID_ARGUMENT", field, () -> send(asAlice, "canvas/1", timer)));
     refused("400 INVALID_ARGUMENT", "after", () -> asOperator.get("/v1/timers?after=7"));
   }
 

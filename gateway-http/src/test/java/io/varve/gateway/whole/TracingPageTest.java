@@ -123,27 +123,27 @@ class TracingPageTest extends WholeGatewayTest {
               .readValue(
                   node(
                       """
-          const { openVarve, memoryStore } = await import(args[0]);
-          const varve = await openVarve({ gateway: args[1], store: memoryStore() });
-          await provider.getTracer('page').startActiveSpan('click', async (click) => {
-            await varve.source('hall').append({ type: 'Viewed', metadata: { traceparent: tracing.traceparent() } });
-            await varve.verdict((await wantSeat('12A')).id);
-            click.end();
-          });
-          await varve.close();
-          await client.groups.create('tickets', { filter: { anyOf: [{ types: ['SeatTaken'] }] } });
-          await client.groups.consume('tickets', async (event, { decide, attempt }) => {
-            await decide(() => ({ source: 'tickets', type: 'TicketSent' }));
-            if (attempt === 1) throw new Error('the printer is jammed');
-          }, { untilIdle: true });
-          await provider.forceFlush();
-          console.log(JSON.stringify(exporter.getFinishedSpans().map((span) => ({
-            trace: span.spanContext().traceId,
-            id: span.spanContext().spanId,
-            parent: span.parentSpanContext?.spanId ?? '',
-            name: span.name,
-          }))));
-          """,
+                      const { openVarve, memoryStore } = await import(args[0]);
+                      const varve = await openVarve({ gateway: args[1], store: memoryStore() });
+                      await provider.getTracer('page').startActiveSpan('click', async (click) => {
+                        await varve.source('hall').append({ type: 'Viewed', metadata: { traceparent: tracing.traceparent() } });
+                        await varve.verdict((await wantSeat('12A')).id);
+                        click.end();
+                      });
+                      await varve.close();
+                      await client.groups.create('tickets', { filter: { anyOf: [{ types: ['SeatTaken'] }] } });
+                      await client.groups.consume('tickets', async (event, { decide, attempt }) => {
+                        await decide(() => ({ source: 'tickets', type: 'TicketSent' }));
+                        if (attempt === 1) throw new Error('the printer is jammed');
+                      }, { untilIdle: true });
+                      await provider.forceFlush();
+                      console.log(JSON.stringify(exporter.getFinishedSpans().map((span) => ({
+                        trace: span.spanContext().traceId,
+                        id: span.spanContext().spanId,
+                        parent: span.parentSpanContext?.spanId ?? '',
+                        name: span.name,
+                      }))));
+                      """,
                       Checkout.file("client/local/src/index.js").toUri().toString(),
                       gateway.uri().toString()),
                   SpanRow[].class);
@@ -154,13 +154,12 @@ class TracingPageTest extends WholeGatewayTest {
                   Stream.concat(
                           Stream.of(ofNode),
                           exporter.getFinishedSpanItems().stream()
-                              .map(
-                                  span ->
-                                      new SpanRow(
-                                          span.getTraceId(),
-                                          span.getSpanId(),
-                                          span.getParentSpanId(),
-                                          span.getName())))
+                              .map(span ->
+                                  new SpanRow(
+                                      span.getTraceId(),
+                                      span.getSpanId(),
+                                      span.getParentSpanId(),
+                                      span.getName())))
                       .filter(span -> span.trace().equals(ofNode[0].trace()))
                       .toList(),
               all -> all.size() >= 13);
@@ -219,11 +218,10 @@ class TracingPageTest extends WholeGatewayTest {
     assertThat(metadataOf("cases"))
         .isEqualTo(
             cases.stream()
-                .map(
-                    given ->
-                        changed.containsKey(given)
-                            ? Bytes.utf8(changed.get(given).replace("%s", member))
-                            : given)
+                .map(given ->
+                    changed.containsKey(given)
+                        ? Bytes.utf8(changed.get(given).replace("%s", member))
+                        : given)
                 .toList());
 
     List<Bytes> nearlyFourMib = Collections.nCopies(4_096, Bytes.utf8("{" + " ".repeat(990) + "}"));

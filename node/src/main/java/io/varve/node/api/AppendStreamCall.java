@@ -103,27 +103,26 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
     if (broken != null) {
       return;
     }
-    session.together(
-        () -> {
-          long bytes =
-              take(
-                  request.getLog(),
-                  request.getLogIdentity(),
-                  request.getAppend(),
-                  request.getTimeoutMillis());
-          for (FurtherAppend next : request.getFurtherList()) {
-            boolean sameLog = next.getLog().isEmpty();
-            bytes +=
-                take(
-                    sameLog ? request.getLog() : next.getLog(),
-                    sameLog && next.getLogIdentity().isEmpty()
-                        ? request.getLogIdentity()
-                        : next.getLogIdentity(),
-                    next.getAppend(),
-                    next.getTimeoutMillis());
-          }
-          window.arrived(1 + further, bytes);
-        });
+    session.together(() -> {
+      long bytes =
+          take(
+              request.getLog(),
+              request.getLogIdentity(),
+              request.getAppend(),
+              request.getTimeoutMillis());
+      for (FurtherAppend next : request.getFurtherList()) {
+        boolean sameLog = next.getLog().isEmpty();
+        bytes +=
+            take(
+                sameLog ? request.getLog() : next.getLog(),
+                sameLog && next.getLogIdentity().isEmpty()
+                    ? request.getLogIdentity()
+                    : next.getLogIdentity(),
+                next.getAppend(),
+                next.getTimeoutMillis());
+      }
+      window.arrived(1 + further, bytes);
+    });
   }
 
   /** Returns how many bytes are held until the append is answered. */

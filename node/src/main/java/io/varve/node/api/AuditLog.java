@@ -127,12 +127,11 @@ public final class AuditLog {
         return;
       }
       // Outside the call's context, whose end would cancel the forwarding.
-      Context.ROOT.run(
-          () -> {
-            AppendSession session = router.open(this, false, 1);
-            session.append(Destination.DEFAULT, append.build(), CallDeadline.ofCurrentCall());
-            session.finish();
-          });
+      Context.ROOT.run(() -> {
+        AppendSession session = router.open(this, false, 1);
+        session.append(Destination.DEFAULT, append.build(), CallDeadline.ofCurrentCall());
+        session.finish();
+      });
     }
 
     @Override

@@ -134,11 +134,10 @@ public final class AuthInterceptor extends ServerTransportFilter
 
   private static String secret(Metadata headers) {
     return BearerHeader.token(headers)
-        .orElseThrow(
-            () ->
-                Status.UNAUTHENTICATED
-                    .withDescription("this cluster requires an access token, and the call has none")
-                    .asRuntimeException());
+        .orElseThrow(() ->
+            Status.UNAUTHENTICATED
+                .withDescription("this cluster requires an access token, and the call has none")
+                .asRuntimeException());
   }
 
   private void review() {

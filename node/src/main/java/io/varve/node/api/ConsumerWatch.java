@@ -46,12 +46,11 @@ final class ConsumerWatch implements AutoCloseable {
 
   private void check() {
     calls.keySet().removeIf(ConsumerSink::isOver);
-    calls.forEach(
-        (call, node) -> {
-          if (isReplaced(node)) {
-            call.refuse(LEADER_CHANGED);
-          }
-        });
+    calls.forEach((call, node) -> {
+      if (isReplaced(node)) {
+        call.refuse(LEADER_CHANGED);
+      }
+    });
   }
 
   /** A follower that knows no leader may only have missed its heartbeats. */

@@ -61,11 +61,10 @@ final class Dispatcher implements AutoCloseable {
     }
     ServerCallHandler<Q, A> handler =
         rpc.hasHandler()
-            ? ServerCalls.asyncUnaryCall(
-                (request, responses) -> {
-                  responses.onNext(handle(rpc, method.getMethodDescriptor(), request));
-                  responses.onCompleted();
-                })
+            ? ServerCalls.asyncUnaryCall((request, responses) -> {
+              responses.onNext(handle(rpc, method.getMethodDescriptor(), request));
+              responses.onCompleted();
+            })
             : method.getServerCallHandler();
     return method.withServerCallHandler(
         (call, headers) -> offload(call, handler.startCall(call, headers), pool(rpc)));

@@ -48,9 +48,8 @@ final class LeaderRouter {
     while (true) {
       try {
         return elsewhere()
-            .map(
-                leader ->
-                    ClientCalls.blockingUnaryCall(channelTo(leader), method, options, request))
+            .map(leader ->
+                ClientCalls.blockingUnaryCall(channelTo(leader), method, options, request))
             .orElseGet(here);
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() != Status.Code.UNAVAILABLE

@@ -73,34 +73,28 @@ final class LogGate {
     return (fromGateway ? Optional.<Error>empty() : checkRights(append))
         .or(() -> checkSystemSources(log, append))
         .or(() -> IntentAppends.check(append, activeLevel))
-        .or(
-            () ->
-                append.hasRecorded()
-                    ? checkLevel("append.recorded", Capability.RECORDED_TIMES)
-                    : Optional.empty())
+        .or(() ->
+            append.hasRecorded()
+                ? checkLevel("append.recorded", Capability.RECORDED_TIMES)
+                : Optional.empty())
         .or(() -> validator.check(append).map(Errors::of))
-        .or(
-            () ->
-                FieldFilters.hasFields(append)
-                    ? checkLevel(
-                        "append.conditions.concurrency_scope.filter.with_fields",
-                        Capability.INDEXES)
-                    : Optional.empty())
-        .or(
-            () ->
-                TimerRecords.hasTimers(append)
-                    ? checkLevel("append.events.timer", Capability.TIMERS)
-                    : Optional.empty())
-        .or(
-            () ->
-                ShareRecords.hasShares(append)
-                    ? checkLevel("append.events.share", Capability.SHARES)
-                    : Optional.empty())
-        .or(
-            () ->
-                append.hasReaction()
-                    ? checkLevel("append.reaction", Capability.GROUPS)
-                    : Optional.empty());
+        .or(() ->
+            FieldFilters.hasFields(append)
+                ? checkLevel(
+                    "append.conditions.concurrency_scope.filter.with_fields", Capability.INDEXES)
+                : Optional.empty())
+        .or(() ->
+            TimerRecords.hasTimers(append)
+                ? checkLevel("append.events.timer", Capability.TIMERS)
+                : Optional.empty())
+        .or(() ->
+            ShareRecords.hasShares(append)
+                ? checkLevel("append.events.share", Capability.SHARES)
+                : Optional.empty())
+        .or(() ->
+            append.hasReaction()
+                ? checkLevel("append.reaction", Capability.GROUPS)
+                : Optional.empty());
   }
 
   /** Returns the error if an append cannot be looked up. */
@@ -195,10 +189,8 @@ final class LogGate {
   private Optional<Error> checkLevel(String field, Capability capability) {
     return activeLevel
         .whyInactive(capability)
-        .map(
-            why ->
-                Errors.of(
-                    ErrorCode.ERROR_CODE_FAILED_PRECONDITION, field, field + " is set; " + why));
+        .map(why ->
+            Errors.of(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, field, field + " is set; " + why));
   }
 
   private static Error denied(String field, String message) {

@@ -82,9 +82,8 @@ public final class LogGates {
     Optional<Known> found =
         logs.find(name)
             .filter(CatalogEntry::isReadable)
-            .map(
-                log ->
-                    new Known(new LogGate(name, logs.reader(log), validator, level), log, epoch));
+            .map(log ->
+                new Known(new LogGate(name, logs.reader(log), validator, level), log, epoch));
     found.ifPresent(known -> others.put(name, known));
     return found;
   }

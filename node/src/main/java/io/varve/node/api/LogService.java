@@ -293,16 +293,14 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
     ObserverSink<T> sink = new ObserverSink<>((ServerCallStreamObserver<T>) responses);
     var unused =
         known(log, deadline)
-            .thenRun(
-                () ->
-                    gates
-                        .check(log, gate -> gate.checkRead(identity))
-                        .ifPresentOrElse(sink::failed, () -> start.accept(sink, deadline)))
-            .exceptionally(
-                failure -> {
-                  sink.failed(Errors.of(failure));
-                  return null;
-                });
+            .thenRun(() ->
+                gates
+                    .check(log, gate -> gate.checkRead(identity))
+                    .ifPresentOrElse(sink::failed, () -> start.accept(sink, deadline)))
+            .exceptionally(failure -> {
+              sink.failed(Errors.of(failure));
+              return null;
+            });
   }
 
   /** Completes when this node knows whether a log exists. */
@@ -335,17 +333,16 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   private static <T> void answer(CompletableFuture<T> answer, StreamObserver<T> responses) {
     ((ServerCallStreamObserver<T>) responses).setOnCancelHandler(() -> answer.cancel(false));
     CompletableFuture<T> unused =
-        answer.whenComplete(
-            (response, failure) -> {
-              if (answer.isCancelled()) {
-                return; // the caller has cancelled
-              }
-              if (failure == null) {
-                responses.onNext(response);
-                responses.onCompleted();
-              } else {
-                responses.onError(Statuses.of(Errors.of(failure)));
-              }
-            });
+        answer.whenComplete((response, failure) -> {
+          if (answer.isCancelled()) {
+            return; // the caller has cancelled
+          }
+          if (failure == null) {
+            responses.onNext(response);
+            responses.onCompleted();
+          } else {
+            responses.onError(Statuses.of(Errors.of(failure)));
+          }
+        });
   }
 }

@@ -17,11 +17,10 @@ final class ObserverSink<T> implements MessageSink<T> {
     this.observer = observer;
     // gRPC accepts handlers only while the call starts, and a stream may begin later.
     observer.setOnReadyHandler(() -> onReady.run());
-    observer.setOnCancelHandler(
-        () -> {
-          cancelled = true;
-          onCancel.run();
-        });
+    observer.setOnCancelHandler(() -> {
+      cancelled = true;
+      onCancel.run();
+    });
   }
 
   @Override

@@ -115,10 +115,9 @@ public final class CopyCall {
                 Stream.of(copy.description().getSalvagedFile()))
             .filter(known -> !name.isEmpty() && known.getName().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ErrorException(
-                        Errors.invalid("file", "the copy has no file named \"" + name + "\"")));
+            .orElseThrow(() ->
+                new ErrorException(
+                    Errors.invalid("file", "the copy has no file named \"" + name + "\"")));
     try (InputStream content = Files.newInputStream(copy.directory().resolve(file.getName()))) {
       for (byte[] bytes = content.readNBytes(MESSAGE_BYTES);
           bytes.length > 0;

@@ -295,15 +295,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     Optional<NodeIdentity> identity = NodeIdentity.load(config.identityFile());
     identity
         .filter(known -> !known.nodeId().equals(config.nodeId()))
-        .ifPresent(
-            known -> {
-              throw new IllegalStateException(
-                  config.dataDirectory()
-                      + " belongs to node "
-                      + known.nodeId()
-                      + ", not "
-                      + config.nodeId());
-            });
+        .ifPresent(known -> {
+          throw new IllegalStateException(
+              config.dataDirectory()
+                  + " belongs to node "
+                  + known.nodeId()
+                  + ", not "
+                  + config.nodeId());
+        });
     if (identity.isEmpty() && !isEmpty(config.raftDirectory())) {
       throw historyWithoutIdentity(config);
     }
@@ -346,10 +345,9 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       return LiveStore.open(config.storeDirectory(), options, damage);
     } catch (CorruptStoreException e) {
       LOG.error("The store is damaged; it is kept in {}", config.damagedStoreDirectory(), e);
-      identity.ifPresent(
-          known ->
-              new RaftStorageFiles(config.raftDirectory(), known.clusterId())
-                  .declareLost("the store could not be opened: " + e.getMessage()));
+      identity.ifPresent(known ->
+          new RaftStorageFiles(config.raftDirectory(), known.clusterId())
+              .declareLost("the store could not be opened: " + e.getMessage()));
       if (Files.exists(config.damagedStoreDirectory())) {
         // Keep the older copy, which was once complete; this store was still being refilled.
         FileTrees.delete(config.storeDirectory());
@@ -459,10 +457,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   public Optional<String> placementRemark() {
     return raft()
         .filter(RaftMember::leads)
-        .flatMap(
-            leader ->
-                LeaderPlacement.advice(
-                    watchdog.speed(), watch.answers().values(), members.voters()));
+        .flatMap(leader ->
+            LeaderPlacement.advice(watchdog.speed(), watch.answers().values(), members.voters()));
   }
 
   /** Describes any problems with this node's clock or the log's recorded time. */
@@ -521,17 +517,15 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
 
   private Optional<String> lackOfSnapshotSpace() {
     return watch.answers().values().stream()
-        .map(
-            peer ->
-                peer.getLinksOrDefault(config.nodeId(), MemberLink.getDefaultInstance())
-                    .getRefillLackingBytes())
+        .map(peer ->
+            peer.getLinksOrDefault(config.nodeId(), MemberLink.getDefaultInstance())
+                .getRefillLackingBytes())
         .filter(bytes -> bytes > 0)
         .findAny()
-        .map(
-            bytes ->
-                "it needs a snapshot from the leader, and "
-                    + ((bytes >> 20) + 1)
-                    + " MiB more disk space to receive it beside its store: add the space, or stop it and empty its data directory");
+        .map(bytes ->
+            "it needs a snapshot from the leader, and "
+                + ((bytes >> 20) + 1)
+                + " MiB more disk space to receive it beside its store: add the space, or stop it and empty its data directory");
   }
 
   private Optional<String> whyNotTakingPart() {
@@ -733,13 +727,12 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /** Snapshot statistics, for metrics and tests. */
   public SnapshotStatus snapshotStatus() {
     return raft()
-        .map(
-            member ->
-                new SnapshotStatus(
-                    member.snapshots().newest().map(snapshot -> snapshot.index()).orElse(-1L),
-                    member.snapshots().taken(),
-                    member.snapshotsInstalled(),
-                    Duration.ofNanos(member.snapshots().maxHoldNanos())))
+        .map(member ->
+            new SnapshotStatus(
+                member.snapshots().newest().map(snapshot -> snapshot.index()).orElse(-1L),
+                member.snapshots().taken(),
+                member.snapshotsInstalled(),
+                Duration.ofNanos(member.snapshots().maxHoldNanos())))
         .orElse(new SnapshotStatus(-1, 0, 0, Duration.ZERO));
   }
 

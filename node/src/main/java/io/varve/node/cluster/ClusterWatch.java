@@ -192,11 +192,10 @@ final class ClusterWatch implements AutoCloseable {
     }
     offeredNanos = Time.SYSTEM.nanoTime();
     LeaderPlacement.successor(answers.values().stream())
-        .ifPresent(
-            id -> {
-              LOG.warn("not enough disk space for more appends: handing leadership over to {}", id);
-              leader.handOver(id);
-            });
+        .ifPresent(id -> {
+          LOG.warn("not enough disk space for more appends: handing leadership over to {}", id);
+          leader.handOver(id);
+        });
   }
 
   @Override

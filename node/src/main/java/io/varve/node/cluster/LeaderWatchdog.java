@@ -122,10 +122,9 @@ final class LeaderWatchdog {
             .map(ProbeResponse::getSpeed)
             .max(Comparator.comparingLong(Speed::getDelayMillis));
     Map<String, Duration> reported = new HashMap<>();
-    answers.forEach(
-        (id, peer) ->
-            (peer.hasSpeed() ? Optional.of(peer.getSpeed()) : slowest)
-                .ifPresent(speed -> reported.put(id, Duration.ofMillis(speed.getDelayMillis()))));
+    answers.forEach((id, peer) ->
+        (peer.hasSpeed() ? Optional.of(peer.getSpeed()) : slowest)
+            .ifPresent(speed -> reported.put(id, Duration.ofMillis(speed.getDelayMillis()))));
     return reported;
   }
 

@@ -95,10 +95,8 @@ public record ClusterConfig(
   public boolean joinsLaterMembers() {
     return joining.stream()
         .flatMap(configured -> configured.contacts().stream())
-        .anyMatch(
-            contact ->
-                members.stream()
-                    .noneMatch(member -> member.clientAddress().equalsIgnoreCase(contact)));
+        .anyMatch(contact ->
+            members.stream().noneMatch(member -> member.clientAddress().equalsIgnoreCase(contact)));
   }
 
   /** The Raft server's bind address. */

@@ -134,16 +134,13 @@ public record NodeIdentity(
     json.put("stage", stage.name());
     ArrayNode ids = json.putArray("voters");
     voters.forEach(ids::add);
-    founding.ifPresent(
-        settings ->
-            json.putObject("founding")
-                .put(
-                    "logIdentity",
-                    HexFormat.of().formatHex(settings.getLogIdentity().toByteArray()))
-                .put("log", settings.getLog())
-                .put("dedupWindow", settings.getDedupWindow())
-                .put("scopeStepLimit", settings.getScopeStepLimit())
-                .put("formatLevel", settings.getFormatLevel()));
+    founding.ifPresent(settings ->
+        json.putObject("founding")
+            .put("logIdentity", HexFormat.of().formatHex(settings.getLogIdentity().toByteArray()))
+            .put("log", settings.getLog())
+            .put("dedupWindow", settings.getDedupWindow())
+            .put("scopeStepLimit", settings.getScopeStepLimit())
+            .put("formatLevel", settings.getFormatLevel()));
     FileTrees.write(file, json.toPrettyString() + "\n");
   }
 }

@@ -34,28 +34,26 @@ final class ForeignPeers {
   Collection<ProbeResponse> refuse(NodeIdentity own) {
     Map<ByteString, Integer> others = new HashMap<>();
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
-    answers.forEach(
-        (id, answer) -> {
-          ByteString cluster = answer.getClusterId();
-          if (!cluster.isEmpty() && !cluster.equals(own.clusterIdBytes())) {
-            LOG.error(
-                "{} belongs to cluster {}, this node to {}",
-                id,
-                NodeIdentity.uuid(cluster),
-                own.clusterId());
-            others.merge(cluster, 1, Integer::sum);
-          }
-        });
-    others.forEach(
-        (cluster, count) -> {
-          if (count > members.voters() / 2) {
-            throw new IllegalStateException(
-                "this node belongs to cluster "
-                    + own.clusterId()
-                    + ", but most of its peers to "
-                    + NodeIdentity.uuid(cluster));
-          }
-        });
+    answers.forEach((id, answer) -> {
+      ByteString cluster = answer.getClusterId();
+      if (!cluster.isEmpty() && !cluster.equals(own.clusterIdBytes())) {
+        LOG.error(
+            "{} belongs to cluster {}, this node to {}",
+            id,
+            NodeIdentity.uuid(cluster),
+            own.clusterId());
+        others.merge(cluster, 1, Integer::sum);
+      }
+    });
+    others.forEach((cluster, count) -> {
+      if (count > members.voters() / 2) {
+        throw new IllegalStateException(
+            "this node belongs to cluster "
+                + own.clusterId()
+                + ", but most of its peers to "
+                + NodeIdentity.uuid(cluster));
+      }
+    });
     return answers.values();
   }
 }

@@ -315,12 +315,11 @@ public final class Formation {
   private void seekCluster() throws InterruptedException {
     Map<String, ProbeResponse> answers = probe();
     Map<ByteString, String> clusters = new HashMap<>();
-    answers.forEach(
-        (id, answer) -> {
-          if (!answer.getClusterId().isEmpty()) {
-            clusters.put(answer.getClusterId(), id);
-          }
-        });
+    answers.forEach((id, answer) -> {
+      if (!answer.getClusterId().isEmpty()) {
+        clusters.put(answer.getClusterId(), id);
+      }
+    });
     if (clusters.size() > 1) {
       progress.report(
           "the peers belong to different clusters, not joining any: " + clusters.values());
@@ -400,12 +399,11 @@ public final class Formation {
       return false;
     }
     diverged =
-        how.map(
-            text ->
-                "it has stopped participating, to keep acknowledged events that the others"
-                    + " have lost: "
-                    + text
-                    + "; docs/runbook.md#acknowledged-events-are-missing");
+        how.map(text ->
+            "it has stopped participating, to keep acknowledged events that the others"
+                + " have lost: "
+                + text
+                + "; docs/runbook.md#acknowledged-events-are-missing");
     LOG.error("{}: {}", config.nodeId(), diverged.get());
     while (!closed) {
       waits.pause(DISK_MILLIS);
@@ -453,9 +451,8 @@ public final class Formation {
   private boolean isOutsideGroup(NodeIdentity now, Collection<ProbeResponse> answers) {
     return answers.stream()
         .filter(answer -> answer.getClusterId().equals(now.clusterIdBytes()))
-        .anyMatch(
-            answer ->
-                answer.getGroupCount() > 0 && !answer.getGroupList().contains(config.nodeId()));
+        .anyMatch(answer ->
+            answer.getGroupCount() > 0 && !answer.getGroupList().contains(config.nodeId()));
   }
 
   private static boolean comesFromDisk(Throwable failure) {

@@ -77,18 +77,17 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
     var unused =
         requests
             .readIndex(request)
-            .whenComplete(
-                (index, e) ->
-                    answer(
-                        observer,
-                        () -> {
-                          if (e != null) {
-                            throw Status.UNAVAILABLE
-                                .withDescription("no read index: " + e)
-                                .asRuntimeException();
-                          }
-                          return ReadIndexResponse.newBuilder().setReadIndex(index).build();
-                        }));
+            .whenComplete((index, e) ->
+                answer(
+                    observer,
+                    () -> {
+                      if (e != null) {
+                        throw Status.UNAVAILABLE
+                            .withDescription("no read index: " + e)
+                            .asRuntimeException();
+                      }
+                      return ReadIndexResponse.newBuilder().setReadIndex(index).build();
+                    }));
   }
 
   private <T> void later(StreamObserver<T> observer, Supplier<T> work) {

@@ -74,20 +74,18 @@ public final class PeerRequests {
     formation.diverged().ifPresent(response::setDiverged);
     formation
         .member()
-        .ifPresent(
-            member -> {
-              response.setRole(member.role()).setTerm(member.term());
-              member.leader().ifPresent(response::setLeaderId);
-              member.leaderLoss().ifPresent(response::setLeaderLoss);
-              response.putAllLinks(member.links(members.otherIds()));
-              if (member.leads()) {
-                member
-                    .settledConfiguration()
-                    .ifPresent(
-                        group ->
-                            response.addAllGroup(group.voters()).addAllGroup(group.listeners()));
-              }
-            });
+        .ifPresent(member -> {
+          response.setRole(member.role()).setTerm(member.term());
+          member.leader().ifPresent(response::setLeaderId);
+          member.leaderLoss().ifPresent(response::setLeaderLoss);
+          response.putAllLinks(member.links(members.otherIds()));
+          if (member.leads()) {
+            member
+                .settledConfiguration()
+                .ifPresent(
+                    group -> response.addAllGroup(group.voters()).addAllGroup(group.listeners()));
+          }
+        });
     return response.build();
   }
 

@@ -30,13 +30,12 @@ final class BlockedNotices {
     }
     Supplier<Set<String>> erased = Suppliers.memoize(() -> sources(log.get(), erasure));
     return Stream.concat(records.ofLog(name), records.ofPrefixesOf(name))
-        .filter(
-            group ->
-                blocks(
-                    group,
-                    records.progress(StoredGroups.progressPrefix(group) + name),
-                    log.get(),
-                    erased))
+        .filter(group ->
+            blocks(
+                group,
+                records.progress(StoredGroups.progressPrefix(group) + name),
+                log.get(),
+                erased))
         .map(group -> group.getName().getName())
         .distinct();
   }

@@ -137,14 +137,13 @@ final class GroupChanges {
       records
           .logs(GroupTarget.whole(key))
           .limit(MAX_REPORTED_LOGS)
-          .forEach(
-              log ->
-                  response.putFilterAppliesAfter(
-                      log,
-                      records
-                          .progress(StoredGroups.progressPrefix(group) + log)
-                          .filters()
-                          .getCurrentAfter()));
+          .forEach(log ->
+              response.putFilterAppliesAfter(
+                  log,
+                  records
+                      .progress(StoredGroups.progressPrefix(group) + log)
+                      .filters()
+                      .getCurrentAfter()));
     }
     return response.build();
   }
@@ -318,10 +317,9 @@ final class GroupChanges {
             records.sources(StoredGroups.progressPrefix(group)).map(records::markId))
         .filter(id -> !id.isEmpty())
         .distinct()
-        .forEach(
-            id ->
-                leader.replicate(
-                    Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(id))));
+        .forEach(id ->
+            leader.replicate(
+                Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(id))));
     deleteProgress(group);
   }
 

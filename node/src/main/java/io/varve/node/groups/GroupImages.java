@@ -33,22 +33,20 @@ public final class GroupImages {
    */
   public static Optional<ImageGroup> next(LogCatalog logs, String log, String as, String after) {
     return GroupRecords.of(logs)
-        .flatMap(
-            records ->
-                groups(records, log, as)
-                    .filter(group -> key(group).compareTo(after) > 0)
-                    .min(Comparator.comparing(GroupImages::key))
-                    .map(group -> image(records, group, log, as)));
+        .flatMap(records ->
+            groups(records, log, as)
+                .filter(group -> key(group).compareTo(after) > 0)
+                .min(Comparator.comparing(GroupImages::key))
+                .map(group -> image(records, group, log, as)));
   }
 
   /** The names of the groups whose progress a copy of a log keeps, among these prefix groups. */
   public static List<String> names(LogCatalog logs, String log, List<Group> prefixGroups) {
     return GroupRecords.of(logs).stream()
         .flatMap(records -> groups(records, log, log))
-        .filter(
-            group ->
-                group.getName().getLogPrefix().isEmpty()
-                    || prefixGroups.stream().anyMatch(live -> continuesIn(group, live)))
+        .filter(group ->
+            group.getName().getLogPrefix().isEmpty()
+                || prefixGroups.stream().anyMatch(live -> continuesIn(group, live)))
         .map(group -> group.getName().getName())
         .toList();
   }
@@ -56,10 +54,9 @@ public final class GroupImages {
   /** Whether a group's progress in a log has former filters, which older releases would ignore. */
   public static boolean hasFormerFilters(LogCatalog logs, String log) {
     return GroupRecords.of(logs).stream()
-        .flatMap(
-            records ->
-                groups(records, log, log)
-                    .map(group -> records.progress(StoredGroups.progressPrefix(group) + log)))
+        .flatMap(records ->
+            groups(records, log, log)
+                .map(group -> records.progress(StoredGroups.progressPrefix(group) + log)))
         .anyMatch(progress -> progress.filters().getFormerCount() > 0);
   }
 

@@ -184,12 +184,11 @@ public final class GroupManager implements AutoCloseable {
   }
 
   public SkipEventsResponse skip(SkipEventsRequest request, Predicate<String> mayUse) {
-    return await(
-        () ->
-            changes.skip(
-                GroupTarget.of(request.getGroup(), mayUse),
-                request.getSource(),
-                request.getUpToVersion()));
+    return await(() ->
+        changes.skip(
+            GroupTarget.of(request.getGroup(), mayUse),
+            request.getSource(),
+            request.getUpToVersion()));
   }
 
   public DeleteGroupResponse delete(DeleteGroupRequest request) {
@@ -236,11 +235,10 @@ public final class GroupManager implements AutoCloseable {
   /** Removes all group state of a log whose rows were deleted. */
   public void forget(String log) {
     var unused =
-        await(
-            () -> {
-              changes.forget(log);
-              return log;
-            });
+        await(() -> {
+          changes.forget(log);
+          return log;
+        });
   }
 
   public DescribeGroupResponse describe(DescribeGroupRequest request, VisibleLogs mayUse) {
@@ -262,21 +260,19 @@ public final class GroupManager implements AutoCloseable {
   }
 
   private List<GroupConsumer> consumers(GroupTarget reach, Predicate<GroupTarget> visible) {
-    return await(
-            () ->
-                coordinator
-                    .ifRunning(reach.key())
-                    .map(group -> group.openPerConsumer(reach))
-                    .orElse(Map.of()))
+    return await(() ->
+            coordinator
+                .ifRunning(reach.key())
+                .map(group -> group.openPerConsumer(reach))
+                .orElse(Map.of()))
         .entrySet()
         .stream()
         .filter(open -> visible.test(open.getKey().reach))
-        .map(
-            open ->
-                GroupConsumer.newBuilder()
-                    .setName(open.getKey().name)
-                    .setOpen(open.getValue().intValue())
-                    .build())
+        .map(open ->
+            GroupConsumer.newBuilder()
+                .setName(open.getKey().name)
+                .setOpen(open.getValue().intValue())
+                .build())
         .sorted(Comparator.comparing(GroupConsumer::getName))
         .limit(MAX_LISTED)
         .toList();

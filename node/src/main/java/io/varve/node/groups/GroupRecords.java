@@ -204,11 +204,10 @@ public final class GroupRecords {
                   .next()
                   .filter(event -> !event.isMissing())
                   .flatMap(PROGRESSES::decode)
-                  .orElseThrow(
-                      () ->
-                          new ErrorException(
-                              ErrorCode.ERROR_CODE_UNAVAILABLE,
-                              "the group's progress was removed just now")));
+                  .orElseThrow(() ->
+                      new ErrorException(
+                          ErrorCode.ERROR_CODE_UNAVAILABLE,
+                          "the group's progress was removed just now")));
         } while (!oldestFirst.getFirst().getWhole());
       }
     }
@@ -250,10 +249,9 @@ public final class GroupRecords {
   void removeOrphans(Consumer<Command.Builder> apply) {
     Set<String> alive = all("").map(StoredGroups::progressPrefix).collect(Collectors.toSet());
     sources(PROGRESS)
-        .filter(
-            source ->
-                !alive.contains(source.substring(0, source.lastIndexOf('/') + 1))
-                    || entry(logOf(source)).filter(CatalogEntry::hasRows).isEmpty())
+        .filter(source ->
+            !alive.contains(source.substring(0, source.lastIndexOf('/') + 1))
+                || entry(logOf(source)).filter(CatalogEntry::hasRows).isEmpty())
         .forEach(source -> remove(source, apply));
   }
 

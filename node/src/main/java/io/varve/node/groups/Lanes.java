@@ -231,11 +231,10 @@ final class Lanes {
       }
       if (group.hasRetryParked() && !retrying.contains(lane.logName())) {
         lane.firstParkedMicros()
-            .ifPresent(
-                micros -> {
-                  retrying.add(lane.logName());
-                  retries.add(new Retry(micros, lane.logName()));
-                });
+            .ifPresent(micros -> {
+              retrying.add(lane.logName());
+              retries.add(new Retry(micros, lane.logName()));
+            });
       }
     }
   }

@@ -147,12 +147,11 @@ final class OpenDeliveries {
   private void claimHeld(ConsumerSession worker, Claim claim, Lane lane, long nowNanos) {
     lanes.touch(lane);
     lane.claim(claim)
-        .ifPresent(
-            parcel -> {
-              Open held = new Open(claim.getDelivery(), lane, parcel, worker);
-              held.interrupted = true;
-              keep(held, nowNanos);
-            });
+        .ifPresent(parcel -> {
+          Open held = new Open(claim.getDelivery(), lane, parcel, worker);
+          held.interrupted = true;
+          keep(held, nowNanos);
+        });
   }
 
   private void keep(Open delivery, long nowNanos) {

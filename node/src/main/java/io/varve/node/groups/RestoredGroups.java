@@ -31,19 +31,17 @@ public final class RestoredGroups {
   public static void cutBack(
       StoreCore core, Map<String, Long> heads, Consumer<Command.Builder> apply) {
     GroupRecords.of(core.logs())
-        .ifPresent(
-            records ->
-                records
-                    .sources(StoredGroups.PROGRESS)
-                    .filter(source -> !records.own().kept(source, 1, 1).isEmpty())
-                    .flatMap(source -> cutBack(records, source, heads).stream())
-                    .forEach(
-                        record ->
-                            apply.accept(
-                                CommandFactory.append(
-                                    LogNames.GROUPS,
-                                    Append.newBuilder().addEvents(record),
-                                    Instant.now()))));
+        .ifPresent(records ->
+            records
+                .sources(StoredGroups.PROGRESS)
+                .filter(source -> !records.own().kept(source, 1, 1).isEmpty())
+                .flatMap(source -> cutBack(records, source, heads).stream())
+                .forEach(record ->
+                    apply.accept(
+                        CommandFactory.append(
+                            LogNames.GROUPS,
+                            Append.newBuilder().addEvents(record),
+                            Instant.now()))));
   }
 
   private static Optional<NewEvent> cutBack(

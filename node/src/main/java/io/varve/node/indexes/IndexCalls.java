@@ -53,16 +53,13 @@ public final class IndexCalls {
     }
     IndexStatus status =
         log.indexStatuses(true).stream()
-            .filter(
-                one ->
-                    one.getState() != IndexState.INDEX_STATE_DROPPING
-                        && one.getDefinition().getName().equals(wanted.getName()))
+            .filter(one ->
+                one.getState() != IndexState.INDEX_STATE_DROPPING
+                    && one.getDefinition().getName().equals(wanted.getName()))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new ErrorException(
-                        ErrorCode.ERROR_CODE_UNAVAILABLE,
-                        "conflict with a concurrent change; retry"));
+            .orElseThrow(() ->
+                new ErrorException(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE, "conflict with a concurrent change; retry"));
     if (!IndexRequests.areEquivalent(status.getDefinition(), wanted)) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,

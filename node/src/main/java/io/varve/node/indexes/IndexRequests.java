@@ -46,13 +46,12 @@ public final class IndexRequests {
     UnknownFieldSet none = UnknownFieldSet.getDefaultInstance();
     List<IndexField> fields =
         definition.getFieldsList().stream()
-            .map(
-                field ->
-                    field.toBuilder()
-                        .setUnknownFields(none)
-                        .clearTypes()
-                        .addAllTypes(new TreeSet<>(field.getTypesList()))
-                        .build())
+            .map(field ->
+                field.toBuilder()
+                    .setUnknownFields(none)
+                    .clearTypes()
+                    .addAllTypes(new TreeSet<>(field.getTypesList()))
+                    .build())
             .distinct()
             .sorted(
                 Comparator.comparing(
@@ -68,12 +67,11 @@ public final class IndexRequests {
 
   private static Set<IndexField> perType(IndexDefinition definition) {
     return definition.getFieldsList().stream()
-        .flatMap(
-            field ->
-                field.getTypesCount() == 0
-                    ? Stream.of(field)
-                    : field.getTypesList().stream()
-                        .map(type -> field.toBuilder().clearTypes().addTypes(type).build()))
+        .flatMap(field ->
+            field.getTypesCount() == 0
+                ? Stream.of(field)
+                : field.getTypesList().stream()
+                    .map(type -> field.toBuilder().clearTypes().addTypes(type).build()))
         .collect(Collectors.toSet());
   }
 }

@@ -100,10 +100,9 @@ public final class LeaderContext {
   /** Throws STORAGE_FULL unless a majority has disk space. */
   public void requireCapacity() {
     raft.full()
-        .ifPresent(
-            why -> {
-              throw new ErrorException(ErrorCode.ERROR_CODE_STORAGE_FULL, why);
-            });
+        .ifPresent(why -> {
+          throw new ErrorException(ErrorCode.ERROR_CODE_STORAGE_FULL, why);
+        });
   }
 
   /** Looks up a log, or throws LOG_NOT_FOUND. */

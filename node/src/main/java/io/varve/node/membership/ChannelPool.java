@@ -34,12 +34,11 @@ public final class ChannelPool implements AutoCloseable {
 
   /** Shuts down the channels to all other addresses. */
   void retain(Set<String> addresses) {
-    channels.forEach(
-        (address, channel) -> {
-          if (!addresses.contains(address) && channels.remove(address, channel)) {
-            channel.shutdown();
-          }
-        });
+    channels.forEach((address, channel) -> {
+      if (!addresses.contains(address) && channels.remove(address, channel)) {
+        channel.shutdown();
+      }
+    });
   }
 
   @Override

@@ -58,13 +58,12 @@ public final class LeaderPlacement {
       return Optional.empty();
     }
     return nearer(leader, peers)
-        .map(
-            peer ->
-                "appends wait for a round trip of %s ms to a majority, which would take %s ms from %s"
-                    .formatted(
-                        leader.getRoundTripMillis(),
-                        peer.getSpeed().getRoundTripMillis(),
-                        peer.getNodeId()));
+        .map(peer ->
+            "appends wait for a round trip of %s ms to a majority, which would take %s ms from %s"
+                .formatted(
+                    leader.getRoundTripMillis(),
+                    peer.getSpeed().getRoundTripMillis(),
+                    peer.getNodeId()));
   }
 
   /**

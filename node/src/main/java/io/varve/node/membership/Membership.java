@@ -274,10 +274,9 @@ public final class Membership implements MembershipChanges {
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
     long answering =
         left.voters().stream()
-            .filter(
-                voter ->
-                    voter.equals(nodeId)
-                        || (answers.containsKey(voter) && Members.votes(answers.get(voter))))
+            .filter(voter ->
+                voter.equals(nodeId)
+                    || (answers.containsKey(voter) && Members.votes(answers.get(voter))))
             .count();
     if (answering <= left.voters().size() / 2 && !evenWithoutMajority) {
       throw refused(

@@ -49,12 +49,11 @@ public final class NodeChannels {
   public static NettyChannelBuilder to(String address, Optional<NodeTls> tls) {
     HostAndPort target = HostAndPort.parse(address);
     ChannelCredentials credentials =
-        tls.map(
-                node ->
-                    TlsChannelCredentials.newBuilder()
-                        .keyManager(node.own())
-                        .trustManager(node.nodes())
-                        .build())
+        tls.map(node ->
+                TlsChannelCredentials.newBuilder()
+                    .keyManager(node.own())
+                    .trustManager(node.nodes())
+                    .build())
             .orElseGet(InsecureChannelCredentials::create);
     return NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
         // Automatic retries would hide a call's outcome.

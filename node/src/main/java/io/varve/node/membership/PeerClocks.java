@@ -115,10 +115,8 @@ public final class PeerClocks {
   /** A lower bound on a peer's current time, independent of the local wall clock. */
   public Optional<Instant> now(String peer) {
     return Optional.ofNullable(readings.get(peer))
-        .map(
-            read ->
-                Instant.ofEpochMilli(read.millis())
-                    .plusNanos(time.nanoTime() - read.receivedNanos()));
+        .map(read ->
+            Instant.ofEpochMilli(read.millis()).plusNanos(time.nanoTime() - read.receivedNanos()));
   }
 
   /**
@@ -171,12 +169,11 @@ public final class PeerClocks {
   private Samples samples() {
     long now = time.nanoTime();
     Samples samples = new Samples();
-    offsets.forEach(
-        (peer, offset) -> {
-          if (now - offset.measuredNanos() < FORGOTTEN.toNanos()) {
-            samples.add(offset.millis() / 1_000.0, "peer", peer);
-          }
-        });
+    offsets.forEach((peer, offset) -> {
+      if (now - offset.measuredNanos() < FORGOTTEN.toNanos()) {
+        samples.add(offset.millis() / 1_000.0, "peer", peer);
+      }
+    });
     return samples;
   }
 }

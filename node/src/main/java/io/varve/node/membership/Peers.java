@@ -136,10 +136,9 @@ public final class Peers implements PeerCalls, AutoCloseable {
     String own = config.self().clientAddress();
     config.joining().map(JoinConfig::contacts).orElse(List.of()).stream()
         .filter(address -> !address.equals(own) && addresses.add(address))
-        .forEach(
-            address ->
-                asked.add(
-                    new Asked("", address, call(address, deadline, stub -> stub.probe(request)))));
+        .forEach(address ->
+            asked.add(
+                new Asked("", address, call(address, deadline, stub -> stub.probe(request)))));
     Map<String, ProbeResponse> answers = new LinkedHashMap<>();
     for (Asked one : asked) {
       boolean wasSilent = silentBefore.contains(one.address);

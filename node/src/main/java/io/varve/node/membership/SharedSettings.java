@@ -65,19 +65,17 @@ public final class SharedSettings {
   /** Compares the responding peers' settings and logs changes. Call from one thread at a time. */
   public void compare(Map<String, ProbeResponse> answers) {
     Map<String, List<String>> now = new TreeMap<>(differences);
-    answers.forEach(
-        (peer, answer) -> {
-          List<String> known = now.getOrDefault(peer, List.of());
-          List<String> found = differences(peer, answer.getSettingsMap());
-          found.stream()
-              .filter(difference -> !known.contains(difference))
-              .forEach(
-                  difference -> LOG.warn("The nodes are configured differently: {}", difference));
-          if (found.isEmpty() && !known.isEmpty()) {
-            LOG.info("{} is configured like this node now", peer);
-          }
-          now.put(peer, found);
-        });
+    answers.forEach((peer, answer) -> {
+      List<String> known = now.getOrDefault(peer, List.of());
+      List<String> found = differences(peer, answer.getSettingsMap());
+      found.stream()
+          .filter(difference -> !known.contains(difference))
+          .forEach(difference -> LOG.warn("The nodes are configured differently: {}", difference));
+      if (found.isEmpty() && !known.isEmpty()) {
+        LOG.info("{} is configured like this node now", peer);
+      }
+      now.put(peer, found);
+    });
     differences = now;
   }
 

@@ -92,29 +92,27 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private void metrics(ChannelHandlerContext context, boolean head) {
     SslHandler encrypted = context.pipeline().get(SslHandler.class);
     Optional<String> refusal =
-        tls.flatMap(
-            node ->
-                encrypted == null
-                    ? Optional.of("this node serves its metrics by https only")
-                    : node.verdict(encrypted.engine().getSession()).refusal());
+        tls.flatMap(node ->
+            encrypted == null
+                ? Optional.of("this node serves its metrics by https only")
+                : node.verdict(encrypted.engine().getSession()).refusal());
     if (refusal.isPresent()) {
       answer(context, HttpResponseStatus.FORBIDDEN, TEXT, refusal.get() + "\n", head);
       return;
     }
     try {
-      renderer.execute(
-          () -> {
-            String text;
-            try {
-              text = metrics.get();
-            } catch (RuntimeException e) {
-              LOG.warn("Cannot render the metrics", e);
-              String why = "cannot render the metrics: " + e + "\n";
-              answer(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, why, head);
-              return;
-            }
-            answer(context, HttpResponseStatus.OK, Metrics.CONTENT_TYPE, text, head);
-          });
+      renderer.execute(() -> {
+        String text;
+        try {
+          text = metrics.get();
+        } catch (RuntimeException e) {
+          LOG.warn("Cannot render the metrics", e);
+          String why = "cannot render the metrics: " + e + "\n";
+          answer(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, why, head);
+          return;
+        }
+        answer(context, HttpResponseStatus.OK, Metrics.CONTENT_TYPE, text, head);
+      });
     } catch (RejectedExecutionException e) {
       answer(
           context,

@@ -165,13 +165,12 @@ public final class StatusLog implements AutoCloseable {
   private void lookAtMembers(Map<String, String> missing) {
     long now = time.nanoTime();
     absentSinceNanos.keySet().retainAll(missing.keySet());
-    missing.forEach(
-        (id, why) -> {
-          long since = absentSinceNanos.computeIfAbsent(id, any -> now);
-          if (loggedReady && now - since >= ABSENT_AFTER.toNanos() && loggedAbsent.add(id)) {
-            LOG.atWarn().addKeyValue("node", nodeId).addKeyValue("member", id).log(why);
-          }
-        });
+    missing.forEach((id, why) -> {
+      long since = absentSinceNanos.computeIfAbsent(id, any -> now);
+      if (loggedReady && now - since >= ABSENT_AFTER.toNanos() && loggedAbsent.add(id)) {
+        LOG.atWarn().addKeyValue("node", nodeId).addKeyValue("member", id).log(why);
+      }
+    });
     for (String id : List.copyOf(loggedAbsent)) {
       if (!missing.containsKey(id)) {
         loggedAbsent.remove(id);

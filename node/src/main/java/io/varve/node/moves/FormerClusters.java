@@ -52,17 +52,16 @@ final class FormerClusters {
         .takeWhile(FormerCluster::getHasCopy)
         .filter(former -> visible.test(former.getLog()) && hasErasures(former.getLog()))
         .limit(MAX_LISTED)
-        .forEach(
-            former ->
-                result
-                    .addPendingBuilder()
-                    .setId(former.getClusterId())
-                    .setState(
-                        "this former cluster keeps a copy of "
-                            + former.getLog()
-                            + " until you run 'varve log move "
-                            + former.getLog()
-                            + " --to HOST:PORT --finish' there"));
+        .forEach(former ->
+            result
+                .addPendingBuilder()
+                .setId(former.getClusterId())
+                .setState(
+                    "this former cluster keeps a copy of "
+                        + former.getLog()
+                        + " until you run 'varve log move "
+                        + former.getLog()
+                        + " --to HOST:PORT --finish' there"));
     return result.build();
   }
 
@@ -79,14 +78,12 @@ final class FormerClusters {
   private static Stream<FormerCluster> of(MoveRecord record) {
     List<String> clusters = record.move().getFormerClustersList();
     return clusters.stream()
-        .map(
-            id ->
-                FormerCluster.newBuilder()
-                    .setLog(record.log())
-                    .setClusterId(id)
-                    .setHasCopy(
-                        record.move().getFormerCopy()
-                            && id.equals(clusters.get(clusters.size() - 1)))
-                    .build());
+        .map(id ->
+            FormerCluster.newBuilder()
+                .setLog(record.log())
+                .setClusterId(id)
+                .setHasCopy(
+                    record.move().getFormerCopy() && id.equals(clusters.get(clusters.size() - 1)))
+                .build());
   }
 }

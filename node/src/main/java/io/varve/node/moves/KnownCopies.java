@@ -41,21 +41,19 @@ public final class KnownCopies {
   List<PendingMember> restored(Predicate<String> visible) {
     return leftByMoves.get().stream()
         .filter(record -> record.move().getState() == MoveState.MOVE_STATE_RELEASED)
-        .filter(
-            record ->
-                visible.test(record.log())
-                    && RestoreRecords.isFromRestore(defaultLog, record.position()))
+        .filter(record ->
+            visible.test(record.log())
+                && RestoreRecords.isFromRestore(defaultLog, record.position()))
         .limit(MAX_LISTED)
-        .map(
-            record ->
-                PendingMember.newBuilder()
-                    .setId(record.log())
-                    .setReachable(true)
-                    .setState(
-                        "a restore has brought back this moved log, which its new cluster's erasures do not reach: run 'varve log move "
-                            + record.log()
-                            + " --to HOST:PORT --finish'")
-                    .build())
+        .map(record ->
+            PendingMember.newBuilder()
+                .setId(record.log())
+                .setReachable(true)
+                .setState(
+                    "a restore has brought back this moved log, which its new cluster's erasures do not reach: run 'varve log move "
+                        + record.log()
+                        + " --to HOST:PORT --finish'")
+                .build())
         .toList();
   }
 
@@ -66,10 +64,9 @@ public final class KnownCopies {
                 .flatMap(record -> describe(record.log(), record.move()).stream()),
             related.families().stream()
                 .filter(names -> names.stream().anyMatch(visible))
-                .map(
-                    names ->
-                        String.join(", ", RelatedLogs.shown(names, visible))
-                            + " share history through an exact copy: erase in each, or drop those that you no longer need"))
+                .map(names ->
+                    String.join(", ", RelatedLogs.shown(names, visible))
+                        + " share history through an exact copy: erase in each, or drop those that you no longer need"))
         .limit(MAX_LISTED)
         .toList();
   }

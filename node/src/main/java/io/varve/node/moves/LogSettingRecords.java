@@ -48,14 +48,13 @@ final class LogSettingRecords {
   static List<NewEvent> tombstones(LogReader defaultLog, String log) {
     return SOURCES.stream()
         .flatMap(source -> of(defaultLog, source, log, ""))
-        .map(
-            event ->
-                NewEvent.newBuilder()
-                    .setSource(event.source())
-                    .setType("RemovedByMove")
-                    .setKey(event.key())
-                    .setTombstone(true)
-                    .build())
+        .map(event ->
+            NewEvent.newBuilder()
+                .setSource(event.source())
+                .setType("RemovedByMove")
+                .setKey(event.key())
+                .setTombstone(true)
+                .build())
         .toList();
   }
 }

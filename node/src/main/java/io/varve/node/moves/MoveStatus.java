@@ -60,9 +60,8 @@ public final class MoveStatus {
             all ->
                 all.filter(record -> UNFINISHED.contains(record.move().getState()))
                     .sorted(
-                        Comparator.comparing(
-                                (MoveRecord record) ->
-                                    record.move().getState() == MoveState.MOVE_STATE_RELEASED)
+                        Comparator.comparing((MoveRecord record) ->
+                                record.move().getState() == MoveState.MOVE_STATE_RELEASED)
                             .thenComparingLong(MoveRecord::position))
                     .toList());
   }
@@ -102,9 +101,8 @@ public final class MoveStatus {
                 unfinished.get().stream()
                     .map(MoveRecord::move)
                     .filter(move -> move.getState() == state)
-                    .mapToLong(
-                        move ->
-                            Math.max(1, Duration.between(since(move), leader.now()).toSeconds()))
+                    .mapToLong(move ->
+                        Math.max(1, Duration.between(since(move), leader.now()).toSeconds()))
                     .max()
                     .orElse(0);
             samples.add(seconds, "state", word(LogMove.newBuilder().setState(state)));

@@ -117,10 +117,9 @@ public final class MoveSteps {
         && leader
             .logs()
             .find(request.getLog())
-            .filter(
-                former ->
-                    former.hasMoved()
-                        && former.createdMicros() != Timestamps.toMicros(request.getCreated()))
+            .filter(former ->
+                former.hasMoved()
+                    && former.createdMicros() != Timestamps.toMicros(request.getCreated()))
             .isPresent()) {
       throw refused(
           "the name \""

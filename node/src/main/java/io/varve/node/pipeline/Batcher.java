@@ -247,12 +247,11 @@ final class Batcher {
     }
     // Runs on the apply thread, so it only queues the result.
     newestEntry =
-        outcomes.whenComplete(
-            (decided, failure) -> {
-              entry.settle(decided, checked(entry, decided, failure));
-              settled.add(entry);
-              whenSettled.run();
-            });
+        outcomes.whenComplete((decided, failure) -> {
+          entry.settle(decided, checked(entry, decided, failure));
+          settled.add(entry);
+          whenSettled.run();
+        });
   }
 
   private static @Nullable Throwable checked(

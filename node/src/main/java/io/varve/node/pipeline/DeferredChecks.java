@@ -83,11 +83,10 @@ final class DeferredChecks {
     CompletableFuture<?> turn = previous == null ? DONE : previous.done();
     CompletableFuture<?> verdict = needsCheck ? checkAfter(turn, append, revision) : turn;
     CompletableFuture<?> done =
-        verdict.thenRun(
-            () -> {
-              checked.add(append);
-              whenChecked.run();
-            });
+        verdict.thenRun(() -> {
+          checked.add(append);
+          whenChecked.run();
+        });
     lastByLog.put(append.log(), new Task(append, done));
     requeueChecked();
     return true;

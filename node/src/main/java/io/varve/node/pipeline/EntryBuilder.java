@@ -115,11 +115,10 @@ final class EntryBuilder {
             giveUp(append);
           }
         };
-    queue.removeIf(
-        append -> {
-          expire.accept(append);
-          return !append.isQueued();
-        });
+    queue.removeIf(append -> {
+      expire.accept(append);
+      return !append.isQueued();
+    });
     deferred.forEach(expire);
     rejections.forEach(expire);
   }

@@ -96,9 +96,8 @@ final class ErasedRetries {
   private static boolean isDecidedById(AppendId id, LogReader log) {
     long edge = log.head() - log.dedupWindow();
     return log.append(RetryDetection.uuid(id))
-        .map(
-            committed ->
-                committed.uncompared() && id.getKnownPosition() < committed.firstPosition())
+        .map(committed ->
+            committed.uncompared() && id.getKnownPosition() < committed.firstPosition())
         .orElse(id.getKnownPosition() < edge);
   }
 

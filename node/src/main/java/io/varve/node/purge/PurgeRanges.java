@@ -43,12 +43,11 @@ final class PurgeRanges {
       return store.allRanges();
     }
     List<TableRange> ranges = new ArrayList<>();
-    spans.forEach(
-        (log, ofLog) -> {
-          for (Range<Long> span : ofLog.values()) {
-            ranges.add(TableRange.events(log, span.lowerEndpoint(), span.upperEndpoint()));
-          }
-        });
+    spans.forEach((log, ofLog) -> {
+      for (Range<Long> span : ofLog.values()) {
+        ranges.add(TableRange.events(log, span.lowerEndpoint(), span.upperEndpoint()));
+      }
+    });
     ranges.addAll(TableRange.derived());
     return ranges;
   }

@@ -63,11 +63,10 @@ public final class PurgeStatus {
             .setReachable(progress.isPresent())
             .setState(
                 progress
-                    .map(
-                        reported ->
-                            reported.getState().isEmpty()
-                                ? "it has not checked for erasures yet"
-                                : reported.getState())
+                    .map(reported ->
+                        reported.getState().isEmpty()
+                            ? "it has not checked for erasures yet"
+                            : reported.getState())
                     .orElse("it does not answer"));
       }
     }

@@ -115,18 +115,17 @@ final class AppendOrder {
       }
       CompletableFuture<AppendEntriesReplyProto> reply = turn.reply;
       var unused =
-          written.whenComplete(
-              (answer, e) -> {
-                if (e == null) {
-                  reply.complete(answer);
-                } else {
-                  reply.completeExceptionally(e);
-                }
-                synchronized (this) {
-                  underWay--;
-                }
-                handOver();
-              });
+          written.whenComplete((answer, e) -> {
+            if (e == null) {
+              reply.complete(answer);
+            } else {
+              reply.completeExceptionally(e);
+            }
+            synchronized (this) {
+              underWay--;
+            }
+            handOver();
+          });
     }
   }
 

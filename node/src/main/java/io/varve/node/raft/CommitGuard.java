@@ -69,14 +69,13 @@ final class CommitGuard {
     return Stream.concat(previous, request.getEntriesList().stream().map(TermIndex::valueOf))
         .filter(theirs -> theirs.getIndex() <= committed && differs(own, theirs))
         .findFirst()
-        .map(
-            theirs ->
-                ("the leader %s has a conflicting entry at Raft index %d, but this node has"
-                        + " committed entries up to index %d")
-                    .formatted(
-                        request.getServerRequest().getRequestorId().toStringUtf8(),
-                        theirs.getIndex(),
-                        committed));
+        .map(theirs ->
+            ("the leader %s has a conflicting entry at Raft index %d, but this node has"
+                    + " committed entries up to index %d")
+                .formatted(
+                    request.getServerRequest().getRequestorId().toStringUtf8(),
+                    theirs.getIndex(),
+                    committed));
   }
 
   private static boolean differs(RaftServer.Division own, TermIndex theirs) {

@@ -105,14 +105,13 @@ public final class EarlyElection implements AutoCloseable {
       return Optional.empty();
     }
     return Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
-        .map(
-            last ->
-                LeaderLoss.newBuilder()
-                    .setLastTerm(last.getTerm())
-                    .setLastIndex(last.getIndex())
-                    .setSlow(slow.getAsBoolean() || hasBacklog())
-                    .setRoundTripMillis(roundTripAtRefusal.toMillis())
-                    .build());
+        .map(last ->
+            LeaderLoss.newBuilder()
+                .setLastTerm(last.getTerm())
+                .setLastIndex(last.getIndex())
+                .setSlow(slow.getAsBoolean() || hasBacklog())
+                .setRoundTripMillis(roundTripAtRefusal.toMillis())
+                .build());
   }
 
   /** A node that has just restarted has not yet measured how long its replay takes. */
@@ -205,12 +204,11 @@ public final class EarlyElection implements AutoCloseable {
             .toList();
     Optional<ProbeResponse> own =
         loss()
-            .map(
-                loss ->
-                    ProbeResponse.newBuilder()
-                        .setNodeId(division.getId().toString())
-                        .setLeaderLoss(loss)
-                        .build());
+            .map(loss ->
+                ProbeResponse.newBuilder()
+                    .setNodeId(division.getId().toString())
+                    .setLeaderLoss(loss)
+                    .build());
     return own.isPresent()
         && isMajority.test(
             agreeing.stream().map(ProbeResponse::getNodeId).collect(Collectors.toSet()))

@@ -41,12 +41,11 @@ final class LeadershipTransfers {
         successor
             .map(id -> request(RaftPeerId.valueOf(id)))
             .orElse(CompletableFuture.completedFuture(null))
-            .thenRunAsync(
-                () -> {
-                  if (member.isLeader() && member.getCurrentTerm() == term) {
-                    var unusedReply = request(null);
-                  }
-                });
+            .thenRunAsync(() -> {
+              if (member.isLeader() && member.getCurrentTerm() == term) {
+                var unusedReply = request(null);
+              }
+            });
   }
 
   /** Without a successor, Ratis steps down. Logs a failure, and then completes normally. */
@@ -69,15 +68,14 @@ final class LeadershipTransfers {
     }
     return reply
         .handle((result, failure) -> failure == null ? result.getException() : failure)
-        .thenAccept(
-            failure -> {
-              // A member whose disk hangs does not learn that the transfer has succeeded.
-              if (failure != null && division.getInfo().isLeader()) {
-                LOG.warn(
-                    "cannot {}: {}",
-                    successor == null ? "step down" : "transfer leadership to " + successor,
-                    failure.getMessage());
-              }
-            });
+        .thenAccept(failure -> {
+          // A member whose disk hangs does not learn that the transfer has succeeded.
+          if (failure != null && division.getInfo().isLeader()) {
+            LOG.warn(
+                "cannot {}: {}",
+                successor == null ? "step down" : "transfer leadership to " + successor,
+                failure.getMessage());
+          }
+        });
   }
 }

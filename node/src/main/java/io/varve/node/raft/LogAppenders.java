@@ -95,11 +95,10 @@ final class LogAppenders {
               .future
               .copy()
               .orTimeout(HEAD_START_MILLIS, TimeUnit.MILLISECONDS)
-              .exceptionally(
-                  late -> {
-                    later.forEach(Runnable::run);
-                    return null;
-                  });
+              .exceptionally(late -> {
+                later.forEach(Runnable::run);
+                return null;
+              });
     }
     // Last, because a timeout wakes the timer thread, unless a single voter has confirmed itself.
     var unused =

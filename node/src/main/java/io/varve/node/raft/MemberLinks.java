@@ -65,9 +65,8 @@ final class MemberLinks {
         link.setRefillLackingBytes(sender.lackingBytes());
         sender
             .refill()
-            .ifPresent(
-                refill ->
-                    link.setRefillBytes(refill.bytes()).setRefillSentBytes(refill.sentBytes()));
+            .ifPresent(refill ->
+                link.setRefillBytes(refill.bytes()).setRefillSentBytes(refill.sentBytes()));
       }
       links.put(id, link.build());
     }

@@ -263,12 +263,11 @@ public final class RaftMember implements LocalRaftServer {
   Samples peerLags() {
     Samples samples = new Samples();
     long last = lastIndex();
-    appenders.forEach(
-        follower ->
-            samples.add(
-                Math.max(0, last - follower.getMatchIndex()),
-                "peer",
-                follower.getPeer().getId().toString()));
+    appenders.forEach(follower ->
+        samples.add(
+            Math.max(0, last - follower.getMatchIndex()),
+            "peer",
+            follower.getPeer().getId().toString()));
     return samples;
   }
 
@@ -420,16 +419,15 @@ public final class RaftMember implements LocalRaftServer {
       delays.onLogged(flushIndex);
     }
     var unused =
-        reply.whenComplete(
-            (answer, e) -> {
-              Throwable cause = e != null ? e : answer.getException();
-              if (cause == null && !entry.future().isDone()) {
-                cause = new IllegalStateException("Ratis answered without applying the entry here");
-              }
-              if (cause != null) {
-                pending.fail(entry, cause);
-              }
-            });
+        reply.whenComplete((answer, e) -> {
+          Throwable cause = e != null ? e : answer.getException();
+          if (cause == null && !entry.future().isDone()) {
+            cause = new IllegalStateException("Ratis answered without applying the entry here");
+          }
+          if (cause != null) {
+            pending.fail(entry, cause);
+          }
+        });
     return entry.future();
   }
 
@@ -452,15 +450,14 @@ public final class RaftMember implements LocalRaftServer {
     long index = division.getRaftLog().getLastCommittedIndex();
     return appenders
         .confirm(term, this::isMajority, config.tuning().electionTimeoutMin())
-        .thenApply(
-            nothing -> {
-              // This node led in that term before it read the index; a majority knows no later
-              // term.
-              if (term() != term) {
-                throw new IllegalStateException("the term has changed");
-              }
-              return index;
-            });
+        .thenApply(nothing -> {
+          // This node led in that term before it read the index; a majority knows no later
+          // term.
+          if (term() != term) {
+            throw new IllegalStateException("the term has changed");
+          }
+          return index;
+        });
   }
 
   /** Whether these followers and this node are a majority of both the old and the new voters. */
@@ -555,12 +552,11 @@ public final class RaftMember implements LocalRaftServer {
     try {
       return server
           .setConfigurationAsync(request)
-          .thenAccept(
-              answer -> {
-                if (!answer.isSuccess()) {
-                  throw new IllegalStateException(String.valueOf(answer.getException()));
-                }
-              });
+          .thenAccept(answer -> {
+            if (!answer.isSuccess()) {
+              throw new IllegalStateException(String.valueOf(answer.getException()));
+            }
+          });
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -180,13 +180,12 @@ public final class RaftStorageFiles {
                 RaftConfigurationProto.newBuilder()
                     .addPeers(RaftMember.peer(only, RaftPeerRole.FOLLOWER).getRaftPeerProto()))
             .build();
-    format(
-        storage -> {
-          storage.writeRaftConfiguration(configuration);
-          if (storage.readRaftConfiguration() == null) {
-            throw new IOException("cannot write the Raft configuration to " + group);
-          }
-        });
+    format(storage -> {
+      storage.writeRaftConfiguration(configuration);
+      if (storage.readRaftConfiguration() == null) {
+        throw new IOException("cannot write the Raft configuration to " + group);
+      }
+    });
   }
 
   /** Writes the initial contents of newly formatted storage. */

@@ -43,9 +43,8 @@ public final class RatisMetrics {
   Samples logSyncSeconds(double quantile) {
     Samples samples = new Samples();
     timer(LOG, "syncTime")
-        .ifPresent(
-            timer ->
-                samples.add(timer.getSnapshot().getValue(quantile) / TimeUnit.SECONDS.toNanos(1)));
+        .ifPresent(timer ->
+            samples.add(timer.getSnapshot().getValue(quantile) / TimeUnit.SECONDS.toNanos(1)));
     return samples;
   }
 

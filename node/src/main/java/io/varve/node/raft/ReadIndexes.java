@@ -63,13 +63,12 @@ public final class ReadIndexes implements ReadIndexProvider, AutoCloseable {
   public CompletableFuture<Void> barrier() {
     return barriers
         .await()
-        .exceptionallyCompose(
-            e -> {
-              NotAppendedException failure =
-                  new NotAppendedException("no majority confirmed the read in time: " + e);
-              failure.initCause(e);
-              return CompletableFuture.failedFuture(failure);
-            });
+        .exceptionallyCompose(e -> {
+          NotAppendedException failure =
+              new NotAppendedException("no majority confirmed the read in time: " + e);
+          failure.initCause(e);
+          return CompletableFuture.failedFuture(failure);
+        });
   }
 
   @Override

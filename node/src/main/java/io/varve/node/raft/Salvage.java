@@ -59,11 +59,9 @@ public final class Salvage {
     layout = new DataLayout(dataDirectory);
     identity =
         NodeIdentity.load(layout.identityFile())
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        dataDirectory
-                            + " is not a node's data directory: it has no file 'identity'"));
+            .orElseThrow(() ->
+                new IOException(
+                    dataDirectory + " is not a node's data directory: it has no file 'identity'"));
   }
 
   public String nodeId() {
@@ -168,13 +166,12 @@ public final class Salvage {
     Map<String, Long> from = new TreeMap<>();
     if (!confirmedHeads.isEmpty()) {
       heads(core)
-          .forEach(
-              (log, head) -> {
-                long confirmed = confirmedHeads.getOrDefault(log, 0L);
-                if (head > confirmed) {
-                  from.put(log, confirmed + 1);
-                }
-              });
+          .forEach((log, head) -> {
+            long confirmed = confirmedHeads.getOrDefault(log, 0L);
+            if (head > confirmed) {
+              from.put(log, confirmed + 1);
+            }
+          });
     }
     return from;
   }

@@ -89,16 +89,15 @@ final class SharedRounds<T> {
     var unused =
         attempt
             .orTimeout(roundMillis, TimeUnit.MILLISECONDS)
-            .whenComplete(
-                (result, e) -> {
-                  if (e == null) {
-                    // Schedule the next round first: the waiters' callbacks may be slow.
-                    runRoundLater(0);
-                    now.forEach(waiter -> waiter.future.complete(result));
-                  } else {
-                    retry(now, e);
-                  }
-                });
+            .whenComplete((result, e) -> {
+              if (e == null) {
+                // Schedule the next round first: the waiters' callbacks may be slow.
+                runRoundLater(0);
+                now.forEach(waiter -> waiter.future.complete(result));
+              } else {
+                retry(now, e);
+              }
+            });
   }
 
   private void retry(List<Waiter<T>> failed, Throwable cause) {

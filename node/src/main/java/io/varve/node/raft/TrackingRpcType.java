@@ -56,10 +56,9 @@ final class TrackingRpcType implements RpcType {
     Parameters parameters = new Parameters();
     config
         .tls()
-        .ifPresent(
-            node ->
-                GrpcConfigKeys.TLS.setConf(
-                    parameters, new GrpcTlsConfig(node.own(), node.nodes(), true)));
+        .ifPresent(node ->
+            GrpcConfigKeys.TLS.setConf(
+                parameters, new GrpcTlsConfig(node.own(), node.nodes(), true)));
     DurableVotes votes = new DurableVotes(disk);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,

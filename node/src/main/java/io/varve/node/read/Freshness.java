@@ -66,15 +66,14 @@ final class Freshness {
   CompletableFuture<Void> applied(long position, long deadlineNanos) {
     CompletableFuture<Void> reached = within(deadlineNanos, tail.reached(log, reader, position));
     CompletableFuture<Void> result =
-        reached.exceptionally(
-            failure -> {
-              throw new ErrorException(
-                  ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
-                  "position "
-                      + position
-                      + " was not applied here within the deadline; the head is "
-                      + reader.head());
-            });
+        reached.exceptionally(failure -> {
+          throw new ErrorException(
+              ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
+              "position "
+                  + position
+                  + " was not applied here within the deadline; the head is "
+                  + reader.head());
+        });
     return alongWith(result, reached);
   }
 
@@ -108,20 +107,19 @@ final class Freshness {
     }
     CompletableFuture<Void> unused =
         within(deadlineNanos, replicator.readBarrier().copy())
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    result.complete(null);
-                  } else if (failure instanceof TimeoutException || leftNanos(deadlineNanos) <= 0) {
-                    result.completeExceptionally(
-                        new ErrorException(
-                            ErrorCode.ERROR_CODE_UNAVAILABLE,
-                            "no leader confirmed a read index within the deadline"));
-                  } else {
-                    // No leader now, but one may be elected before the deadline.
-                    laterOnWorkers.execute(() -> askForReadIndex(deadlineNanos, result));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                result.complete(null);
+              } else if (failure instanceof TimeoutException || leftNanos(deadlineNanos) <= 0) {
+                result.completeExceptionally(
+                    new ErrorException(
+                        ErrorCode.ERROR_CODE_UNAVAILABLE,
+                        "no leader confirmed a read index within the deadline"));
+              } else {
+                // No leader now, but one may be elected before the deadline.
+                laterOnWorkers.execute(() -> askForReadIndex(deadlineNanos, result));
+              }
+            });
   }
 
   private static CompletableFuture<Void> within(

@@ -67,11 +67,10 @@ final class HeadNotifier {
       waiting.incrementAndGet();
       Runnable forget = follow(log, check);
       var unused =
-          reached.whenComplete(
-              (done, failure) -> {
-                forget.run();
-                waiting.decrementAndGet();
-              });
+          reached.whenComplete((done, failure) -> {
+            forget.run();
+            waiting.decrementAndGet();
+          });
       // The position may have been applied before the listener was registered.
       check.run();
     }

@@ -97,12 +97,11 @@ final class LogLists {
       return Optional.of(now)
           .filter(CatalogEntry::hasMoved)
           .map(CatalogEntry::move)
-          .map(
-              move ->
-                  info.setMovedTo(move.getMovedTo())
-                      .setLogIdentity(move.getImage().getLogIdentity())
-                      .setHead(move.getImage().getHead())
-                      .build());
+          .map(move ->
+              info.setMovedTo(move.getMovedTo())
+                  .setLogIdentity(move.getImage().getLogIdentity())
+                  .setHead(move.getImage().getHead())
+                  .build());
     }
   }
 }

@@ -518,9 +518,8 @@ public final class LogReads implements AutoCloseable {
     for (ServerStream<?> stream : streams) {
       if (stream instanceof LogWatchStream watch) {
         watch.sendHeartbeat(
-            checked(
-                () ->
-                    defaultLog.freshness().linearizable(Time.SYSTEM.nanoTime() + IDLE.toNanos())));
+            checked(() ->
+                defaultLog.freshness().linearizable(Time.SYSTEM.nanoTime() + IDLE.toNanos())));
       }
     }
   }
@@ -632,13 +631,12 @@ public final class LogReads implements AutoCloseable {
     CompletableFuture<Void> unused =
         awaited
             .thenRunAsync(start, awaited.isDone() ? Runnable::run : workers)
-            .exceptionally(
-                failure -> {
-                  if (!awaited.isCancelled()) {
-                    stream.fail(Errors.of(failure));
-                  }
-                  return null;
-                });
+            .exceptionally(failure -> {
+              if (!awaited.isCancelled()) {
+                stream.fail(Errors.of(failure));
+              }
+              return null;
+            });
   }
 
   private <T> CompletableFuture<T> answer(
@@ -684,11 +682,10 @@ public final class LogReads implements AutoCloseable {
     OpenCall call = new OpenCall(answer);
     calls.add(call);
     CompletableFuture<T> unused =
-        answer.whenComplete(
-            (response, failure) -> {
-              calls.remove(call);
-              awaited.cancel(false);
-            });
+        answer.whenComplete((response, failure) -> {
+          calls.remove(call);
+          awaited.cancel(false);
+        });
     if (closing) {
       answer.completeExceptionally(new ErrorException(shuttingDown()));
     }

@@ -67,18 +67,17 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
    */
   void sendHeartbeat(CompletableFuture<Void> inTouch) {
     var unused =
-        inTouch.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                owesHeartbeat.set(true);
-                schedule();
-              } else {
-                fail(
-                    Errors.of(
-                        ErrorCode.ERROR_CODE_UNAVAILABLE,
-                        "this node has lost contact with its cluster"));
-              }
-            });
+        inTouch.whenComplete((done, failure) -> {
+          if (failure == null) {
+            owesHeartbeat.set(true);
+            schedule();
+          } else {
+            fail(
+                Errors.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "this node has lost contact with its cluster"));
+          }
+        });
   }
 
   private boolean isWatched(String name) {

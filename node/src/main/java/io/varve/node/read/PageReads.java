@@ -111,16 +111,14 @@ final class PageReads {
             .setHead(reader.head())
             .setMore(page.more());
     page.sources()
-        .forEach(
-            source ->
-                response.addSources(
-                    SourceState.newBuilder()
-                        .setSource(source.source())
-                        .setVersion(source.version())
-                        .setLastPosition(source.lastPosition())
-                        .setExpiredUpToVersion(
-                            Math.min(
-                                source.version(), reader.expiredUpToVersion(source.source())))));
+        .forEach(source ->
+            response.addSources(
+                SourceState.newBuilder()
+                    .setSource(source.source())
+                    .setVersion(source.version())
+                    .setLastPosition(source.lastPosition())
+                    .setExpiredUpToVersion(
+                        Math.min(source.version(), reader.expiredUpToVersion(source.source())))));
     return response.build();
   }
 

@@ -134,12 +134,11 @@ final class PointReads {
     if (!former.isEmpty() && !former.equals(logIdentity.get())) {
       RestoreRecords.of(reader, uuid(former))
           .filter(restore -> restore.isCut() || voids.endInCut())
-          .ifPresent(
-              restore ->
-                  response
-                      .setCutAfter(voids.after())
-                      .setCutPosition(restore.lastPosition())
-                      .addAllCutVoids(voids.others()));
+          .ifPresent(restore ->
+              response
+                  .setCutAfter(voids.after())
+                  .setCutPosition(restore.lastPosition())
+                  .addAllCutVoids(voids.others()));
     }
     return response
         .setLogIdentity(logIdentity.get())
@@ -156,13 +155,12 @@ final class PointReads {
     ByteString hash =
         reader
             .chainHash(at)
-            .orElseThrow(
-                () ->
-                    new ErrorException(
-                        Errors.of(
-                            ErrorCode.ERROR_CODE_OUT_OF_RANGE,
-                            "position",
-                            "position " + at + " has expired, and its chain hash with it")));
+            .orElseThrow(() ->
+                new ErrorException(
+                    Errors.of(
+                        ErrorCode.ERROR_CODE_OUT_OF_RANGE,
+                        "position",
+                        "position " + at + " has expired, and its chain hash with it")));
     RemovalTotals gone = reader.gone();
     return GetChainHashResponse.newBuilder()
         .setLogIdentity(logIdentity.get())

@@ -88,9 +88,8 @@ public final class Selections {
       items.stream()
           .map(FilterItem::getSource)
           .distinct()
-          .forEach(
-              source ->
-                  filter.addAnyOfBuilder().setSource(source).addTypes(SystemType.NOTICE.type()));
+          .forEach(source ->
+              filter.addAnyOfBuilder().setSource(source).addTypes(SystemType.NOTICE.type()));
     }
     return new Selection.Matching(filter.build());
   }

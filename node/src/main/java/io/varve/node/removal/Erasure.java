@@ -215,10 +215,8 @@ public final class Erasure {
         .setErased(total.getErased() + plan.command().getPositionsCount())
         .setUnprovable(total.getUnprovable() + plan.command().getUnprovableCount());
     return related.of(request.getLog()).stream()
-        .filter(
-            name ->
-                record.coversExpired()
-                    || leader.readable(name).map(record::isPendingIn).orElse(true))
+        .filter(name ->
+            record.coversExpired() || leader.readable(name).map(record::isPendingIn).orElse(true))
         .toList();
   }
 
@@ -257,11 +255,10 @@ public final class Erasure {
 
   private static List<Long> newestOfKeys(LogReader log, List<Long> positions) {
     return positions.stream()
-        .filter(
-            position ->
-                log.event(position) instanceof StoredEvent event
-                    && !event.key().isEmpty()
-                    && log.newestOfKey(event.source(), event.key()) == position)
+        .filter(position ->
+            log.event(position) instanceof StoredEvent event
+                && !event.key().isEmpty()
+                && log.newestOfKey(event.source(), event.key()) == position)
         .toList();
   }
 

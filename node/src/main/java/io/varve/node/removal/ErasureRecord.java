@@ -173,15 +173,13 @@ public record ErasureRecord(
       return Optional.empty();
     }
     return ALL.decode(event)
-        .map(
-            record ->
-                log.equals(as)
-                    ? record.event().toBuilder().clearTags().addAllTags(event.tags())
-                    : ofEvents(as, record.events, record.origins, record.fields).toBuilder())
-        .map(
-            copy ->
-                copy.setKey(as + " " + Hashing.sha256().hashBytes(copy.getData().toByteArray()))
-                    .build());
+        .map(record ->
+            log.equals(as)
+                ? record.event().toBuilder().clearTags().addAllTags(event.tags())
+                : ofEvents(as, record.events, record.origins, record.fields).toBuilder())
+        .map(copy ->
+            copy.setKey(as + " " + Hashing.sha256().hashBytes(copy.getData().toByteArray()))
+                .build());
   }
 
   private static Optional<ErasureRecord> decode(RawRecord event) throws IOException {
@@ -271,14 +269,13 @@ public record ErasureRecord(
     if (!sources.isEmpty()) {
       json.putPOJO("sources", sources).put("recordedUpTo", recordedUpTo);
     }
-    origins.forEach(
-        one ->
-            json.withArrayProperty("origins")
-                .addArray()
-                .add(one.getClientId())
-                .add(one.getBufferId())
-                .add(one.getFirstSequence())
-                .addPOJO(one.getVoidsList()));
+    origins.forEach(one ->
+        json.withArrayProperty("origins")
+            .addArray()
+            .add(one.getClientId())
+            .add(one.getBufferId())
+            .add(one.getFirstSequence())
+            .addPOJO(one.getVoidsList()));
     NewEvent.Builder event = ALL.event(dropped ? DROPPED : ERASED);
     if (!repeatReason.isEmpty()) {
       erased.put("repeatReason", repeatReason);
@@ -313,12 +310,11 @@ public record ErasureRecord(
   /** Those of the positions whose events a log has, and not other events in their place. */
   public Stream<StoredEvent> eventsIn(LogReader log, Collection<Long> positions) {
     return positions.stream()
-        .flatMap(
-            position ->
-                log.event(position) instanceof StoredEvent event
-                        && Long.valueOf(event.recordedMicros()).equals(events.get(position))
-                    ? Stream.of(event)
-                    : Stream.empty());
+        .flatMap(position ->
+            log.event(position) instanceof StoredEvent event
+                    && Long.valueOf(event.recordedMicros()).equals(events.get(position))
+                ? Stream.of(event)
+                : Stream.empty());
   }
 
   /** Whether a log still has some of the erased events or values. */

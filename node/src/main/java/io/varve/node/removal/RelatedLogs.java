@@ -36,9 +36,8 @@ public final class RelatedLogs {
     }
     ListMultimap<UUID, String> byLineage = byLineage(leader.logs());
     moves.stream()
-        .filter(
-            record ->
-                !record.move().getMovedTo().isEmpty() && !record.move().getLineage().isEmpty())
+        .filter(record ->
+            !record.move().getMovedTo().isEmpty() && !record.move().getLineage().isEmpty())
         .forEach(
             record -> byLineage.put(NodeIdentity.uuid(record.move().getLineage()), record.log()));
     return byLineage.asMap().values().stream()
@@ -72,10 +71,8 @@ public final class RelatedLogs {
   public List<List<String>> families() {
     return families.get().stream()
         .map(names -> names.stream().filter(this::exists).toList())
-        .filter(
-            names ->
-                names.size() > 1
-                    && names.stream().anyMatch(name -> leader.readable(name).isPresent()))
+        .filter(names ->
+            names.size() > 1 && names.stream().anyMatch(name -> leader.readable(name).isPresent()))
         .toList();
   }
 

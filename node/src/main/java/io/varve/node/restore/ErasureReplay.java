@@ -154,11 +154,10 @@ final class ErasureReplay {
     record
         .eventsIn(log, record.newestOfKeys())
         .filter(event -> !event.isErased())
-        .forEach(
-            event ->
-                erasedKeys
-                    .row(new LogSource(name, event.source()))
-                    .merge(event.key(), event.position(), Math::max));
+        .forEach(event ->
+            erasedKeys
+                .row(new LogSource(name, event.source()))
+                .merge(event.key(), event.position(), Math::max));
     List<Long> positions =
         record.eventsIn(log, record.events().keySet()).map(StoredEvent::position).toList();
     record
@@ -168,11 +167,10 @@ final class ErasureReplay {
     long shared = record.sources().isEmpty() ? 0 : record.sharedUpTo(log);
     record
         .sources()
-        .forEach(
-            (digest, upTo) ->
-                wholeSources
-                    .row(new DigestScope(name, record.log()))
-                    .merge(digest, Math.min(upTo, shared), Math::max));
+        .forEach((digest, upTo) ->
+            wholeSources
+                .row(new DigestScope(name, record.log()))
+                .merge(digest, Math.min(upTo, shared), Math::max));
     if (erasedKeys.size() >= KEYS_PER_SCAN) {
       eraseOlderOfKeys();
     }
@@ -188,20 +186,18 @@ final class ErasureReplay {
     eraseOlderOfKeys();
     eraseWholeSources();
     // Without a record under its own name, a log that moves on would store retries of erased data.
-    relatedLogs.forEach(
-        (name, hasOrigins) -> {
-          if (hasOrigins || erasedLogs.containsKey(name)) {
-            append(ErasureRecord.ofEvents(name, new TreeMap<>(), List.of()));
-          }
-        });
+    relatedLogs.forEach((name, hasOrigins) -> {
+      if (hasOrigins || erasedLogs.containsKey(name)) {
+        append(ErasureRecord.ofEvents(name, new TreeMap<>(), List.of()));
+      }
+    });
     try (EventCursor records = ErasureRecord.tagged(core.reader(), ErasureRecord.TO_REPEAT)) {
-      records.forEachRemaining(
-          event ->
-              ErasureRecord.ALL
-                  .decode(event)
-                  .filter(record -> logs.find(record.log()).isPresent())
-                  .ifPresent(
-                      record -> toRepeat.add(new ToRepeat(record.log(), record.repeatReason()))));
+      records.forEachRemaining(event ->
+          ErasureRecord.ALL
+              .decode(event)
+              .filter(record -> logs.find(record.log()).isPresent())
+              .ifPresent(
+                  record -> toRepeat.add(new ToRepeat(record.log(), record.repeatReason()))));
     }
   }
 
@@ -231,25 +227,23 @@ final class ErasureReplay {
   private void eraseOlderOfKeys() {
     erasedKeys
         .rowMap()
-        .forEach(
-            (in, newest) ->
-                logs.find(in.log()).ifPresent(log -> eraseOlderOfKeys(in, log, newest)));
+        .forEach((in, newest) ->
+            logs.find(in.log()).ifPresent(log -> eraseOlderOfKeys(in, log, newest)));
     erasedKeys.clear();
   }
 
   private void eraseOlderOfKeys(LogSource in, LogReader log, Map<String, Long> newest) {
     List<Long> older = new ArrayList<>();
     try (EventCursor events = log.source(in.source(), 1, Direction.FORWARD)) {
-      events.forEachRemaining(
-          event -> {
-            if (event.position() < newest.getOrDefault(event.key(), 0L)) {
-              older.add(event.position());
-            }
-            if (older.size() == EraseOperation.MAX_POSITIONS) {
-              erase(in.log(), log, older);
-              older.clear();
-            }
-          });
+      events.forEachRemaining(event -> {
+        if (event.position() < newest.getOrDefault(event.key(), 0L)) {
+          older.add(event.position());
+        }
+        if (older.size() == EraseOperation.MAX_POSITIONS) {
+          erase(in.log(), log, older);
+          older.clear();
+        }
+      });
     }
     erase(in.log(), log, older);
   }
@@ -257,13 +251,12 @@ final class ErasureReplay {
   private void repairKeys(String name, LogReader log, long noticesAfter) {
     RestoredLog restored = core.restored(name);
     try (EventCursor events = log.log(noticesAfter + 1, Direction.FORWARD)) {
-      events.forEachRemaining(
-          event -> {
-            if (event.type().equals(SystemType.NOTICE.type())
-                && event.version() == log.version(event.source())) {
-              restored.repairKeys(event.source());
-            }
-          });
+      events.forEachRemaining(event -> {
+        if (event.type().equals(SystemType.NOTICE.type())
+            && event.version() == log.version(event.source())) {
+          restored.repairKeys(event.source());
+        }
+      });
     }
   }
 
@@ -284,12 +277,11 @@ final class ErasureReplay {
    * must store its events again, so it gets no voids.
    */
   void voidCutNumbers(String log, Map<OriginName, Long> origins) {
-    origins.forEach(
-        (origin, last) -> {
-          if (logs.find(log).isPresent() && !origin.client().equals(Origins.IMPORT_CLIENT)) {
-            voidNumbers(log, origin, last, Set.of());
-          }
-        });
+    origins.forEach((origin, last) -> {
+      if (logs.find(log).isPresent() && !origin.client().equals(Origins.IMPORT_CLIENT)) {
+        voidNumbers(log, origin, last, Set.of());
+      }
+    });
   }
 
   private void voidNumbers(String log, OriginName origin, long last, Set<Long> erased) {
@@ -301,9 +293,8 @@ final class ErasureReplay {
   private void eraseWholeSources() {
     wholeSources
         .rowMap()
-        .forEach(
-            (scope, digests) ->
-                logs.find(scope.log()).ifPresent(log -> eraseWholeSources(scope, log, digests)));
+        .forEach((scope, digests) ->
+            logs.find(scope.log()).ifPresent(log -> eraseWholeSources(scope, log, digests)));
     wholeSources.clear();
   }
 

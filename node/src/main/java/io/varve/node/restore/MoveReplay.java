@@ -66,9 +66,8 @@ final class MoveReplay {
   /** The logs that are served although a fork of this history has moved them. */
   List<String> movedInFork() {
     return movedInFork.stream()
-        .filter(
-            name ->
-                core.logs().find(name).filter(log -> !log.dropped() && log.isOpen()).isPresent())
+        .filter(name ->
+            core.logs().find(name).filter(log -> !log.dropped() && log.isOpen()).isPresent())
         .toList();
   }
 
@@ -82,9 +81,8 @@ final class MoveReplay {
   /** The cluster to which a log has moved, or may have, since a seal's outcome is unknown. */
   Optional<String> movedTo(String log) {
     return Optional.ofNullable(newest.get(log))
-        .map(
-            move ->
-                move.getState() == MoveState.MOVE_STATE_SEALED ? move.getPeer() : move.getMovedTo())
+        .map(move ->
+            move.getState() == MoveState.MOVE_STATE_SEALED ? move.getPeer() : move.getMovedTo())
         .filter(cluster -> !cluster.isEmpty());
   }
 
@@ -94,34 +92,31 @@ final class MoveReplay {
     List<String> partlyArrived = new ArrayList<>();
     List<String> lackingSettings = new ArrayList<>();
     List<String> movedAway = new ArrayList<>();
-    newest.forEach(
-        (name, move) -> {
-          Optional<CatalogEntry> entry = core.logs().find(name);
-          if (entry.filter(CatalogEntry::dropped).isPresent()) {
-            return;
+    newest.forEach((name, move) -> {
+      Optional<CatalogEntry> entry = core.logs().find(name);
+      if (entry.filter(CatalogEntry::dropped).isPresent()) {
+        return;
+      }
+      Optional<LogMove> copy = entry.filter(CatalogEntry::isComplete).map(CatalogEntry::move);
+      LogMove before = atRestorePoint.getOrDefault(name, LogMove.getDefaultInstance());
+      if (move.getState() == MoveState.MOVE_STATE_OPEN
+          || move.getState() == MoveState.MOVE_STATE_SEALED) {
+        if (copy.isEmpty()) {
+          arrivedLater.add(name);
+        } else if (copy.get().getArrival() < move.getArrival()) {
+          // Without a peer, a restored cluster has only recovered the log from a backup.
+          if (!move.getPeer().isEmpty()) {
+            arrivedLater.add(name);
           }
-          Optional<LogMove> copy = entry.filter(CatalogEntry::isComplete).map(CatalogEntry::move);
-          LogMove before = atRestorePoint.getOrDefault(name, LogMove.getDefaultInstance());
-          if (move.getState() == MoveState.MOVE_STATE_OPEN
-              || move.getState() == MoveState.MOVE_STATE_SEALED) {
-            if (copy.isEmpty()) {
-              arrivedLater.add(name);
-            } else if (copy.get().getArrival() < move.getArrival()) {
-              // Without a peer, a restored cluster has only recovered the log from a backup.
-              if (!move.getPeer().isEmpty()) {
-                arrivedLater.add(name);
-              }
-            } else if (before.getArrival() < move.getArrival()) {
-              lackingSettings.add(name);
-            }
-          } else if (move.getState() == MoveState.MOVE_STATE_ARRIVING) {
-            partlyArrived.add(name);
-          } else if (copy.isEmpty()
-              && !move.getMovedTo().isEmpty()
-              && before.getMovedTo().isEmpty()) {
-            movedAway.add(name);
-          }
-        });
+        } else if (before.getArrival() < move.getArrival()) {
+          lackingSettings.add(name);
+        }
+      } else if (move.getState() == MoveState.MOVE_STATE_ARRIVING) {
+        partlyArrived.add(name);
+      } else if (copy.isEmpty() && !move.getMovedTo().isEmpty() && before.getMovedTo().isEmpty()) {
+        movedAway.add(name);
+      }
+    });
     return new LogGaps(
         arrivedLater, partlyArrived, lackingSettings, movedAway, droppedBeforeBackup);
   }

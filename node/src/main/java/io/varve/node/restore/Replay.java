@@ -98,20 +98,18 @@ public final class Replay {
       case ERASE ->
           ErasureRecord.ALL
               .decode(event.getType(), event.getKey(), event.getData())
-              .ifPresent(
-                  record -> {
-                    lineages.add(record);
-                    // Logs that are not being restored need no drop.
-                    erasures.add(event, record, spared.or(restored.negate()));
-                  });
+              .ifPresent(record -> {
+                lineages.add(record);
+                // Logs that are not being restored need no drop.
+                erasures.add(event, record, spared.or(restored.negate()));
+              });
       case MOVE ->
           MoveRecord.ALL
               .decode(event.getType(), event.getKey(), event.getData())
-              .ifPresent(
-                  record -> {
-                    lineages.add(record);
-                    moves.add(event, record);
-                  });
+              .ifPresent(record -> {
+                lineages.add(record);
+                moves.add(event, record);
+              });
       case WITHDRAW -> withdrawals.add(event);
       // Revocations belong to no log. A restored cluster has them in its first entry.
       case REVOKE, NOTHING -> {}

@@ -179,10 +179,8 @@ public final class Restoration {
     List<String> found =
         FileTrees.children(config.dataDirectory()).stream()
             .map(path -> path.getFileName().toString())
-            .filter(
-                name ->
-                    !NOT_OURS.contains(name)
-                        && !resumed.contains(config.dataDirectory().resolve(name)))
+            .filter(name ->
+                !NOT_OURS.contains(name) && !resumed.contains(config.dataDirectory().resolve(name)))
             .toList();
     if (!found.isEmpty()) {
       throw new RestoreException(

@@ -74,11 +74,10 @@ public final class RestoreWait {
     raft.get()
         .filter(RaftMember::leads)
         .filter(leader -> voting(leader) > members.voters() / 2)
-        .ifPresent(
-            leader -> {
-              LOG.info("a majority of the members has the restored log: accepting appends");
-              var unused =
-                  leader.replicate(RestoreRecords.completed(reader, leader.now()).toByteString());
-            });
+        .ifPresent(leader -> {
+          LOG.info("a majority of the members has the restored log: accepting appends");
+          var unused =
+              leader.replicate(RestoreRecords.completed(reader, leader.now()).toByteString());
+        });
   }
 }

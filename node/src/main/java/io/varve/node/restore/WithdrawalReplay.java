@@ -130,10 +130,9 @@ final class WithdrawalReplay {
     if (!reduced.isEmpty()
         || family.stream()
             .flatMap(this::links)
-            .anyMatch(
-                link ->
-                    link.access < ShareAccess.SHARE_ACCESS_READ_AND_APPEND_VALUE
-                        && find(log, link.by).isEmpty())) {
+            .anyMatch(link ->
+                link.access < ShareAccess.SHARE_ACCESS_READ_AND_APPEND_VALUE
+                    && find(log, link.by).isEmpty())) {
       toReview.add(name);
     }
     append(name, log, reduced);
@@ -145,19 +144,18 @@ final class WithdrawalReplay {
     Map<RecordId, Restored> successors = new HashMap<>();
     links
         .filter(link -> find(log, link.by).isEmpty())
-        .forEachOrdered(
-            link -> {
-              Restored restored =
-                  find(log, link.replaced)
-                      .flatMap(record -> follow(log, record))
-                      .orElse(successors.get(link.replaced));
-              if (restored != null) {
-                successors.put(link.by, restored);
-                if (link.access < restored.leastAccess) {
-                  reduced.merge(restored.share, link.access, Math::min);
-                }
-              }
-            });
+        .forEachOrdered(link -> {
+          Restored restored =
+              find(log, link.replaced)
+                  .flatMap(record -> follow(log, record))
+                  .orElse(successors.get(link.replaced));
+          if (restored != null) {
+            successors.put(link.by, restored);
+            if (link.access < restored.leastAccess) {
+              reduced.merge(restored.share, link.access, Math::min);
+            }
+          }
+        });
   }
 
   private void append(String name, LogReader log, Map<Share, Integer> reduced) {

@@ -67,13 +67,12 @@ final class RouteFactory {
     return leadership
         .leader()
         .filter(leader -> !leader.id().equals(nodeId))
-        .map(
-            leader ->
-                ForwardStream.open(
-                    leader,
-                    channels.to(leader.address()),
-                    new ForwardStream.Context(
-                        nodeId, leadership, logIdentity, answers, time, outstanding, results),
-                    window));
+        .map(leader ->
+            ForwardStream.open(
+                leader,
+                channels.to(leader.address()),
+                new ForwardStream.Context(
+                    nodeId, leadership, logIdentity, answers, time, outstanding, results),
+                window));
   }
 }

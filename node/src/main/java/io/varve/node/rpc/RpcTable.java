@@ -274,11 +274,10 @@ public final class RpcTable {
         .group(Right.GROUPS, r -> r.getGroup())
         .validate((node, r) -> node.groupRequests().check(r))
         .requires(Capability.GROUPS)
-        .audit(
-            r ->
-                r.hasSource()
-                    ? r.toBuilder().setSource(redact(r.getGroup(), r.getSource())).build()
-                    : r)
+        .audit(r ->
+            r.hasSource()
+                ? r.toBuilder().setSource(redact(r.getGroup(), r.getSource())).build()
+                : r)
         .run(LEADER, (node, r, logs) -> node.groups().resume(r, logs));
     row(GroupServiceGrpc.getSkipEventsMethod())
         .changes(r -> r.getGroup().getLog())
@@ -288,11 +287,10 @@ public final class RpcTable {
         .audit(r -> r.toBuilder().setSource(redact(r.getGroup(), r.getSource())).build())
         .run(LEADER, (node, r, logs) -> node.groups().skip(r, logs));
     row(GroupServiceGrpc.getConsumeMethod())
-        .permit(
-            (grant, r) ->
-                r.hasJoin()
-                    ? GroupPermissions.some(grant, Right.CONSUME, r.getJoin().getGroup())
-                    : Optional.empty());
+        .permit((grant, r) ->
+            r.hasJoin()
+                ? GroupPermissions.some(grant, Right.CONSUME, r.getJoin().getGroup())
+                : Optional.empty());
     row(GroupServiceGrpc.getFetchMethod()).group(Right.CONSUME, r -> r.getJoin().getGroup());
     row(GroupServiceGrpc.getAnswerDeliveriesMethod()).group(Right.CONSUME, r -> r.getGroup());
   }
@@ -405,12 +403,10 @@ public final class RpcTable {
 
   private static Optional<Error> checkEachRead(Grant grant, ReadBatchRequest batch) {
     return batch.getReadsList().stream()
-        .map(
-            read ->
-                read.hasSource()
-                    ? of(LogServiceGrpc.getGetSourceMethod())
-                        .checkPermission(grant, read.getSource())
-                    : of(LogServiceGrpc.getReadMethod()).checkPermission(grant, read.getEvents()))
+        .map(read ->
+            read.hasSource()
+                ? of(LogServiceGrpc.getGetSourceMethod()).checkPermission(grant, read.getSource())
+                : of(LogServiceGrpc.getReadMethod()).checkPermission(grant, read.getEvents()))
         .flatMap(Optional::stream)
         .findFirst();
   }

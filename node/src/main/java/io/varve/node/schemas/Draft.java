@@ -46,11 +46,10 @@ final class Draft {
     this.name = name;
     this.keywords = keywords;
     this.metaSchema =
-        Suppliers.memoize(
-            () ->
-                SchemaRegistry.withDialect(
-                        keywords, registry -> registry.schemaRegistryConfig(config().build()))
-                    .getSchema(SchemaLocation.of(keywords.getId())));
+        Suppliers.memoize(() ->
+            SchemaRegistry.withDialect(
+                    keywords, registry -> registry.schemaRegistryConfig(config().build()))
+                .getSchema(SchemaLocation.of(keywords.getId())));
   }
 
   static SchemaRegistryConfig.Builder config() {

@@ -133,15 +133,14 @@ public final class SchemaChanges {
     List<String> lines = new ArrayList<>();
     prefixes.stream()
         .flatMap(scope -> records.all(scope, ""))
-        .forEach(
-            schema ->
-                lines.add(
-                    "the schema of %s, generation %d, for %s (SHA-256 %.12s)"
-                        .formatted(
-                            schema.type(),
-                            schema.generation(),
-                            schema.scope(),
-                            Hashing.sha256().hashBytes(schema.event().data().toByteArray()))));
+        .forEach(schema ->
+            lines.add(
+                "the schema of %s, generation %d, for %s (SHA-256 %.12s)"
+                    .formatted(
+                        schema.type(),
+                        schema.generation(),
+                        schema.scope(),
+                        Hashing.sha256().hashBytes(schema.event().data().toByteArray()))));
     SchemaMode mode =
         prefixes.isEmpty()
             ? SchemaMode.SCHEMA_MODE_ENFORCE

@@ -73,11 +73,10 @@ final class SchemaCompiler {
     schema
         .check(JsonNodeFactory.instance.objectNode(), Steps.forPayload(0))
         .filter(violation -> violation.getRule().equals(Violations.LIMIT))
-        .ifPresent(
-            violation -> {
-              throw new IllegalArgumentException(
-                  "cannot even check {}, which " + violation.getDetail());
-            });
+        .ifPresent(violation -> {
+          throw new IllegalArgumentException(
+              "cannot even check {}, which " + violation.getDetail());
+        });
     return schema;
   }
 
@@ -125,9 +124,8 @@ final class SchemaCompiler {
             .keywords(
                 standard.getKeywords().values().stream()
                     // The validator forbids overriding "format", which is only an annotation.
-                    .map(
-                        keyword ->
-                            keyword.getValue().equals("format") ? keyword : new Counted(keyword))
+                    .map(keyword ->
+                        keyword.getValue().equals("format") ? keyword : new Counted(keyword))
                     .toList())
             .unknownKeywordFactory((name, context) -> Keywords.unknown(name, dialect))
             .build();

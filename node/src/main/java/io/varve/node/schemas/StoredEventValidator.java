@@ -119,11 +119,8 @@ public final class StoredEventValidator {
 
   private static EventCursor open(LogReader log, long from, Optional<Candidate> offered) {
     return offered
-        .map(
-            schema ->
-                Filter.newBuilder()
-                    .addAnyOf(FilterItem.newBuilder().addTypes(schema.type()))
-                    .build())
+        .map(schema ->
+            Filter.newBuilder().addAnyOf(FilterItem.newBuilder().addTypes(schema.type())).build())
         .map(ofType -> log.filter(ofType, from, LogReader.Direction.FORWARD))
         .orElseGet(() -> log.log(from, LogReader.Direction.FORWARD));
   }

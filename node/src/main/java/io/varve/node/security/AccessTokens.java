@@ -137,13 +137,12 @@ public final class AccessTokens {
       var unused =
           readBarrier
               .get()
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null) {
-                      confirmedUntilNanos = asked + security.tokenGrace().toNanos();
-                    }
-                    confirming.set(false);
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure == null) {
+                  confirmedUntilNanos = asked + security.tokenGrace().toNanos();
+                }
+                confirming.set(false);
+              });
     }
   }
 

@@ -39,13 +39,12 @@ public final class GroupPermissions {
   /** Needs the right {@link Right#GROUPS} in all of the group's logs. */
   public static Optional<Error> all(Grant grant, GroupName group) {
     return some(grant, Right.GROUPS, group)
-        .or(
-            () ->
-                unless(
-                    group.getLogPrefix().isEmpty()
-                        || LogNames.covers(grant.visibleLogs(), group.getLogPrefix()),
-                    grant,
-                    "only part"));
+        .or(() ->
+            unless(
+                group.getLogPrefix().isEmpty()
+                    || LogNames.covers(grant.visibleLogs(), group.getLogPrefix()),
+                grant,
+                "only part"));
   }
 
   private static Optional<Error> unless(boolean allowed, Grant grant, String howMany) {

@@ -49,14 +49,13 @@ public enum Right {
     return Stream.of(values())
         .filter(right -> right.word().equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'"
-                        + word
-                        + "' is not one of the rights read, append, gateway, backup,"
-                        + " create-logs, drop-logs, erase, rules, consume, groups, schemas,"
-                        + " share, indexes, administer"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'"
+                    + word
+                    + "' is not one of the rights read, append, gateway, backup,"
+                    + " create-logs, drop-logs, erase, rules, consume, groups, schemas,"
+                    + " share, indexes, administer"));
   }
 
   boolean includes(Right other) {

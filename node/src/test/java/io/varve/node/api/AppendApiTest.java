@@ -154,13 +154,12 @@ class AppendApiTest {
             () -> node.stub().append(request(append("a", "T")).toBuilder().setLog("x").build()));
     assertThat(log.getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_NOT_FOUND);
     Error identity =
-        errorOf(
-            () ->
-                node.stub()
-                    .append(
-                        request(append("a", "T")).toBuilder()
-                            .setLogIdentity(ByteString.copyFromUtf8("another-identity"))
-                            .build()));
+        errorOf(() ->
+            node.stub()
+                .append(
+                    request(append("a", "T")).toBuilder()
+                        .setLogIdentity(ByteString.copyFromUtf8("another-identity"))
+                        .build()));
     assertThat(identity.getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH);
     AppendRequest named =
         request(append("a", "T")).toBuilder()
@@ -311,10 +310,9 @@ class AppendApiTest {
   @Test
   void appendWaitsForLeaderThenFailsUnavailable() throws Exception {
     node.raft.setLeader(Optional.empty());
-    assertThatThrownBy(
-            () ->
-                // No client deadline, which could expire before the node's error arrives.
-                LogServiceGrpc.newBlockingStub(node.channel()).append(request(append("a", "T"))))
+    assertThatThrownBy(() ->
+            // No client deadline, which could expire before the node's error arrives.
+            LogServiceGrpc.newBlockingStub(node.channel()).append(request(append("a", "T"))))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> {

@@ -155,15 +155,14 @@ class BatchesApiTest {
 
     List<SmallAnswer> alone =
         batch.getReadsList().stream()
-            .map(
-                read ->
-                    read.hasSource()
-                        ? SmallAnswer.newBuilder()
-                            .setSource(node.stub().getSource(read.getSource()))
-                            .build()
-                        : SmallAnswer.newBuilder()
-                            .setEvents(node.stub().read(read.getEvents()).next())
-                            .build())
+            .map(read ->
+                read.hasSource()
+                    ? SmallAnswer.newBuilder()
+                        .setSource(node.stub().getSource(read.getSource()))
+                        .build()
+                    : SmallAnswer.newBuilder()
+                        .setEvents(node.stub().read(read.getEvents()).next())
+                        .build())
             .toList();
 
     assertThat(node.stub().readBatch(batch).getAnswersList()).isEqualTo(alone);

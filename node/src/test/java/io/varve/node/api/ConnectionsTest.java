@@ -190,14 +190,13 @@ class ConnectionsTest {
 
     String subscribe = "service=\"varve.v1.LogService\",method=\"Subscribe\"";
     Context.CancellableContext context = Context.current().withCancellation();
-    context.run(
-        () ->
-            assertThat(
-                    stub(node.channel())
-                        .subscribe(SubscribeRequest.getDefaultInstance())
-                        .next()
-                        .hasBatch())
-                .isTrue());
+    context.run(() ->
+        assertThat(
+                stub(node.channel())
+                    .subscribe(SubscribeRequest.getDefaultInstance())
+                    .next()
+                    .hasBatch())
+            .isTrue());
     assertThat(metric(node, "varve_grpc_calls_open{" + subscribe + "}")).isEqualTo(1);
     context.cancel(null);
     await(node, "varve_grpc_calls_total{" + subscribe + ",code=\"CANCELLED\"}", 1);

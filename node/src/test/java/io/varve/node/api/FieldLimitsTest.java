@@ -573,15 +573,12 @@ class FieldLimitsTest {
     List.of("CreateIndexRequest.definition", "IndexDefinition.ignore_case", "FilterItem.fields")
         .forEach(field -> RULES.put(field, unrestricted()));
     List.of("IndexDefinition.name", "DropIndexRequest.name", "FieldMatch.index")
-        .forEach(
-            field ->
-                RULES.put(field, refuses(bad("", "64"), bad("a=b", "64"), bad("-a", "letter"))));
+        .forEach(field ->
+            RULES.put(field, refuses(bad("", "64"), bad("a=b", "64"), bad("-a", "letter"))));
     List.of("IndexField.data", "IndexField.metadata")
-        .forEach(
-            field ->
-                RULES.put(
-                    field,
-                    refuses(bad("a", "'/'"), bad("/~", "~0"), bad("/" + LONG, "512", "514"))));
+        .forEach(field ->
+            RULES.put(
+                field, refuses(bad("a", "'/'"), bad("/~", "~0"), bad("/" + LONG, "512", "514"))));
     RULES.put("Filter.with_fields", refuses(bad(filter())));
     RULES.put("FieldMatch.value", requiredName());
     RULES.put("IndexField.id", refuses(bad(false, "true")));
@@ -756,10 +753,9 @@ class FieldLimitsTest {
     }
     Message.Builder request = empty.toBuilder();
     Map.of("group", group, "join", join, "answers", List.of(answer))
-        .forEach(
-            (name, value) ->
-                Optional.ofNullable(empty.getDescriptorForType().findFieldByName(name))
-                    .ifPresent(field -> request.setField(field, value)));
+        .forEach((name, value) ->
+            Optional.ofNullable(empty.getDescriptorForType().findFieldByName(name))
+                .ifPresent(field -> request.setField(field, value)));
     return request.build();
   }
 
@@ -841,9 +837,8 @@ class FieldLimitsTest {
     List<List<FieldDescriptor>> found = new ArrayList<>();
     walk(Rpcs.request(method).getDescriptorForType(), List.of(), found);
     // Fetch refuses claims whatever their value.
-    found.removeIf(
-        path ->
-            "Fetch".equals(method.getBareMethodName()) && named(path).startsWith("join.claims"));
+    found.removeIf(path ->
+        "Fetch".equals(method.getBareMethodName()) && named(path).startsWith("join.claims"));
     return found;
   }
 

@@ -123,10 +123,9 @@ class ForwardingTest {
     Object wrapper = follower.router.channelTo(follower.router.leader().orElseThrow());
     Object channel = field(wrapper, wrapper.getClass().getSuperclass(), "delegate");
     ((Executor) field(channel, channel.getClass(), "syncContext"))
-        .execute(
-            () -> {
-              throw new IllegalStateException("no direct memory");
-            });
+        .execute(() -> {
+          throw new IllegalStateException("no direct memory");
+        });
 
     send(append("a", "T"));
     assertThat(answers.next().getAppended().getFirstPosition()).isOne();

@@ -148,15 +148,14 @@ class IndexesApiTest {
         .contains("must be sent in with_fields");
     assertThat(errorOf(() -> read("")).getField()).isEqualTo("filter.any_of[0].fields[0].value");
     assertThat(
-            errorOf(
-                    () ->
-                        node.stub()
-                            .subscribe(
-                                SubscribeRequest.newBuilder()
-                                    .setLog(LOG)
-                                    .setFilter(filter("7"))
-                                    .build())
-                            .next())
+            errorOf(() ->
+                    node.stub()
+                        .subscribe(
+                            SubscribeRequest.newBuilder()
+                                .setLog(LOG)
+                                .setFilter(filter("7"))
+                                .build())
+                        .next())
                 .getMessage())
         .contains("only reads and conditions");
   }
@@ -187,10 +186,9 @@ class IndexesApiTest {
 
   private void append(List<String> payloads) {
     Append.Builder append = Append.newBuilder();
-    payloads.forEach(
-        json ->
-            append.addEvents(
-                Requests.event("s", "T").toBuilder().setData(ByteString.copyFromUtf8(json))));
+    payloads.forEach(json ->
+        append.addEvents(
+            Requests.event("s", "T").toBuilder().setData(ByteString.copyFromUtf8(json))));
     send(append);
   }
 

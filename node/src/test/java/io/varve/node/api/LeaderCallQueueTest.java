@@ -27,13 +27,12 @@ class LeaderCallQueueTest {
       node.raft.hold();
       List<CompletableFuture<Rpcs.Outcome>> calls =
           IntStream.rangeClosed(0, RUNNING_AND_QUEUED)
-              .mapToObj(
-                  i ->
-                      Rpcs.call(
-                          node.channel(),
-                          ClusterServiceGrpc.getCreateLogsMethod(),
-                          CreateLogsRequest.newBuilder().addNames("log-" + i).build(),
-                          60_000))
+              .mapToObj(i ->
+                  Rpcs.call(
+                      node.channel(),
+                      ClusterServiceGrpc.getCreateLogsMethod(),
+                      CreateLogsRequest.newBuilder().addNames("log-" + i).build(),
+                      60_000))
               .toList();
 
       Eventually.holds("a refusal", () -> calls.stream().anyMatch(CompletableFuture::isDone));

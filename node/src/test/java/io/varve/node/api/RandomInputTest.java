@@ -111,13 +111,12 @@ class RandomInputTest {
     int answered = 0;
     for (MethodDescriptor<?, ?> method : Rpcs.all()) {
       Map<Status.Code, Integer> ends =
-          many(
-              i ->
-                  Rpcs.call(
-                      node.channel(),
-                      method,
-                      random.like(Rpcs.request(method)),
-                      deadlineMillis(method)));
+          many(i ->
+              Rpcs.call(
+                  node.channel(),
+                  method,
+                  random.like(Rpcs.request(method)),
+                  deadlineMillis(method)));
       // No status may indicate an unhandled error.
       assertThat(ends.keySet())
           .as("%s: %s", method.getBareMethodName(), ends)

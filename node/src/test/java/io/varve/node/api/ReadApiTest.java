@@ -208,10 +208,8 @@ class ReadApiTest {
                     .next());
     otherLog.forEach(
         call -> assertThat(errorOf(call).getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_NOT_FOUND));
-    otherIdentity.forEach(
-        call ->
-            assertThat(errorOf(call).getCode())
-                .isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH));
+    otherIdentity.forEach(call ->
+        assertThat(errorOf(call).getCode()).isEqualTo(ErrorCode.ERROR_CODE_LOG_IDENTITY_MISMATCH));
   }
 
   @Test

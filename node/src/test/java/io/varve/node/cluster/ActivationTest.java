@@ -47,10 +47,9 @@ class ActivationTest {
 
   private static void assertRefused(TestCluster cluster, String... reasons) {
     assertThatThrownBy(() -> cluster.node(cluster.awaitLeader()).activate())
-        .satisfies(
-            refused ->
-                assertThat(Status.fromThrowable(refused).getCode())
-                    .isEqualTo(Status.Code.FAILED_PRECONDITION))
+        .satisfies(refused ->
+            assertThat(Status.fromThrowable(refused).getCode())
+                .isEqualTo(Status.Code.FAILED_PRECONDITION))
         .hasMessageContainingAll(reasons);
   }
 

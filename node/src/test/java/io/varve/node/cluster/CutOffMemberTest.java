@@ -42,10 +42,9 @@ class CutOffMemberTest extends WithOwnCluster {
         id + " to be reported silent",
         () ->
             cluster.node("n2").describe().getMembersList().stream()
-                .anyMatch(
-                    member ->
-                        member.getId().equals(id)
-                            && member.getLink().getSilentMillis() > silence.toMillis()));
+                .anyMatch(member ->
+                    member.getId().equals(id)
+                        && member.getLink().getSilentMillis() > silence.toMillis()));
   }
 
   @Elections

@@ -36,11 +36,10 @@ class LeaderWatchdogTest extends WithOwnCluster {
     CompletableFuture<Void> hung = new CompletableFuture<>();
     cluster
         .node(id)
-        .onApplied(
-            head -> {
-              hung.complete(null);
-              released.join();
-            });
+        .onApplied(head -> {
+          hung.complete(null);
+          released.join();
+        });
     cluster.append("last-applied", 1);
     assertThat(hung).succeedsWithin(Eventually.TIMEOUT);
   }

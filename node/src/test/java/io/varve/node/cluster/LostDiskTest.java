@@ -238,16 +238,15 @@ class LostDiskTest {
     ClusterConfig config = cluster.config("n1");
     MemberConfig other = TestCluster.newMember("n9");
 
-    assertThatThrownBy(
-            () ->
-                ClusterNode.start(
-                        new ClusterConfig(
-                            "n9",
-                            config.dataDirectory(),
-                            List.of(other),
-                            config.founding(),
-                            config.tuning()))
-                    .close())
+    assertThatThrownBy(() ->
+            ClusterNode.start(
+                    new ClusterConfig(
+                        "n9",
+                        config.dataDirectory(),
+                        List.of(other),
+                        config.founding(),
+                        config.tuning()))
+                .close())
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("belongs to node n1");
   }
@@ -339,10 +338,8 @@ class LostDiskTest {
     cluster
         .node(id)
         .raft()
-        .ifPresent(
-            member ->
-                metrics.samples(
-                    name, MetricType.COUNTER, "Elections.", member.figures()::elections));
+        .ifPresent(member ->
+            metrics.samples(name, MetricType.COUNTER, "Elections.", member.figures()::elections));
     return metrics
         .text()
         .lines()

@@ -130,29 +130,27 @@ class RestorationTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
 
-    assertThatThrownBy(
-            () ->
-                Restoration.run(
-                    config,
-                    copyOf(backup),
-                    RestorePoint.at(4),
-                    (position, action) -> {},
-                    Set.of(),
-                    false))
+    assertThatThrownBy(() ->
+            Restoration.run(
+                config,
+                copyOf(backup),
+                RestorePoint.at(4),
+                (position, action) -> {},
+                Set.of(),
+                false))
         .isInstanceOf(RestoreException.class)
         .hasMessage("position 4 is not in this backup, which ends at 3");
     assertThat(FileTrees.children(config.dataDirectory())).isEmpty();
 
     Files.createFile(config.dataDirectory().resolve("notes"));
-    assertThatThrownBy(
-            () ->
-                Restoration.run(
-                    config,
-                    copyOf(backup),
-                    RestorePoint.NEWEST,
-                    (position, action) -> {},
-                    Set.of(),
-                    false))
+    assertThatThrownBy(() ->
+            Restoration.run(
+                config,
+                copyOf(backup),
+                RestorePoint.NEWEST,
+                (position, action) -> {},
+                Set.of(),
+                false))
         .isInstanceOf(RestoreException.class)
         .hasMessage(config.dataDirectory() + " is not empty: it has notes");
     assertThat(FileTrees.children(config.dataDirectory())).hasSize(1);
@@ -191,10 +189,9 @@ class RestorationTest extends WithOwnCluster {
           copyOf(backup).into(target);
           throw new IOException("the store is away");
         };
-    assertThatThrownBy(
-            () ->
-                Restoration.run(
-                    config, cut, RestorePoint.NEWEST, (position, action) -> {}, Set.of(), false))
+    assertThatThrownBy(() ->
+            Restoration.run(
+                config, cut, RestorePoint.NEWEST, (position, action) -> {}, Set.of(), false))
         .hasRootCauseMessage("the store is away");
     assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("was not finished");
 

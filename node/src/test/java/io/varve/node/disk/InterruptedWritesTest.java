@@ -22,12 +22,11 @@ class InterruptedWritesTest {
   void fileIsWrittenAndSynced() throws Exception {
     Path file = directory.resolve("file");
 
-    underInterrupts(
-        () -> {
-          FileTrees.write(file, "text");
-          FileTrees.sync(directory);
-          return null;
-        });
+    underInterrupts(() -> {
+      FileTrees.write(file, "text");
+      FileTrees.sync(directory);
+      return null;
+    });
 
     assertThat(file).hasContent("text");
   }
@@ -36,12 +35,11 @@ class InterruptedWritesTest {
   void syncedMarkIsWrittenDespiteThreadInterrupts() throws Exception {
     Path file = directory.resolve("mark");
     try (SyncedMark mark = SyncedMark.open(file)) {
-      underInterrupts(
-          () -> {
-            mark.follow(() -> 9);
-            mark.lowerBelow(6);
-            return null;
-          });
+      underInterrupts(() -> {
+        mark.follow(() -> 9);
+        mark.lowerBelow(6);
+        return null;
+      });
     }
 
     assertThat(SyncedMark.peek(file)).isEqualTo(5);
@@ -50,11 +48,10 @@ class InterruptedWritesTest {
   /** Interrupts the action before it starts, and for as long as it runs. */
   private static <T> T underInterrupts(Callable<T> action) throws Exception {
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              Thread.currentThread().interrupt();
-              return action.call();
-            });
+        new FutureTask<>(() -> {
+          Thread.currentThread().interrupt();
+          return action.call();
+        });
     Thread thread = new Thread(task);
     thread.start();
     while (!task.isDone()) {

@@ -95,10 +95,9 @@ final class FormationSchedule {
     cluster
         .group()
         .leader()
-        .ifPresent(
-            leader -> {
-              var unused = leader.replicate(EVENT);
-            });
+        .ifPresent(leader -> {
+          var unused = leader.replicate(EVENT);
+        });
     time.in(millis(400), this::appendNow);
   }
 
@@ -255,19 +254,18 @@ final class FormationSchedule {
       return;
     }
     boolean listens = time.random().nextInt(3) == 0;
-    onLeader(
-        membership -> {
-          switch (what) {
-            case 1, 2 -> membership.remove(id, List.of(), false);
-            case 3 ->
-                membership.add(
-                    SimulatedCluster.member(id),
-                    listens ? Belonging.BELONGING_LISTENER : Belonging.BELONGING_VOTER,
-                    List.of());
-            case 4 -> membership.promote(id, List.of());
-            default -> membership.transfer(time.random().nextBoolean() ? id : "", "");
-          }
-        });
+    onLeader(membership -> {
+      switch (what) {
+        case 1, 2 -> membership.remove(id, List.of(), false);
+        case 3 ->
+            membership.add(
+                SimulatedCluster.member(id),
+                listens ? Belonging.BELONGING_LISTENER : Belonging.BELONGING_VOTER,
+                List.of());
+        case 4 -> membership.promote(id, List.of());
+        default -> membership.transfer(time.random().nextBoolean() ? id : "", "");
+      }
+    });
   }
 
   private void onLeader(Consumer<Membership> change) {
@@ -275,17 +273,15 @@ final class FormationSchedule {
         .group()
         .leader()
         .flatMap(leader -> cluster.process(leader.id()))
-        .ifPresent(
-            process ->
-                process.begin(
-                    () -> {
-                      try {
-                        change.accept(process.formation().membership());
-                        note("changed");
-                      } catch (StatusRuntimeException e) {
-                        note("refused: " + e.getStatus().getDescription());
-                      }
-                    }));
+        .ifPresent(process ->
+            process.begin(() -> {
+              try {
+                change.accept(process.formation().membership());
+                note("changed");
+              } catch (StatusRuntimeException e) {
+                note("refused: " + e.getStatus().getDescription());
+              }
+            }));
   }
 
   private long millis(int bound) {

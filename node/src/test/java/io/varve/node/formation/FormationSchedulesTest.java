@@ -53,12 +53,11 @@ class FormationSchedulesTest {
 
   private static void check(Seeds seeds) {
     AtomicLong standingStill = new AtomicLong();
-    seeds.forEach(
-        seed -> {
-          FormationSchedule schedule = new FormationSchedule(seed, FormationBug.NONE);
-          assertThat(schedule.play()).as("%s", seeds.isReplay() ? schedule.trace() : "").isEmpty();
-          standingStill.addAndGet(schedule.standsStill() ? 1 : 0);
-        });
+    seeds.forEach(seed -> {
+      FormationSchedule schedule = new FormationSchedule(seed, FormationBug.NONE);
+      assertThat(schedule.play()).as("%s", seeds.isReplay() ? schedule.trace() : "").isEmpty();
+      standingStill.addAndGet(schedule.standsStill() ? 1 : 0);
+    });
     // Among a few seeds, one such run would exceed 5 % by chance.
     if (seeds.isReplay() || seeds.count() >= 50) {
       assertThat(standingStill.get())

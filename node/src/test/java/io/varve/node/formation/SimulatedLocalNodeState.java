@@ -42,15 +42,14 @@ final class SimulatedLocalNodeState implements LocalNodeState {
 
   @Override
   public void keep(NodeIdentity identity) {
-    write(
-        () -> {
-          process.judge().belongs(process.id(), identity);
-          if (process.has(FormationBug.THE_IDENTITY_IS_KEPT_LATE)) {
-            process.later(() -> disk.identity = identity);
-          } else {
-            disk.identity = identity;
-          }
-        });
+    write(() -> {
+      process.judge().belongs(process.id(), identity);
+      if (process.has(FormationBug.THE_IDENTITY_IS_KEPT_LATE)) {
+        process.later(() -> disk.identity = identity);
+      } else {
+        disk.identity = identity;
+      }
+    });
   }
 
   @Override
@@ -80,15 +79,14 @@ final class SimulatedLocalNodeState implements LocalNodeState {
 
   @Override
   public void format(NodeIdentity now) {
-    write(
-        () -> {
-          if (disk.raft != null && disk.raft.last() >= 0) {
-            process.judge().losesDisk(process.id());
-          }
-          disk.syncedMark = -1;
-          disk.logIsDamaged = false;
-          disk.raft = new RaftLog(now.clusterId());
-        });
+    write(() -> {
+      if (disk.raft != null && disk.raft.last() >= 0) {
+        process.judge().losesDisk(process.id());
+      }
+      disk.syncedMark = -1;
+      disk.logIsDamaged = false;
+      disk.raft = new RaftLog(now.clusterId());
+    });
   }
 
   @Override

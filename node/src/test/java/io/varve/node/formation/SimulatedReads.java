@@ -58,12 +58,11 @@ final class SimulatedReads implements ReadIndexProvider {
             : process
                 .call(leader.get(), there -> there.requests().readIndex(request), false)
                 .thenCompose(answer -> answer);
-    return index.thenCompose(
-        until -> {
-          CompletableFuture<Void> applied = new CompletableFuture<>();
-          pollApplied(until, applied, CHECKS);
-          return applied;
-        });
+    return index.thenCompose(until -> {
+      CompletableFuture<Void> applied = new CompletableFuture<>();
+      pollApplied(until, applied, CHECKS);
+      return applied;
+    });
   }
 
   private void pollApplied(long until, CompletableFuture<Void> applied, int pollsLeft) {

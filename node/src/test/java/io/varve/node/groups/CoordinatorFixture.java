@@ -135,9 +135,8 @@ abstract class CoordinatorFixture {
   /** Refuses the pending deliveries, and returns their events. */
   List<String> refuseAll(SimulatedLeader.Call call) {
     List<Delivery> some = poll(call).getDeliveriesList();
-    some.forEach(
-        one ->
-            call.send(1, answer(one, Verdict.VERDICT_REFUSE).toBuilder().setError("down").build()));
+    some.forEach(one ->
+        call.send(1, answer(one, Verdict.VERDICT_REFUSE).toBuilder().setError("down").build()));
     node.settle();
     return events(some);
   }

@@ -181,9 +181,8 @@ class CoordinatorTest extends CoordinatorFixture {
 
   @Test
   void erasedEventIsNotRedeliveredAndNoticeBypassesFilter() {
-    create(
-        group ->
-            group.setFilter(Filter.newBuilder().addAnyOf(FilterItem.newBuilder().addTypes("T"))));
+    create(group ->
+        group.setFilter(Filter.newBuilder().addAnyOf(FilterItem.newBuilder().addTypes("T"))));
     append("a", "a");
     SimulatedLeader.Call call = join(9, 1);
     Delivery first = only(call);
@@ -220,10 +219,8 @@ class CoordinatorTest extends CoordinatorFixture {
     List<SimulatedLeader.Call> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       name = NAME.toBuilder().setName("g" + i).build();
-      create(
-          group ->
-              group.setFilter(
-                  Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource("a"))));
+      create(group ->
+          group.setFilter(Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource("a"))));
       calls.add(join(1, 1));
       assertThat(drain(calls.get(i))).hasSize(1);
     }
@@ -278,11 +275,8 @@ class CoordinatorTest extends CoordinatorFixture {
     call.send(
         1,
         poll(call).getDeliveriesList().stream()
-            .map(
-                one ->
-                    answer(one, Verdict.VERDICT_REFUSE).toBuilder()
-                        .setError("x".repeat(999))
-                        .build())
+            .map(one ->
+                answer(one, Verdict.VERDICT_REFUSE).toBuilder().setError("x".repeat(999)).build())
             .toArray(Answer[]::new));
     assertThat(poll(call).getDeliveriesList()).isEmpty();
     assertThat(describe().getParkedSources()).isEqualTo(GroupRequests.MAX_BEHIND);

@@ -32,12 +32,11 @@ class GroupSchedulesTest {
   private void check(Seeds seeds) {
     AtomicLong redeliveries = new AtomicLong();
     try (SimulatedLeader.World world = new SimulatedLeader.World(directory)) {
-      seeds.forEach(
-          seed -> {
-            GroupSchedule schedule = new GroupSchedule(world, seed, GroupSchedule.Bug.NONE);
-            assertThat(schedule.run()).isEmpty();
-            redeliveries.addAndGet(schedule.checker.redeliveries());
-          });
+      seeds.forEach(seed -> {
+        GroupSchedule schedule = new GroupSchedule(world, seed, GroupSchedule.Bug.NONE);
+        assertThat(schedule.run()).isEmpty();
+        redeliveries.addAndGet(schedule.checker.redeliveries());
+      });
     }
     if (seeds.count() > 1) {
       assertThat(redeliveries.get())
@@ -58,10 +57,9 @@ class GroupSchedulesTest {
     try (SimulatedLeader.World world = new SimulatedLeader.World(directory)) {
       assertThat(
               LongStream.range(0, 200)
-                  .anyMatch(
-                      seed ->
-                          new GroupSchedule(world, seed, bug)
-                              .run().stream().anyMatch(finding -> finding.startsWith(kind))))
+                  .anyMatch(seed ->
+                      new GroupSchedule(world, seed, bug)
+                          .run().stream().anyMatch(finding -> finding.startsWith(kind))))
           .isTrue();
     }
   }

@@ -23,11 +23,10 @@ class ParkedSourcesTest extends CoordinatorFixture {
 
   @Test
   void retryParkedRecoversStalledGroupInOrder() {
-    create(
-        group -> {
-          group.getRetryParkedBuilder().setSeconds(300);
-          return group.setAttempts(1).setMaxBehind(2);
-        });
+    create(group -> {
+      group.getRetryParkedBuilder().setSeconds(300);
+      return group.setAttempts(1).setMaxBehind(2);
+    });
     append("a", "b", "c", "a", "b", "c");
     SimulatedLeader.Call call = join(9, 9);
     for (int retry = 0; retry < 12; retry++) {
@@ -152,12 +151,10 @@ class ParkedSourcesTest extends CoordinatorFixture {
   @Test
   void verdictOfSkippedIntentKeepsUserTag() {
     String source = Intents.SOURCES + "device";
-    create(
-        group ->
-            group
-                .setAttempts(1)
-                .setFilter(
-                    Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource(source))));
+    create(group ->
+        group
+            .setAttempts(1)
+            .setFilter(Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource(source))));
     world.append(
         "",
         Append.newBuilder()

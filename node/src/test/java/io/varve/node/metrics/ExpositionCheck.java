@@ -186,37 +186,34 @@ public final class ExpositionCheck {
 
   /** Checks that buckets are cumulative, and end with a +Inf bucket equal to the count. */
   private void histograms() {
-    families.forEach(
-        (name, family) -> {
-          if (family.type().equals("histogram")) {
-            Map<String, Double> last = new LinkedHashMap<>();
-            Map<String, Boolean> ended = new LinkedHashMap<>();
-            values.forEach(
-                (sample, value) -> {
-                  if (sample.startsWith(name + "_bucket{")) {
-                    String series = sample.replaceAll(",?le=\"[^\"]*\"", "");
-                    Double before = last.put(series, value);
-                    if (before != null && before > value) {
-                      problems.add("buckets fall: " + sample);
-                    }
-                    ended.put(series, sample.contains("le=\"+Inf\""));
-                  }
-                });
-            last.forEach(
-                (series, lastBucket) -> {
-                  String labels = series.substring((name + "_bucket").length());
-                  String of = labels.equals("{}") ? "" : labels;
-                  if (!Boolean.TRUE.equals(ended.get(series))) {
-                    problems.add("no last bucket: " + series);
-                  }
-                  if (!lastBucket.equals(values.get(name + "_count" + of))) {
-                    problems.add("the buckets are not the count: " + series);
-                  }
-                  if (!values.containsKey(name + "_sum" + of)) {
-                    problems.add("no sum: " + series);
-                  }
-                });
+    families.forEach((name, family) -> {
+      if (family.type().equals("histogram")) {
+        Map<String, Double> last = new LinkedHashMap<>();
+        Map<String, Boolean> ended = new LinkedHashMap<>();
+        values.forEach((sample, value) -> {
+          if (sample.startsWith(name + "_bucket{")) {
+            String series = sample.replaceAll(",?le=\"[^\"]*\"", "");
+            Double before = last.put(series, value);
+            if (before != null && before > value) {
+              problems.add("buckets fall: " + sample);
+            }
+            ended.put(series, sample.contains("le=\"+Inf\""));
           }
         });
+        last.forEach((series, lastBucket) -> {
+          String labels = series.substring((name + "_bucket").length());
+          String of = labels.equals("{}") ? "" : labels;
+          if (!Boolean.TRUE.equals(ended.get(series))) {
+            problems.add("no last bucket: " + series);
+          }
+          if (!lastBucket.equals(values.get(name + "_count" + of))) {
+            problems.add("the buckets are not the count: " + series);
+          }
+          if (!values.containsKey(name + "_sum" + of)) {
+            problems.add("no sum: " + series);
+          }
+        });
+      }
+    });
   }
 }

@@ -206,10 +206,8 @@ class AdminServerTest {
   @Test
   void bindFailureNamesAddress() {
     HostAndPort taken = new HostAndPort("127.0.0.1", server.port());
-    assertThatThrownBy(
-            () ->
-                AdminServer.start(
-                    taken, AdminOptions.defaults(), Optional.empty(), health, () -> ""))
+    assertThatThrownBy(() ->
+            AdminServer.start(taken, AdminOptions.defaults(), Optional.empty(), health, () -> ""))
         .hasMessageStartingWith("the admin port cannot listen on " + taken.text());
   }
 

@@ -109,14 +109,13 @@ public final class PipelineBench {
       CompletableFuture<List<AppendOutcome>> answer = new CompletableFuture<>();
       byte[] encoded = command.toByteArray();
       int appends = command.getAppendBatch().getAppendsCount();
-      apply.execute(
-          () -> {
-            List<AppendOutcome> outcomes = new ArrayList<>(appends);
-            for (int i = 0; i < appends; i++) {
-              outcomes.add(new AppendOutcome.Appended(1, encoded.length, List.of(), 0, false));
-            }
-            answer.complete(outcomes);
-          });
+      apply.execute(() -> {
+        List<AppendOutcome> outcomes = new ArrayList<>(appends);
+        for (int i = 0; i < appends; i++) {
+          outcomes.add(new AppendOutcome.Appended(1, encoded.length, List.of(), 0, false));
+        }
+        answer.complete(outcomes);
+      });
       return answer;
     }
 

@@ -67,10 +67,8 @@ class RetriesTest {
           .boxed()
           .filter(i -> revision > 0 && i >= fromEvent && append.getEvents(i).getType().equals(BAD))
           .findFirst()
-          .map(
-              i ->
-                  new AppendRejection(
-                      i, new PipelineAnswer.Refused(Errors.invalid("event " + i, ""))));
+          .map(i ->
+              new AppendRejection(i, new PipelineAnswer.Refused(Errors.invalid("event " + i, ""))));
     }
   }
 
@@ -143,11 +141,10 @@ class RetriesTest {
     }
 
     String await() {
-      Eventually.holds(
-          () -> {
-            batcher.turn();
-            return !answer.isEmpty();
-          });
+      Eventually.holds(() -> {
+        batcher.turn();
+        return !answer.isEmpty();
+      });
       return answer;
     }
   }

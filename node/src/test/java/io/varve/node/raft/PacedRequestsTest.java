@@ -32,12 +32,11 @@ class PacedRequestsTest {
   }
 
   private CompletableFuture<Void> sendAll(PacedRequests<Integer> requests) {
-    return CompletableFuture.runAsync(
-        () -> {
-          while (requests.hasNext()) {
-            assertThat(requests.next()).isEqualTo(sent.getAndIncrement());
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      while (requests.hasNext()) {
+        assertThat(requests.next()).isEqualTo(sent.getAndIncrement());
+      }
+    });
   }
 
   @Test

@@ -397,13 +397,12 @@ class LogReadsTest {
     Filter filter = allBut(Filter.getDefaultInstance(), "U");
     PacedSink<SubscribeResponse> sink = PacedSink.eager();
     // Behind the window of recent events, so that it catches up from the store.
-    reopen(
-        options ->
-            options
-                .batchEvents(256)
-                .windowEvents(4)
-                .checkpointPositions(5)
-                .checkpointInterval(Duration.ofHours(1)));
+    reopen(options ->
+        options
+            .batchEvents(256)
+            .windowEvents(4)
+            .checkpointPositions(5)
+            .checkpointInterval(Duration.ofHours(1)));
 
     reads.subscribe(SubscribeRequest.newBuilder().setFilter(filter).build(), sink, soon());
 
@@ -657,13 +656,12 @@ class LogReadsTest {
   @Test
   void liveSubscriptionSendsCheckpointAfterManySkippedEvents() throws Exception {
     // Trigger checkpoints by skipped positions only, never by time.
-    reopen(
-        options ->
-            options
-                .batchEvents(256)
-                .windowEvents(4_096)
-                .checkpointPositions(5)
-                .checkpointInterval(Duration.ofHours(1)));
+    reopen(options ->
+        options
+            .batchEvents(256)
+            .windowEvents(4_096)
+            .checkpointPositions(5)
+            .checkpointInterval(Duration.ofHours(1)));
     commit("a", "T", "U", "U", "U", "U", "U", "U");
     PacedSink<SubscribeResponse> sink =
         subscribe(SubscribeRequest.newBuilder().setFilter(ofType("T")));
@@ -731,12 +729,11 @@ class LogReadsTest {
     }
     int events = 2_000;
     Thread writer =
-        new Thread(
-            () -> {
-              for (int i = 0; i < events; i++) {
-                commit("s" + i % 5, "T" + i % 10);
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; i < events; i++) {
+            commit("s" + i % 5, "T" + i % 10);
+          }
+        });
     writer.start();
     List<List<Long>> seen = new ArrayList<>();
     sinks.forEach(sink -> seen.add(new ArrayList<>()));
@@ -783,11 +780,10 @@ class LogReadsTest {
     CountDownLatch workerBlocked = new CountDownLatch(1);
     CompletableFuture<Void> resume = new CompletableFuture<>();
     PacedSink<SubscribeResponse> sink = PacedSink.paced();
-    sink.whenAskedWhetherReady(
-        () -> {
-          workerBlocked.countDown();
-          resume.join();
-        });
+    sink.whenAskedWhetherReady(() -> {
+      workerBlocked.countDown();
+      resume.join();
+    });
     reads.subscribe(SubscribeRequest.getDefaultInstance(), sink, soon());
     workerBlocked.await();
 
@@ -810,11 +806,10 @@ class LogReadsTest {
     CountDownLatch workerBlocked = new CountDownLatch(1);
     CompletableFuture<Void> resume = new CompletableFuture<>();
     PacedSink<SubscribeResponse> stuck = PacedSink.paced();
-    stuck.whenAskedWhetherReady(
-        () -> {
-          workerBlocked.countDown();
-          resume.join();
-        });
+    stuck.whenAskedWhetherReady(() -> {
+      workerBlocked.countDown();
+      resume.join();
+    });
     reads.subscribe(SubscribeRequest.getDefaultInstance(), stuck, soon());
     workerBlocked.await();
     PacedSink<SubscribeResponse> waiting = PacedSink.paced();

@@ -85,10 +85,9 @@ public class RpcTableTest {
   @Test
   void everyLeaderCallIsAuditedUnlessItOnlyReports() {
     assertThat(METHODS)
-        .filteredOn(
-            method ->
-                row(method).needsLeader(prototype(method))
-                    && row(method).auditRecord(prototype(method)).isEmpty())
+        .filteredOn(method ->
+            row(method).needsLeader(prototype(method))
+                && row(method).auditRecord(prototype(method)).isEmpty())
         .map(MethodDescriptor::getBareMethodName)
 
         // Chunks pass only between the audited steps of a move.

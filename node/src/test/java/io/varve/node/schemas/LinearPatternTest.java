@@ -26,10 +26,10 @@ class LinearPatternTest {
           .omitEmptyStrings()
           .splitToList(
               """
-          a a b k É 😀 - . ^ $ | | ( ( (?: (?i: (?P<n> ) ) ) (?i) (?-i) (?s) (?m) (?U) * + ? *? {2} {0}
-          {1,} {0,2} {01} {,2} { } [ [ [^ ] ] ] a-k [:upper:] [:^alpha:] \\s \\S \\w \\W \\d \\b \\B \\A \\z
-          \\pL \\p{Lu} \\P{Sc} \\p{^Greek} \\x61 \\x{e9} \\141 \\0 \\n \\v \\. \\] \\_ (a|b) (a*) [a-k]
-          """);
+              a a b k É 😀 - . ^ $ | | ( ( (?: (?i: (?P<n> ) ) ) (?i) (?-i) (?s) (?m) (?U) * + ? *? {2} {0}
+              {1,} {0,2} {01} {,2} { } [ [ [^ ] ] ] a-k [:upper:] [:^alpha:] \\s \\S \\w \\W \\d \\b \\B \\A \\z
+              \\pL \\p{Lu} \\P{Sc} \\p{^Greek} \\x61 \\x{e9} \\141 \\0 \\n \\v \\. \\] \\_ (a|b) (a*) [a-k]
+              """);
   private static final List<String> CHARACTERS =
       "aaabbAkK\u212aéÉλ₺😀1_-.]{ \n\r\u000b\u00a0"
           .codePoints()

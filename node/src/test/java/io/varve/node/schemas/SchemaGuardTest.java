@@ -160,14 +160,13 @@ class SchemaGuardTest {
     assertThat(violatedRule("", event("Old", wideSpace))).isEmpty();
     assertThat(violatedRule("", event("New", wideSpace))).isEqualTo("pattern");
     Map.of("Old", 0L, "New", 1L, "Unregistered", 1L)
-        .forEach(
-            (type, invalid) -> {
-              leader.append(event(type, wideSpace).build());
-              var request = CheckSchemasRequest.newBuilder().setSchema(schema(type, 1, noSpace));
-              var response = new StoredEventValidator(leader, catalog).check(request.build());
-              assertThat(response.getChecked()).isOne();
-              assertThat(response.getInvalid()).as(type).isEqualTo(invalid);
-            });
+        .forEach((type, invalid) -> {
+          leader.append(event(type, wideSpace).build());
+          var request = CheckSchemasRequest.newBuilder().setSchema(schema(type, 1, noSpace));
+          var response = new StoredEventValidator(leader, catalog).check(request.build());
+          assertThat(response.getChecked()).isOne();
+          assertThat(response.getInvalid()).as(type).isEqualTo(invalid);
+        });
   }
 
   @Test

@@ -142,13 +142,9 @@ class TokenPermissionsTest {
             () -> new Security(Optional.empty(), List.of(secret), List.of(), Duration.ZERO))
         .hasMessageContaining("SHA-256")
         .hasMessageNotContaining(secret);
-    assertThatThrownBy(
-            () ->
-                new Security(
-                    Optional.empty(),
-                    List.of(AccessToken.hashOf(secret)),
-                    List.of(),
-                    Duration.ZERO))
+    assertThatThrownBy(() ->
+            new Security(
+                Optional.empty(), List.of(AccessToken.hashOf(secret)), List.of(), Duration.ZERO))
         .hasMessageContaining("tokens need tls");
   }
 }

@@ -21,12 +21,11 @@ public final class Fiber {
   }
 
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "simulated");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "simulated");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private static final ThreadLocal<Fiber> CURRENT = new ThreadLocal<>();
 

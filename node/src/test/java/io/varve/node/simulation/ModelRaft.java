@@ -90,9 +90,8 @@ public final class ModelRaft {
   private boolean hasMajority(String node) {
     long reached =
         nodes.stream()
-            .filter(
-                other ->
-                    other.equals(node) || (running.contains(other) && network.reaches(node, other)))
+            .filter(other ->
+                other.equals(node) || (running.contains(other) && network.reaches(node, other)))
             .count();
     return running.contains(node) && reached > nodes.size() / 2;
   }

@@ -361,13 +361,12 @@ public final class SimulatedNetwork {
             .newClientStreamTracer(ClientStreamTracer.StreamInfo.newBuilder().build(), headers)
             .streamCreated(Attributes.EMPTY, headers);
       }
-      to.toServer.send(
-          () -> {
-            Server server = servers.get(to.to);
-            if (server != null) {
-              inbound = server.begin(method.getFullMethodName(), headers, this);
-            }
-          });
+      to.toServer.send(() -> {
+        Server server = servers.get(to.to);
+        if (server != null) {
+          inbound = server.begin(method.getFullMethodName(), headers, this);
+        }
+      });
       beforeConnected.forEach(Runnable::run);
       beforeConnected.clear();
       time.in(
@@ -385,12 +384,11 @@ public final class SimulatedNetwork {
         beforeConnected.add(() -> sendToServer(what));
         return;
       }
-      to.toServer.send(
-          () -> {
-            if (inbound != null) {
-              what.accept(inbound);
-            }
-          });
+      to.toServer.send(() -> {
+        if (inbound != null) {
+          what.accept(inbound);
+        }
+      });
     }
 
     /** Notifies both ends after independent delays. A killed server ignores it. */
@@ -444,12 +442,11 @@ public final class SimulatedNetwork {
     private void toClient(Runnable delivery) {
       Connection from = connection;
       if (from != null) {
-        from.toClient.send(
-            () -> {
-              if (!ended) {
-                delivery.run();
-              }
-            });
+        from.toClient.send(() -> {
+          if (!ended) {
+            delivery.run();
+          }
+        });
       }
     }
 
@@ -460,10 +457,8 @@ public final class SimulatedNetwork {
 
     @Override
     public void message(byte[] response) {
-      toClient(
-          () ->
-              startedListener()
-                  .onMessage(method.parseResponse(new ByteArrayInputStream(response))));
+      toClient(() ->
+          startedListener().onMessage(method.parseResponse(new ByteArrayInputStream(response))));
     }
 
     @Override

@@ -240,15 +240,14 @@ public final class SimulatedNode {
         } catch (InvalidProtocolBufferException e) {
           throw new UncheckedIOException(e);
         }
-        session.together(
-            () -> {
-              take(parsed.getAppend(), parsed.getTimeoutMillis());
-              if (frames) {
-                parsed
-                    .getFurtherList()
-                    .forEach(next -> take(next.getAppend(), next.getTimeoutMillis()));
-              }
-            });
+        session.together(() -> {
+          take(parsed.getAppend(), parsed.getTimeoutMillis());
+          if (frames) {
+            parsed
+                .getFurtherList()
+                .forEach(next -> take(next.getAppend(), next.getTimeoutMillis()));
+          }
+        });
       }
 
       private void take(Append append, int millis) {

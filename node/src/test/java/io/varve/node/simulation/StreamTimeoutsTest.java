@@ -179,11 +179,10 @@ class StreamTimeoutsTest {
     /** Each response's position or error code. */
     List<String> outcomes() {
       return responses.stream()
-          .map(
-              response ->
-                  response.hasAppended()
-                      ? String.valueOf(response.getAppended().getFirstPosition())
-                      : response.getError().getCode().name())
+          .map(response ->
+              response.hasAppended()
+                  ? String.valueOf(response.getAppended().getFirstPosition())
+                  : response.getError().getCode().name())
           .toList();
     }
 

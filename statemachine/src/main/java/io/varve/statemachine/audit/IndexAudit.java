@@ -115,18 +115,17 @@ final class IndexAudit {
   long sequences() {
     long[] origin = {0};
     long[] last = {0};
-    contents.forEachSequence(
-        row -> {
-          if (row.origin() != origin[0]) {
-            if (row.origin() != origin[0] + 1 && gone.expired() == 0) {
-              problems.add("by_origin " + (origin[0] + 1) + ": no key of this number");
-            }
-            origin[0] = row.origin();
-            last[0] = 0;
-          }
-          audit(row, last[0] + 1);
-          last[0] = row.sequence();
-        });
+    contents.forEachSequence(row -> {
+      if (row.origin() != origin[0]) {
+        if (row.origin() != origin[0] + 1 && gone.expired() == 0) {
+          problems.add("by_origin " + (origin[0] + 1) + ": no key of this number");
+        }
+        origin[0] = row.origin();
+        last[0] = 0;
+      }
+      audit(row, last[0] + 1);
+      last[0] = row.sequence();
+    });
     return gone.expired() == 0 ? origin[0] : Math.max(origin[0], contents.originCount());
   }
 
@@ -150,16 +149,14 @@ final class IndexAudit {
    */
   void origins(long inUse) {
     Numbers numbers = new Numbers("origins");
-    contents.forEachOrigin(
-        row -> {
-          String named = "\"" + row.client() + "\", \"" + row.buffer() + "\"";
-          numbers.next(named, row.number());
-          if ((gone.expired() == 0 && contents.sequence(row.number(), row.last()).isEmpty())
-              || contents.sequence(row.number(), row.last() + 1).isPresent()) {
-            problems.add(
-                "origins " + named + ": " + row.last() + " is not the last committed number");
-          }
-        });
+    contents.forEachOrigin(row -> {
+      String named = "\"" + row.client() + "\", \"" + row.buffer() + "\"";
+      numbers.next(named, row.number());
+      if ((gone.expired() == 0 && contents.sequence(row.number(), row.last()).isEmpty())
+          || contents.sequence(row.number(), row.last() + 1).isPresent()) {
+        problems.add("origins " + named + ": " + row.last() + " is not the last committed number");
+      }
+    });
     numbers.end(inUse, inUse + 1);
     if (contents.originCount() != inUse) {
       problems.add(
@@ -171,22 +168,21 @@ final class IndexAudit {
   void appends() {
     EncodedEvents encoded = new EncodedEvents();
     long[] covered = {0};
-    contents.forEachAppend(
-        row -> {
-          String at = "appends " + row.firstPosition() + ": ";
-          if (row.firstPosition() <= covered[0]) {
-            problems.add(at + "begins within the append that ends at " + covered[0]);
-          }
-          if (row.count() < 1 || row.lastPosition() > head) {
-            problems.add(at + row.count() + " events, the head is " + head);
-          } else {
-            covered[0] = row.lastPosition();
-            if (contents.storedFirstPosition(row).orElse(Long.MAX_VALUE) < row.firstPosition()) {
-              problems.add(at + "its id is not found");
-            }
-            audit(row, at, encoded);
-          }
-        });
+    contents.forEachAppend(row -> {
+      String at = "appends " + row.firstPosition() + ": ";
+      if (row.firstPosition() <= covered[0]) {
+        problems.add(at + "begins within the append that ends at " + covered[0]);
+      }
+      if (row.count() < 1 || row.lastPosition() > head) {
+        problems.add(at + row.count() + " events, the head is " + head);
+      } else {
+        covered[0] = row.lastPosition();
+        if (contents.storedFirstPosition(row).orElse(Long.MAX_VALUE) < row.firstPosition()) {
+          problems.add(at + "its id is not found");
+        }
+        audit(row, at, encoded);
+      }
+    });
   }
 
   private void audit(AppendRow row, String at, EncodedEvents encoded) {

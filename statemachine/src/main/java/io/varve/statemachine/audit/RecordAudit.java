@@ -53,11 +53,10 @@ final class RecordAudit {
     RemovalTotals noted = contents.gone();
 
     nextHole = contents.holeAfter(0);
-    contents.forEachEvent(
-        row -> {
-          audit(row);
-          onPosition.accept(head);
-        });
+    contents.forEachEvent(row -> {
+      audit(row);
+      onPosition.accept(head);
+    });
     timers.finish();
     passHole();
     nextHole.ifPresent(

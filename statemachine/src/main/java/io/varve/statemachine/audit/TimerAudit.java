@@ -26,27 +26,24 @@ final class TimerAudit {
 
   private Optional<TimerSlot> pending(StoredEvent event) {
     return StoredTimer.of(event)
-        .filter(
-            any ->
-                contents.latest(contents.sourceNumber(event.source()), event.key())
-                    == event.position())
+        .filter(any ->
+            contents.latest(contents.sourceNumber(event.source()), event.key()) == event.position())
         .map(StoredTimer::slot);
   }
 
   void finish() {
     TimerState state = contents.timerState().orElse(TimerState.NONE);
-    contents.forEachTimer(
-        slot -> {
-          indexed++;
-          if (!contents
-              .event(slot.position())
-              .flatMap(row -> pending(row.event()))
-              .equals(Optional.of(slot))) {
-            problems.add("meta: no pending timer is at " + slot);
-          } else if (slot.compareTo(state.next()) < 0) {
-            problems.add("meta: " + slot + " is before the next one to fire, " + state.next());
-          }
-        });
+    contents.forEachTimer(slot -> {
+      indexed++;
+      if (!contents
+          .event(slot.position())
+          .flatMap(row -> pending(row.event()))
+          .equals(Optional.of(slot))) {
+        problems.add("meta: no pending timer is at " + slot);
+      } else if (slot.compareTo(state.next()) < 0) {
+        problems.add("meta: " + slot + " is before the next one to fire, " + state.next());
+      }
+    });
     if (indexed != recorded || state.pending() != recorded) {
       problems.add(
           "meta: "

@@ -125,12 +125,11 @@ final class ActiveLogCache {
     if (filter.test(defaultLog.staged())) {
       names.add(LogNames.DEFAULT);
     }
-    used.forEach(
-        (name, log) -> {
-          if (filter.test(log.core.staged())) {
-            names.add(name);
-          }
-        });
+    used.forEach((name, log) -> {
+      if (filter.test(log.core.staged())) {
+        names.add(name);
+      }
+    });
     return names;
   }
 

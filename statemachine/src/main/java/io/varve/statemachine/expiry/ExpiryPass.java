@@ -136,9 +136,8 @@ public final class ExpiryPass {
 
   private boolean isLongest(Rule rule, String source) {
     return rules.stream()
-        .noneMatch(
-            other ->
-                other.getPrefix().length() > rule.getPrefix().length()
-                    && source.startsWith(other.getPrefix()));
+        .noneMatch(other ->
+            other.getPrefix().length() > rule.getPrefix().length()
+                && source.startsWith(other.getPrefix()));
   }
 }

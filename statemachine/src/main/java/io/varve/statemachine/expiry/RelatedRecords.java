@@ -57,17 +57,15 @@ public record RelatedRecords(List<Long> positions, boolean mayMatchExpired) {
   private static void addUpTo(
       LogReader log, String source, Map<String, Long> newest, Set<Long> positions) {
     try (EventCursor records = log.source(source, 1, LogReader.Direction.FORWARD)) {
-      records.forEachRemaining(
-          record -> {
-            Long upTo = record.key().isEmpty() ? null : newest.get(record.key());
-            if (upTo != null
-                && (record.position() <= upTo
-                    || (record.tombstone() && TimerRecords.areIn(source)))) {
-              positions.add(record.position());
-            } else {
-              newest.remove(record.key());
-            }
-          });
+      records.forEachRemaining(record -> {
+        Long upTo = record.key().isEmpty() ? null : newest.get(record.key());
+        if (upTo != null
+            && (record.position() <= upTo || (record.tombstone() && TimerRecords.areIn(source)))) {
+          positions.add(record.position());
+        } else {
+          newest.remove(record.key());
+        }
+      });
     }
   }
 }

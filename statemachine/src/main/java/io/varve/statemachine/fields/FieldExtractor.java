@@ -23,9 +23,8 @@ public final class FieldExtractor {
             .toList();
     this.pointers =
         definition.getFieldsList().stream()
-            .map(
-                field ->
-                    JsonScanner.tokens(field.hasData() ? field.getData() : field.getMetadata()))
+            .map(field ->
+                JsonScanner.tokens(field.hasData() ? field.getData() : field.getMetadata()))
             .toList();
   }
 

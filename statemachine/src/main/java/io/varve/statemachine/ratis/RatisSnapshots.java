@@ -107,12 +107,11 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     this.committedIndex = committedIndex;
     this.policy = policy;
     this.worker =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "varve-snapshots");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> {
+          Thread thread = new Thread(task, "varve-snapshots");
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   @Override
@@ -287,26 +286,25 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     RaftGroupId group = initialized(groupId);
     try {
       // Not on the caller's thread: Ratis takes its server lock.
-      worker.execute(
-          () -> {
-            try {
-              flush.run();
-              var unused =
-                  raftServer
-                      .snapshotManagementAsync(
-                          SnapshotManagementRequest.newCreate(
-                              clientId,
-                              raftServer.getId(),
-                              group,
-                              CALLS.incrementAndGet(),
-                              REQUEST_TIMEOUT_MILLIS,
-                              1))
-                      .whenComplete((reply, e) -> requested = false);
-            } catch (Exception e) {
-              requested = false;
-              LOG.warn("cannot ask for a snapshot", e);
-            }
-          });
+      worker.execute(() -> {
+        try {
+          flush.run();
+          var unused =
+              raftServer
+                  .snapshotManagementAsync(
+                      SnapshotManagementRequest.newCreate(
+                          clientId,
+                          raftServer.getId(),
+                          group,
+                          CALLS.incrementAndGet(),
+                          REQUEST_TIMEOUT_MILLIS,
+                          1))
+                  .whenComplete((reply, e) -> requested = false);
+        } catch (Exception e) {
+          requested = false;
+          LOG.warn("cannot ask for a snapshot", e);
+        }
+      });
     } catch (RejectedExecutionException e) {
       requested = false;
     }
@@ -425,14 +423,13 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   /** Whether a snapshot's file is a link to one of the store's. */
   private boolean isOfStore(Path file) {
     return store().reader().files().stream()
-        .anyMatch(
-            own -> {
-              try {
-                return Files.isSameFile(own.path(), file);
-              } catch (IOException e) {
-                return false; // One of them was deleted.
-              }
-            });
+        .anyMatch(own -> {
+          try {
+            return Files.isSameFile(own.path(), file);
+          } catch (IOException e) {
+            return false; // One of them was deleted.
+          }
+        });
   }
 
   /**

@@ -149,21 +149,20 @@ public final class VarveStateMachine extends BaseStateMachine {
     snapshots
         .newest()
         .filter(snapshot -> snapshot.index() > store.core().appliedIndex())
-        .ifPresent(
-            snapshot -> {
-              LOG.info(
-                  "{}: the store is at index {}; replacing it by the snapshot at {}",
-                  getId(),
-                  store.core().appliedIndex(),
-                  snapshot.index());
-              long started = System.nanoTime();
-              store.replace(snapshot);
-              LOG.info(
-                  "{}: replaced the store ({} bytes) in {} ms",
-                  getId(),
-                  snapshot.bytes(),
-                  (System.nanoTime() - started) / 1_000_000);
-            });
+        .ifPresent(snapshot -> {
+          LOG.info(
+              "{}: the store is at index {}; replacing it by the snapshot at {}",
+              getId(),
+              store.core().appliedIndex(),
+              snapshot.index());
+          long started = System.nanoTime();
+          store.replace(snapshot);
+          LOG.info(
+              "{}: replaced the store ({} bytes) in {} ms",
+              getId(),
+              snapshot.bytes(),
+              (System.nanoTime() - started) / 1_000_000);
+        });
     long newest = snapshots.newest().map(s -> s.index()).orElse(RaftLog.INVALID_LOG_INDEX);
     delivered = newest;
     replaying = newest < store.core().appliedIndex();

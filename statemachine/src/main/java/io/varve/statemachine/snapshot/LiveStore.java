@@ -135,12 +135,11 @@ public final class LiveStore implements AutoCloseable {
    */
   public void replace(StoreSnapshot snapshot) {
     SnapshotDirectory.verify(snapshot);
-    next(
-        preparing -> {
-          for (SnapshotFile file : snapshot.files()) {
-            adopt(snapshot.directory().resolve(file.name()), preparing, file.bytes());
-          }
-        });
+    next(preparing -> {
+      for (SnapshotFile file : snapshot.files()) {
+        adopt(snapshot.directory().resolve(file.name()), preparing, file.bytes());
+      }
+    });
   }
 
   /**

@@ -274,10 +274,9 @@ public final class LogStore implements AutoCloseable {
     Map<String, ColumnFamilyOptions> columns =
         columns(new ColumnOptions(natives, cache, options.writeBufferBytes()));
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-    columns.forEach(
-        (name, columnOptions) ->
-            descriptors.add(
-                new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), columnOptions)));
+    columns.forEach((name, columnOptions) ->
+        descriptors.add(
+            new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), columnOptions)));
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     // Counters only: without histograms, RocksDB does not read the clock for each operation.
     Statistics counters = natives.keep(new Statistics(EnumSet.allOf(HistogramType.class)));

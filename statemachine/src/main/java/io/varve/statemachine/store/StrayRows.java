@@ -34,23 +34,20 @@ final class StrayRows {
                 store.otherLogs(CatalogEntry::hasRows).stream().map(CatalogEntry::number))
             .toList();
     new TreeMap<>(store.families())
-        .forEach(
-            (name, family) -> {
-              try (RocksIterator rows =
-                  family.db().newIterator(family.handle(), store.wholeReads())) {
-                rows.seekToFirst();
-                for (KeyRange part : parts(name, logs)) {
-                  if (Column.isValid(rows)
-                      && Arrays.compareUnsigned(rows.key(), part.first()) < 0) {
-                    stray.accept(name, rows.key());
-                  }
-                  rows.seek(part.end());
-                }
-                if (Column.isValid(rows)) {
-                  stray.accept(name, rows.key());
-                }
+        .forEach((name, family) -> {
+          try (RocksIterator rows = family.db().newIterator(family.handle(), store.wholeReads())) {
+            rows.seekToFirst();
+            for (KeyRange part : parts(name, logs)) {
+              if (Column.isValid(rows) && Arrays.compareUnsigned(rows.key(), part.first()) < 0) {
+                stray.accept(name, rows.key());
               }
-            });
+              rows.seek(part.end());
+            }
+            if (Column.isValid(rows)) {
+              stray.accept(name, rows.key());
+            }
+          }
+        });
   }
 
   private static List<KeyRange> parts(String family, List<Integer> logs) {

@@ -219,11 +219,10 @@ public final class AppendStructure {
   private static Optional<Refused> checkTimer(Append append, int index) {
     NewEvent entry = append.getEvents(index);
     return TimerStructure.check(append, index)
-        .or(
-            () ->
-                entry.getTimer().hasCancel()
-                    ? Optional.empty()
-                    : check(TimerRecords.fired(entry), index));
+        .or(() ->
+            entry.getTimer().hasCancel()
+                ? Optional.empty()
+                : check(TimerRecords.fired(entry), index));
   }
 
   private static Optional<Refused> check(NewEvent event, int index) {

@@ -32,23 +32,21 @@ public final class FieldStructure {
 
   public static Optional<Refused> check(IndexDefinition definition) {
     return checkName(definition.getName(), "definition.name")
-        .or(
-            () ->
-                checkEach(
-                    definition.getFieldsList(),
-                    "definition.fields",
-                    MAX_FIELDS,
-                    FieldStructure::checkField))
-        .or(
-            () ->
-                definition.getSerializedSize() <= MAX_DEFINITION_BYTES
-                    ? Optional.empty()
-                    : refused(
-                        "definition",
-                        definition.getSerializedSize()
-                            + " bytes, at most "
-                            + MAX_DEFINITION_BYTES
-                            + " are allowed"));
+        .or(() ->
+            checkEach(
+                definition.getFieldsList(),
+                "definition.fields",
+                MAX_FIELDS,
+                FieldStructure::checkField))
+        .or(() ->
+            definition.getSerializedSize() <= MAX_DEFINITION_BYTES
+                ? Optional.empty()
+                : refused(
+                    "definition",
+                    definition.getSerializedSize()
+                        + " bytes, at most "
+                        + MAX_DEFINITION_BYTES
+                        + " are allowed"));
   }
 
   public static Optional<Refused> check(ErasedFields fields) {
@@ -56,16 +54,12 @@ public final class FieldStructure {
       return refused("fields", "at least one pointer or tag name is required");
     }
     return checkErased(fields.getDataList(), "fields.data", FieldStructure::checkErasedPointer)
-        .or(
-            () ->
-                checkErased(
-                    fields.getMetadataList(),
-                    "fields.metadata",
-                    FieldStructure::checkErasedMetadata))
-        .or(
-            () ->
-                checkErased(
-                    fields.getTagNamesList(), "fields.tag_names", FieldStructure::checkTagName));
+        .or(() ->
+            checkErased(
+                fields.getMetadataList(), "fields.metadata", FieldStructure::checkErasedMetadata))
+        .or(() ->
+            checkErased(
+                fields.getTagNamesList(), "fields.tag_names", FieldStructure::checkTagName));
   }
 
   private static Optional<Refused> checkErased(

@@ -37,10 +37,9 @@ public final class ShareStructure {
           "access must be NONE, READ or READ_AND_APPEND, not " + share.getAccessValue());
     }
     return check(share.getHolder(), field + ".holder")
-        .or(
-            () ->
-                ShareRecords.whyUnshareable(share.getPrefix())
-                    .flatMap(why -> refused(field + ".prefix", why)));
+        .or(() ->
+            ShareRecords.whyUnshareable(share.getPrefix())
+                .flatMap(why -> refused(field + ".prefix", why)));
   }
 
   /** Refuses a holder that no gateway could authenticate. */

@@ -12,12 +12,11 @@ class NameHashesTest {
   void scansOncePerPage() {
     AtomicInteger scans = new AtomicInteger();
     NameHashes hashes =
-        new NameHashes(
-            sink -> {
-              scans.incrementAndGet();
-              LongStream.of(PAGE_SIZE + 2, 1, -1, PAGE_SIZE, PAGE_SIZE - 1)
-                  .forEach(number -> sink.accept(number, -number));
-            });
+        new NameHashes(sink -> {
+          scans.incrementAndGet();
+          LongStream.of(PAGE_SIZE + 2, 1, -1, PAGE_SIZE, PAGE_SIZE - 1)
+              .forEach(number -> sink.accept(number, -number));
+        });
 
     assertThat(
             LongStream.of(

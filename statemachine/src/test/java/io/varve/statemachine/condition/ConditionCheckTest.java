@@ -53,13 +53,12 @@ class ConditionCheckTest {
   @Test
   void scopeBeyondHeadIsOutOfRangeEvenWithAConflict() {
     assertThat(check(exactly("a", 1), scope(4, tags("x"))))
-        .hasValueSatisfying(
-            outcome -> {
-              Refused refused = (Refused) outcome;
-              assertThat(refused.refusal()).isEqualTo(Refusal.OUT_OF_RANGE);
-              assertThat(refused.field()).isEqualTo("append.conditions[1].concurrency_scope.after");
-              assertThat(refused.message()).contains("4").contains("3");
-            });
+        .hasValueSatisfying(outcome -> {
+          Refused refused = (Refused) outcome;
+          assertThat(refused.refusal()).isEqualTo(Refusal.OUT_OF_RANGE);
+          assertThat(refused.field()).isEqualTo("append.conditions[1].concurrency_scope.after");
+          assertThat(refused.message()).contains("4").contains("3");
+        });
     assertThat(check(scope(-1, tags("x"))))
         .as("2^64-1 is far above the head")
         .hasValueSatisfying(
@@ -74,13 +73,12 @@ class ConditionCheckTest {
     assertThat(check.check(three, 6))
         .hasValueSatisfying(o -> assertThat(o).isInstanceOf(Conflict.class));
     assertThat(check.check(three, 5))
-        .hasValueSatisfying(
-            outcome -> {
-              Refused refused = (Refused) outcome;
-              assertThat(refused.refusal()).isEqualTo(Refusal.SCOPE_TOO_WIDE);
-              assertThat(refused.field()).isEqualTo("append.conditions[2].concurrency_scope");
-              assertThat(refused.message()).contains("5");
-            });
+        .hasValueSatisfying(outcome -> {
+          Refused refused = (Refused) outcome;
+          assertThat(refused.refusal()).isEqualTo(Refusal.SCOPE_TOO_WIDE);
+          assertThat(refused.field()).isEqualTo("append.conditions[2].concurrency_scope");
+          assertThat(refused.message()).contains("5");
+        });
   }
 
   private Optional<AppendOutcome> check(Condition... conditions) {

@@ -75,12 +75,11 @@ class DurabilityTest {
     core.flush();
     List<Path> copied = new ArrayList<>();
 
-    core.forEachFlushedFile(
-        (file, bytes) -> {
-          core.close();
-          assertThat(file).exists();
-          copied.add(file);
-        });
+    core.forEachFlushedFile((file, bytes) -> {
+      core.close();
+      assertThat(file).exists();
+      copied.add(file);
+    });
 
     assertThat(copied).hasSizeGreaterThan(1);
     assertThatThrownBy(() -> core.forEachFlushedFile((file, bytes) -> copied.add(file)))

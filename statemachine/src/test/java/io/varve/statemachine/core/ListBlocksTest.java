@@ -108,12 +108,11 @@ class ListBlocksTest {
     try (TestLog log = TestLog.open(directory, SMALL)) {
       log.found(1_000, 1_000);
       CompletableFuture<Void> writing =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 10_000; i++) {
-                  log.append(append(event("s", "T"), event("s", "T")));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 10_000; i++) {
+              log.append(append(event("s", "T"), event("s", "T")));
+            }
+          });
       try {
         do {
           long next = Math.max(1, log.reader().head() - 40);

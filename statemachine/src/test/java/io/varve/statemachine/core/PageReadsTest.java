@@ -149,12 +149,11 @@ class PageReadsTest {
     try (TestLog log = TestLog.founded(directory)) {
       log.append(append(set("s", "k0", 0)));
       CompletableFuture<Void> writing =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 1; i <= entries; i++) {
-                  log.append(append(set("s", "k" + i % 3, i)));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 1; i <= entries; i++) {
+              log.append(append(set("s", "k" + i % 3, i)));
+            }
+          });
       long newest = 0;
       while (newest <= entries && !writing.isCompletedExceptionally()) {
         KeyedEventPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
@@ -244,14 +243,13 @@ class PageReadsTest {
     MessageDigest sha = MessageDigest.getInstance("SHA-256");
     List<ByteString> hashes = new ArrayList<>(List.of(ByteString.copyFrom(new byte[32])));
     try (StoreContents contents = StoreContents.open(store, problem -> {})) {
-      contents.forEachEvent(
-          event -> {
-            byte[] content = sha.digest(event.event().erasable().toByteArray());
-            sha.update(hashes.get(hashes.size() - 1).toByteArray());
-            sha.update((byte) 2);
-            sha.update(event.event().kept().toByteArray());
-            hashes.add(ByteString.copyFrom(sha.digest(content)));
-          });
+      contents.forEachEvent(event -> {
+        byte[] content = sha.digest(event.event().erasable().toByteArray());
+        sha.update(hashes.get(hashes.size() - 1).toByteArray());
+        sha.update((byte) 2);
+        sha.update(event.event().kept().toByteArray());
+        hashes.add(ByteString.copyFrom(sha.digest(content)));
+      });
     }
     return LongStream.range(0, hashes.size())
         .boxed()

@@ -123,16 +123,15 @@ class StoreCorruptionTest {
   private static Map<String, Object> ask(Path store) {
     Map<String, Object> answers = new LinkedHashMap<>();
     try (StoreCore core = StoreCore.open(store, OPTIONS)) {
-      QUERIES.forEach(
-          (query, ask) -> {
-            Object answer;
-            try {
-              answer = ask.apply(core.reader());
-            } catch (CorruptStoreException e) {
-              answer = e;
-            }
-            answers.put(query, answer);
-          });
+      QUERIES.forEach((query, ask) -> {
+        Object answer;
+        try {
+          answer = ask.apply(core.reader());
+        } catch (CorruptStoreException e) {
+          answer = e;
+        }
+        answers.put(query, answer);
+      });
     } catch (CorruptStoreException e) {
       QUERIES.keySet().forEach(query -> answers.put(query, e));
     }

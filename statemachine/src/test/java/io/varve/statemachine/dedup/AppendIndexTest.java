@@ -74,9 +74,8 @@ class AppendIndexTest {
           .isEqualTo(model.getOrDefault(asked, 0L));
     }
     assertThat(index.size()).isEqualTo(model.size());
-    model.forEach(
-        (id, first) ->
-            assertThat(index.find(id.getMostSignificantBits(), id.getLeastSignificantBits()))
-                .isEqualTo(first));
+    model.forEach((id, first) ->
+        assertThat(index.find(id.getMostSignificantBits(), id.getLeastSignificantBits()))
+            .isEqualTo(first));
   }
 }

@@ -361,12 +361,10 @@ final class Comparison {
   /** Strips refusal messages, which are not part of the semantics. */
   static List<AppendOutcome> normalized(List<AppendOutcome> outcomes) {
     return outcomes.stream()
-        .map(
-            outcome ->
-                outcome instanceof Refused refused
-                    ? new Refused(
-                        refused.refusal(), refused.field(), "", refused.expectedSequence())
-                    : outcome)
+        .map(outcome ->
+            outcome instanceof Refused refused
+                ? new Refused(refused.refusal(), refused.field(), "", refused.expectedSequence())
+                : outcome)
         .toList();
   }
 

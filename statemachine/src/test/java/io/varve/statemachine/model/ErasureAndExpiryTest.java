@@ -145,10 +145,9 @@ class ErasureAndExpiryTest {
         .filter(event -> event.position() <= position)
         .forEach(event -> newest.put(List.of(event.source(), event.key()), event));
     return newest.values().stream()
-        .filter(
-            record ->
-                world.expected.event(record.position()) instanceof StoredEvent kept
-                    && kept.type().equals(ModelTimers.SET))
+        .filter(record ->
+            world.expected.event(record.position()) instanceof StoredEvent kept
+                && kept.type().equals(ModelTimers.SET))
         .map(record -> ModelTimers.Pending.of(record).slot())
         .sorted()
         .toList();

@@ -54,15 +54,14 @@ final class GapCheck {
         .mapToLong(position -> sign * position)
         .filter(at -> at >= sign * from)
         .min()
-        .ifPresent(
-            first ->
-                assertThat(
-                        read.stream()
-                            .filter(event -> event.isMissing() || sign * event.position() > first)
-                            .findFirst()
-                            .map(StoredEvent::isMissing))
-                    .as("missed gap of %s at %d", filter, sign * first)
-                    .contains(true));
+        .ifPresent(first ->
+            assertThat(
+                    read.stream()
+                        .filter(event -> event.isMissing() || sign * event.position() > first)
+                        .findFirst()
+                        .map(StoredEvent::isMissing))
+                .as("missed gap of %s at %d", filter, sign * first)
+                .contains(true));
   }
 
   /** Each label and field of an item rules out the positions after its own newest gap. */
@@ -84,14 +83,13 @@ final class GapCheck {
     boolean countsSystem =
         item.getTypesCount() + item.getFieldsCount() > 0 || !item.getSourceType().isEmpty();
     return labels.stream()
-        .mapToLong(
-            label ->
-                expired()
-                    .filter(event -> countsSystem || !event.source().startsWith("_varve/"))
-                    .filter(label)
-                    .mapToLong(StoredEvent::position)
-                    .max()
-                    .orElse(0))
+        .mapToLong(label ->
+            expired()
+                .filter(event -> countsSystem || !event.source().startsWith("_varve/"))
+                .filter(label)
+                .mapToLong(StoredEvent::position)
+                .max()
+                .orElse(0))
         .min()
         .orElse(model.head());
   }

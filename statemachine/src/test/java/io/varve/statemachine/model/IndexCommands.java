@@ -88,24 +88,20 @@ final class IndexCommands {
         entry.clockStep(),
         entry.newLeader(),
         entry.appends().stream()
-            .map(
-                append ->
-                    new Plan.AppendPlan(
-                        append.id(),
-                        append.events().stream()
-                            .map(event -> withValues(event.toBuilder()).build())
-                            .toList(),
-                        append.conditions().stream()
-                            .map(
-                                one ->
-                                    one instanceof Plan.ScopePlan scope
-                                        ? new Plan.ScopePlan(
-                                            scopes.apply(scope.filter()),
-                                            scope.base(),
-                                            scope.offset())
-                                        : one)
-                            .toList(),
-                        append.defect()))
+            .map(append ->
+                new Plan.AppendPlan(
+                    append.id(),
+                    append.events().stream()
+                        .map(event -> withValues(event.toBuilder()).build())
+                        .toList(),
+                    append.conditions().stream()
+                        .map(one ->
+                            one instanceof Plan.ScopePlan scope
+                                ? new Plan.ScopePlan(
+                                    scopes.apply(scope.filter()), scope.base(), scope.offset())
+                                : one)
+                        .toList(),
+                    append.defect()))
             .toList());
   }
 

@@ -234,11 +234,10 @@ class LogModel {
     saltSeed = command.getStamped().getSaltSeed();
     indexes
         .apply(command)
-        .ifPresent(
-            record ->
-                commit(
-                    Append.newBuilder().addEvents(record).build(),
-                    recordedTime(command.getStamped().getRecordedMicros())));
+        .ifPresent(record ->
+            commit(
+                Append.newBuilder().addEvents(record).build(),
+                recordedTime(command.getStamped().getRecordedMicros())));
   }
 
   final ModelIndexes indexes() {
@@ -310,23 +309,22 @@ class LogModel {
                     .toByteArray()));
       }
     }
-    bySource.forEach(
-        (source, erased) -> {
-          String json =
-              "{\"versions\":%s,\"positions\":%s,\"reason\":\"%s\",\"by\":\"\"}"
-                  .formatted(
-                      erased.stream().map(StoredEvent::version).toList(),
-                      erased.stream().map(StoredEvent::position).toList(),
-                      erase.getReason());
-          NewEvent.Builder notice =
-              NewEvent.newBuilder()
-                  .setSource(source)
-                  .setType(SystemType.NOTICE.type())
-                  .setData(ByteString.copyFromUtf8(json.replace(", ", ",")));
-          commit(
-              Append.newBuilder().addEvents(notice).build(),
-              recordedTime(erase.getStamped().getRecordedMicros()));
-        });
+    bySource.forEach((source, erased) -> {
+      String json =
+          "{\"versions\":%s,\"positions\":%s,\"reason\":\"%s\",\"by\":\"\"}"
+              .formatted(
+                  erased.stream().map(StoredEvent::version).toList(),
+                  erased.stream().map(StoredEvent::position).toList(),
+                  erase.getReason());
+      NewEvent.Builder notice =
+          NewEvent.newBuilder()
+              .setSource(source)
+              .setType(SystemType.NOTICE.type())
+              .setData(ByteString.copyFromUtf8(json.replace(", ", ",")));
+      commit(
+          Append.newBuilder().addEvents(notice).build(),
+          recordedTime(erase.getStamped().getRecordedMicros()));
+    });
   }
 
   private void eraseFields(Erase erase) {

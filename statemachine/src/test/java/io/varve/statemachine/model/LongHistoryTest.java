@@ -86,18 +86,16 @@ class LongHistoryTest {
         replica.apply(1, replica.appliedIndex() + 1, Planner.command(retries).toByteString());
 
     assertThat(outcomes.subList(0, 2))
-        .allSatisfy(
-            outcome ->
-                assertThat(outcome)
-                    .isInstanceOfSatisfying(
-                        Appended.class, appended -> assertThat(appended.replayed()).isTrue()));
+        .allSatisfy(outcome ->
+            assertThat(outcome)
+                .isInstanceOfSatisfying(
+                    Appended.class, appended -> assertThat(appended.replayed()).isTrue()));
     assertThat(outcomes.subList(2, 4))
-        .allSatisfy(
-            outcome ->
-                assertThat(outcome)
-                    .isInstanceOfSatisfying(
-                        Refused.class,
-                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.FATE_UNKNOWN)));
+        .allSatisfy(outcome ->
+            assertThat(outcome)
+                .isInstanceOfSatisfying(
+                    Refused.class,
+                    refused -> assertThat(refused.refusal()).isEqualTo(Refusal.FATE_UNKNOWN)));
     assertThat(replica.reader().head()).isEqualTo(head);
   }
 

@@ -173,9 +173,8 @@ class ManyLogsTest {
           // Evicted append ids stay evicted, and voids have no timestamp to rewind by.
           assertThat(differences(then.get(i), restored))
               .as(NAMES.get(i))
-              .allMatch(
-                  difference ->
-                      difference.startsWith("append ") || difference.startsWith("last number"));
+              .allMatch(difference ->
+                  difference.startsWith("append ") || difference.startsWith("last number"));
           assertThat(restored.logIdentity())
               .isNotEqualTo(
                   cluster.stable.logs().readable(NAMES.get(i)).orElseThrow().logIdentity());

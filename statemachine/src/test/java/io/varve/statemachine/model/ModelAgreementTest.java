@@ -46,15 +46,14 @@ class ModelAgreementTest {
 
   private static Tally run(Seeds seeds, Generator<Plan> plans, StoreOptions options) {
     Tally tally = new Tally();
-    seeds.forEach(
-        seed -> {
-          // Nothing is reopened here, so nothing need be flushed: that is most of a history's time.
-          try (Scratch scratch = new Scratch();
-              CoreReplica core =
-                  new CoreReplica(scratch, options.toBuilder().flushOnClose(false).build())) {
-            Comparison.withModel(plans.next(Generator.random(seed)), core, tally);
-          }
-        });
+    seeds.forEach(seed -> {
+      // Nothing is reopened here, so nothing need be flushed: that is most of a history's time.
+      try (Scratch scratch = new Scratch();
+          CoreReplica core =
+              new CoreReplica(scratch, options.toBuilder().flushOnClose(false).build())) {
+        Comparison.withModel(plans.next(Generator.random(seed)), core, tally);
+      }
+    });
     return tally;
   }
 }

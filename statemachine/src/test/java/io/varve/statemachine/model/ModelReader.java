@@ -262,9 +262,8 @@ final class ModelReader implements LogReader {
       String prefix, String afterSource, long fromPosition, int limit) {
     var all =
         sources(prefix, afterSource, Integer.MAX_VALUE).sources().stream()
-            .filter(
-                source ->
-                    expiredPrefix(source.source()).anyMatch(position -> position >= fromPosition))
+            .filter(source ->
+                expiredPrefix(source.source()).anyMatch(position -> position >= fromPosition))
             .toList();
     return new SourcePage(all.stream().limit(limit).toList(), all.size() > limit);
   }
@@ -336,14 +335,13 @@ final class ModelReader implements LogReader {
   public List<Stretch> stretches(List<Long> positions, long maxBytes) {
     return positions.stream()
         .filter(position -> !model.hasExpired(position))
-        .map(
-            at ->
-                Stretch.newBuilder()
-                    .setFirst(at)
-                    .setLast(at)
-                    .setHashBefore(model.chainHash(at - 1))
-                    .setHashAfter(model.chainHash(at))
-                    .build())
+        .map(at ->
+            Stretch.newBuilder()
+                .setFirst(at)
+                .setLast(at)
+                .setHashBefore(model.chainHash(at - 1))
+                .setHashAfter(model.chainHash(at))
+                .build())
         .toList();
   }
 

@@ -234,12 +234,11 @@ final class ModelWorld implements AutoCloseable {
   /** The record that finished a timer; any other event itself. */
   private StoredEvent endOf(StoredEvent event) {
     return model.events().stream()
-        .filter(
-            later ->
-                event.type().equals(ModelTimers.SET)
-                    && later.position() > event.position()
-                    && later.source().equals(event.source())
-                    && later.key().equals(event.key()))
+        .filter(later ->
+            event.type().equals(ModelTimers.SET)
+                && later.position() > event.position()
+                && later.source().equals(event.source())
+                && later.key().equals(event.key()))
         .findFirst()
         .orElse(event);
   }

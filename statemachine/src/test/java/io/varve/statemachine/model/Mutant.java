@@ -283,11 +283,10 @@ enum Mutant {
       protected Optional<AppendOutcome> decideByConditions(
           Append append, int index, Budget budget) {
         return super.decideByConditions(append, index, budget)
-            .map(
-                outcome ->
-                    outcome instanceof Conflict conflict
-                        ? new Conflict(conflict.failed().subList(0, 1))
-                        : outcome);
+            .map(outcome ->
+                outcome instanceof Conflict conflict
+                    ? new Conflict(conflict.failed().subList(0, 1))
+                    : outcome);
       }
     }
 

@@ -452,19 +452,18 @@ class StoreAuditTest {
               state[field]));
     }
     return damages.entrySet().stream()
-        .map(
-            damage ->
-                DynamicTest.dynamicTest(
-                    damage.getKey(),
-                    () -> {
-                      Report report = audit(damage.getValue().action);
-                      assertThat(report.clean()).isFalse();
-                      for (String expectedProblem : damage.getValue().expectedProblems) {
-                        assertThat(report.problems())
-                            .as(expectedProblem)
-                            .anyMatch(problem -> problem.contains(expectedProblem));
-                      }
-                    }));
+        .map(damage ->
+            DynamicTest.dynamicTest(
+                damage.getKey(),
+                () -> {
+                  Report report = audit(damage.getValue().action);
+                  assertThat(report.clean()).isFalse();
+                  for (String expectedProblem : damage.getValue().expectedProblems) {
+                    assertThat(report.problems())
+                        .as(expectedProblem)
+                        .anyMatch(problem -> problem.contains(expectedProblem));
+                  }
+                }));
   }
 
   /**
@@ -554,10 +553,9 @@ class StoreAuditTest {
     // check.
     List<Row> rows =
         all.stream()
-            .filter(
-                row ->
-                    !column.equals("meta")
-                        || (row.value().length == 32 && row.key().length > Long.BYTES))
+            .filter(row ->
+                !column.equals("meta")
+                    || (row.value().length == 32 && row.key().length > Long.BYTES))
             .filter(row -> !column.equals("names") || row.key().length < 20)
             .filter(row -> (change == Change.ALTER ? row.value() : row.key()).length > 0)
             .toList();
@@ -583,12 +581,11 @@ class StoreAuditTest {
   @ValueSource(strings = {"sources", "names", "by_source", "latest", "by_origin"})
   void detectsSwappedValues(String column) {
     Report report =
-        audit(
-            raw -> {
-              List<Row> rows = raw.rows(column);
-              raw.put(column, rows.get(0).key(), rows.get(1).value());
-              raw.put(column, rows.get(1).key(), rows.get(0).value());
-            });
+        audit(raw -> {
+          List<Row> rows = raw.rows(column);
+          raw.put(column, rows.get(0).key(), rows.get(1).value());
+          raw.put(column, rows.get(1).key(), rows.get(0).value());
+        });
     assertThat(report.problems())
         .anyMatch(
             problem -> problem.contains(" is at ") || problem.contains("the event there has"));

@@ -172,9 +172,8 @@ final class Tally {
   public String toString() {
     StringBuilder text = new StringBuilder();
     text.append(String.format("%d histories, %d appends%n", tries, appends));
-    counts.forEach(
-        (what, count) ->
-            text.append(String.format("%8d %6.1f %% %s%n", count, percent(what), what)));
+    counts.forEach((what, count) ->
+        text.append(String.format("%8d %6.1f %% %s%n", count, percent(what), what)));
     return text.toString();
   }
 }

@@ -166,11 +166,10 @@ class TimerStoreTest extends ReopenedStoreTest {
         Filter.newBuilder()
             .addAnyOf(FilterItem.newBuilder().addTypes("_varve/ErasureNotice"))
             .build();
-    return inspect(
-        log -> {
-          try (EventCursor events = log.under(List.of(prefix), notices, 1, Direction.FORWARD)) {
-            return events.next().filter(StoredEvent::isMissing).isPresent();
-          }
-        });
+    return inspect(log -> {
+      try (EventCursor events = log.under(List.of(prefix), notices, 1, Direction.FORWARD)) {
+        return events.next().filter(StoredEvent::isMissing).isPresent();
+      }
+    });
   }
 }

@@ -164,14 +164,9 @@ final class Transcript {
     SourcePage page = replica.reader().sources(asked.prefix(), asked.after(), asked.limit());
     List<String> lines = new ArrayList<>();
     page.sources()
-        .forEach(
-            listed ->
-                lines.add(
-                    listed.source()
-                        + "@"
-                        + listed.version()
-                        + ", newest is "
-                        + listed.lastPosition()));
+        .forEach(listed ->
+            lines.add(
+                listed.source() + "@" + listed.version() + ", newest is " + listed.lastPosition()));
     if (page.more()) {
       lines.add("more");
     }
@@ -235,13 +230,12 @@ final class Transcript {
   }
 
   private void endAppend() {
-    append.ifPresent(
-        builder -> {
-          entry
-              .orElseThrow(() -> new IllegalArgumentException("no entry stands above"))
-              .addAppends(builder);
-          ends.add(lastLine);
-        });
+    append.ifPresent(builder -> {
+      entry
+          .orElseThrow(() -> new IllegalArgumentException("no entry stands above"))
+          .addAppends(builder);
+      ends.add(lastLine);
+    });
     append = Optional.empty();
   }
 

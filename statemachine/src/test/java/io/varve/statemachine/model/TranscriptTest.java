@@ -20,26 +20,24 @@ class TranscriptTest {
   @TestFactory
   Stream<DynamicTest> coreMatchesTranscripts() throws IOException {
     return transcripts().stream()
-        .map(
-            file ->
-                DynamicTest.dynamicTest(
-                    name(file),
-                    () -> {
-                      try (Scratch scratch = new Scratch();
-                          Replica core = new CoreReplica(scratch, CoreReplica.SMALL)) {
-                        assertHolds(file, core);
-                      }
-                    }));
+        .map(file ->
+            DynamicTest.dynamicTest(
+                name(file),
+                () -> {
+                  try (Scratch scratch = new Scratch();
+                      Replica core = new CoreReplica(scratch, CoreReplica.SMALL)) {
+                    assertHolds(file, core);
+                  }
+                }));
   }
 
   @TestFactory
   Stream<DynamicTest> modelMatchesTranscripts() throws IOException {
     return transcripts().stream()
-        .map(
-            file ->
-                DynamicTest.dynamicTest(
-                    name(file),
-                    () -> assertHolds(file, new ModelReplica(new LogModel(), LogModel::new))));
+        .map(file ->
+            DynamicTest.dynamicTest(
+                name(file),
+                () -> assertHolds(file, new ModelReplica(new LogModel(), LogModel::new))));
   }
 
   @Test

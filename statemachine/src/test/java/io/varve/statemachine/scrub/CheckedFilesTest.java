@@ -149,13 +149,11 @@ class CheckedFilesTest {
   void progressListenerCanCancelCheck() throws IOException {
     FileChecksum file = FileChecksum.of(Files.write(root.resolve("file"), new byte[1 << 20]));
     AtomicLong read = new AtomicLong();
-    assertThatThrownBy(
-            () ->
-                file.check(
-                    more -> {
-                      read.addAndGet(more);
-                      throw new CancellationException();
-                    }))
+    assertThatThrownBy(() ->
+            file.check(more -> {
+              read.addAndGet(more);
+              throw new CancellationException();
+            }))
         .isInstanceOf(CancellationException.class);
     assertThat(read.get()).isLessThan(file.bytes());
   }

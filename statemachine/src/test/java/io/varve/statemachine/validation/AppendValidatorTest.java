@@ -285,12 +285,11 @@ class AppendValidatorTest {
 
   private static void assertRefused(Optional<Refused> refused, String field, String named) {
     assertThat(refused)
-        .hasValueSatisfying(
-            r -> {
-              assertThat(r.refusal()).isEqualTo(Refusal.INVALID_ARGUMENT);
-              assertThat(r.field()).isEqualTo(field);
-              assertThat(r.message()).contains(field).contains(named);
-            });
+        .hasValueSatisfying(r -> {
+          assertThat(r.refusal()).isEqualTo(Refusal.INVALID_ARGUMENT);
+          assertThat(r.field()).isEqualTo(field);
+          assertThat(r.message()).contains(field).contains(named);
+        });
   }
 
   private static Append identified(AppendId.Builder id) {

@@ -26,26 +26,23 @@ class ClusterOutageTest extends ShopTest {
   void twoInstancesAndRebuildApplyEachSaleOnceAcrossLeaderChanges(@TempDir Path directory) {
     try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
       on(cluster, JdbcTotals.class)
-          .run(
-              active ->
-                  on(cluster, JdbcTotals.class)
-                      .run(
-                          standby -> {
-                            sellAcrossLeaderChange(cluster, standby, JdbcTotals.class);
-                            assertThat(rows(active, "customer")).containsExactly("ada  " + SALES);
-                            assertThat(health(active)).startsWith("UP");
-                          }));
+          .run(active ->
+              on(cluster, JdbcTotals.class)
+                  .run(standby -> {
+                    sellAcrossLeaderChange(cluster, standby, JdbcTotals.class);
+                    assertThat(rows(active, "customer")).containsExactly("ada  " + SALES);
+                    assertThat(health(active)).startsWith("UP");
+                  }));
 
       String leader = cluster.awaitLeader();
       cluster.stop(leader);
       on(cluster, RebuildTest.Second.class)
-          .run(
-              rebuilt -> {
-                assertThat(rows(rebuilt, "customer")).containsExactly("ada  " + SALES);
-                cluster.start(leader);
-                sellAcrossLeaderChange(cluster.awaitReady(), rebuilt, RebuildTest.Second.class);
-                assertThat(rows(rebuilt, "customer")).containsExactly("ada  " + 2 * SALES);
-              });
+          .run(rebuilt -> {
+            assertThat(rows(rebuilt, "customer")).containsExactly("ada  " + SALES);
+            cluster.start(leader);
+            sellAcrossLeaderChange(cluster.awaitReady(), rebuilt, RebuildTest.Second.class);
+            assertThat(rows(rebuilt, "customer")).containsExactly("ada  " + 2 * SALES);
+          });
     }
   }
 
@@ -54,17 +51,14 @@ class ClusterOutageTest extends ShopTest {
     try (TestCluster cluster = TestCluster.whole(directory, 1)) {
       on(cluster, JdbcTotals.class)
           .withPropertyValues("varve.warm-up.timeout=0", "varve.deadline=2s")
-          .run(
-              context -> {
-                assertThat(context).hasNotFailed();
-                cluster.start().awaitReady();
-                try (VarveClient other = VarveClient.builder().target(cluster.target()).build()) {
-                  context
-                      .getBean(ReadModels.class)
-                      .await(JdbcTotals.class, sell(Commands.of(other)));
-                }
-                assertThat(rows(context, "customer")).containsExactly("ada  1");
-              });
+          .run(context -> {
+            assertThat(context).hasNotFailed();
+            cluster.start().awaitReady();
+            try (VarveClient other = VarveClient.builder().target(cluster.target()).build()) {
+              context.getBean(ReadModels.class).await(JdbcTotals.class, sell(Commands.of(other)));
+            }
+            assertThat(rows(context, "customer")).containsExactly("ada  1");
+          });
     }
   }
 

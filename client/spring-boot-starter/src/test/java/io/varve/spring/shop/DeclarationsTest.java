@@ -153,22 +153,20 @@ class DeclarationsTest extends ShopTest {
   void suppliedCommandsRetryAndTakeBeansUnlessApplicationHasItsOwn() {
     ApplicationContextRunner application =
         jdbc().withBean(Rival.class, () -> new Rival(commands, new AtomicBoolean()));
-    application.run(
-        context -> {
-          assertThat(context.getBean(EventCodec.class).types().names())
-              .containsExactly("Named", "Sold", "Viewed")
-              .isEqualTo(context.getBean(EventTypes.class).names());
-          context.getBean(Commands.class).run(new Contended(EventSourceId.of("customer/ada")));
-          assertThat(log.version("customer/ada")).isEqualTo(2);
-        });
+    application.run(context -> {
+      assertThat(context.getBean(EventCodec.class).types().names())
+          .containsExactly("Named", "Sold", "Viewed")
+          .isEqualTo(context.getBean(EventTypes.class).names());
+      context.getBean(Commands.class).run(new Contended(EventSourceId.of("customer/ada")));
+      assertThat(log.version("customer/ada")).isEqualTo(2);
+    });
     application
         .withBean(Commands.class, () -> commands)
         .withBean(EventTypes.class, () -> EventTypes.of(SaleEvent.Sold.class))
-        .run(
-            context -> {
-              assertThat(context.getBean(Commands.class)).isSameAs(commands);
-              assertThat(context.getBean(EventCodec.class).types().names()).containsExactly("Sold");
-            });
+        .run(context -> {
+          assertThat(context.getBean(Commands.class)).isSameAs(commands);
+          assertThat(context.getBean(EventCodec.class).types().names()).containsExactly("Sold");
+        });
   }
 
   record Price(long cents) {}
@@ -207,12 +205,11 @@ class DeclarationsTest extends ShopTest {
   void commandGetsBeansByQualifierAndTypeArgument() {
     jdbc()
         .withUserConfiguration(Prices.class)
-        .run(
-            context ->
-                assertThatThrownBy(() -> context.getBean(Commands.class).run(new Quote()))
-                    .isInstanceOfSatisfying(
-                        RejectedException.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo("100 60 3")));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean(Commands.class).run(new Quote()))
+                .isInstanceOfSatisfying(
+                    RejectedException.class,
+                    rejected -> assertThat(rejected.reason()).isEqualTo("100 60 3")));
   }
 
   static class Receipts {
@@ -231,28 +228,23 @@ class DeclarationsTest extends ShopTest {
     sell("ada", 1);
     commands.run(new Append("ada", new SaleEvent.Viewed()));
     log.append(NewEvent.builder("guest/bob", "Rated").build());
-    application.run(
-        context -> {
-          MeterRegistry meters = context.getBean(MeterRegistry.class);
-          Eventually.holds(() -> meters.get("varve.consumer.deferred.types").gauge().value() == 1);
-          assertThat(
-                  meters
-                      .get("varve.consumer.handler")
-                      .tag("group", "receipts")
-                      .functionTimer()
-                      .count())
-              .isEqualTo(1);
-          assertThat(meters.get("varve.consumer.joined").gauge().value()).isEqualTo(1);
-          catchUp(context, JdbcTotals.class);
-          assertThat(
-                  meters
-                      .get("varve.projection.applied")
-                      .tag("projection", "totals")
-                      .functionCounter()
-                      .count())
-              .isEqualTo(2);
-          assertThat(meters.get("varve.projection.partitions").gauge().value()).isEqualTo(1);
-        });
+    application.run(context -> {
+      MeterRegistry meters = context.getBean(MeterRegistry.class);
+      Eventually.holds(() -> meters.get("varve.consumer.deferred.types").gauge().value() == 1);
+      assertThat(
+              meters.get("varve.consumer.handler").tag("group", "receipts").functionTimer().count())
+          .isEqualTo(1);
+      assertThat(meters.get("varve.consumer.joined").gauge().value()).isEqualTo(1);
+      catchUp(context, JdbcTotals.class);
+      assertThat(
+              meters
+                  .get("varve.projection.applied")
+                  .tag("projection", "totals")
+                  .functionCounter()
+                  .count())
+          .isEqualTo(2);
+      assertThat(meters.get("varve.projection.partitions").gauge().value()).isEqualTo(1);
+    });
     application
         .withBean(EventTypes.class, () -> EventTypes.of(SaleEvent.class).ignoring("Rated"))
         .run(context -> AwaitGroup.done(log, "receipts"));

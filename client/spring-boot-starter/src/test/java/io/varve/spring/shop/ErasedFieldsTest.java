@@ -87,19 +87,18 @@ class ErasedFieldsTest extends ShopTest {
     sell("ada", 5);
 
     jdbc(Totals.class, Mailer.class)
-        .run(
-            context -> {
-              List<String> calls = context.getBean(Mailer.class).calls;
-              Eventually.holds(() -> calls.size() == 1);
-              assertThat(rows(context, "customer")).containsExactly("ada Ada 5");
+        .run(context -> {
+          List<String> calls = context.getBean(Mailer.class).calls;
+          Eventually.holds(() -> calls.size() == 1);
+          assertThat(rows(context, "customer")).containsExactly("ada Ada 5");
 
-              eraseName("customer/ada");
+          eraseName("customer/ada");
 
-              assertThat(catchUp(context, Totals.class)).isEmpty();
-              assertThat(rows(context, "customer")).containsExactly("ada null 5");
-              Eventually.holds(() -> calls.size() == 3);
-              assertThat(calls).containsExactly("greet Ada", "notice [1]", "forget null 1");
-            });
+          assertThat(catchUp(context, Totals.class)).isEmpty();
+          assertThat(rows(context, "customer")).containsExactly("ada null 5");
+          Eventually.holds(() -> calls.size() == 3);
+          assertThat(calls).containsExactly("greet Ada", "notice [1]", "forget null 1");
+        });
   }
 
   @Test
@@ -108,23 +107,19 @@ class ErasedFieldsTest extends ShopTest {
 
     jdbc(OfLogs.class)
         .withPropertyValues(longAwaitTimeout())
-        .run(
-            context -> {
-              eraseName("tenant/ada");
+        .run(context -> {
+          eraseName("tenant/ada");
 
-              context.getBean(ReadModels.class).await(OfLogs.class, name, log.head().position());
-              assertThat(context.getBean(OfLogs.class).calls)
-                  .containsExactly(name + " Ada", name + " null");
-            });
+          context.getBean(ReadModels.class).await(OfLogs.class, name, log.head().position());
+          assertThat(context.getBean(OfLogs.class).calls)
+              .containsExactly(name + " Ada", name + " null");
+        });
   }
 
   @Test
   void methodThatWouldNeverRunIsRefused() {
     jdbc(Stray.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("add @GroupHandler to it"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("add @GroupHandler to it"));
   }
 }

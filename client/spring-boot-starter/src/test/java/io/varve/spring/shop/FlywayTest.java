@@ -77,11 +77,10 @@ class FlywayTest extends ShopTest {
   void serviceStartsOnANewDatabase(Class<?> bean) {
     jdbc(bean)
         .withPropertyValues("spring.flyway.enabled=true")
-        .run(
-            context -> {
-              JdbcTemplate sql = context.getBean(JdbcTemplate.class);
-              assertThat(sql.queryForList("SELECT * FROM sale, varve_checkpoint")).isEmpty();
-            });
+        .run(context -> {
+          JdbcTemplate sql = context.getBean(JdbcTemplate.class);
+          assertThat(sql.queryForList("SELECT * FROM sale, varve_checkpoint")).isEmpty();
+        });
   }
 
   static class V2__Checkpoints extends BaseJavaMigration {
@@ -132,12 +131,11 @@ class FlywayTest extends ShopTest {
   private int project(DataSource database) {
     Projection<Connection> sales =
         Projection.builder("sales", JdbcCheckpointStore.of(database))
-            .handler(
-                (event, connection) -> {
-                  try (Statement insert = connection.createStatement()) {
-                    insert.execute("INSERT INTO sale VALUES (" + event.position() + ")");
-                  }
-                })
+            .handler((event, connection) -> {
+              try (Statement insert = connection.createStatement()) {
+                insert.execute("INSERT INTO sale VALUES (" + event.position() + ")");
+              }
+            })
             .build();
     try (var runner = ProjectionRunner.start(log, sales)) {
       runner.await(log.head().position(), Eventually.TIMEOUT);

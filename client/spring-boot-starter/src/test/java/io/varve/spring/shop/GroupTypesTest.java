@@ -30,11 +30,10 @@ class GroupTypesTest extends ShopTest {
         .withPropertyValues(
             "varve.groups.receipts.defer-unknown-types=true",
             "varve.groups.receipts.filter.source-prefixes=customer/")
-        .run(
-            context -> {
-              List<Long> sent = context.getBean(Receipts.class).sent;
-              Eventually.holds(() -> sent.contains(2L));
-              assertThat(sent).containsExactly(2L);
-            });
+        .run(context -> {
+          List<Long> sent = context.getBean(Receipts.class).sent;
+          Eventually.holds(() -> sent.contains(2L));
+          assertThat(sent).containsExactly(2L);
+        });
   }
 }

@@ -40,24 +40,23 @@ class OwnWritesTest extends ShopTest {
     jpa(JpaTotals.class)
         .withPropertyValues(
             longAwaitTimeout(), "spring.datasource.hikari.maximum-pool-size=" + CONNECTIONS)
-        .run(
-            context -> {
-              IntStream.range(0, CONNECTIONS).forEach(i -> sell("c" + i, 1));
-              catchUp(context, JpaTotals.class);
-              CyclicBarrier poolIsEmpty = new CyclicBarrier(CONNECTIONS);
-              ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
-              try {
-                List<Callable<Long>> requests =
-                    IntStream.range(0, CONNECTIONS)
-                        .<Callable<Long>>mapToObj(i -> () -> request(context, "c" + i, poolIsEmpty))
-                        .toList();
-                for (Future<Long> total : threads.invokeAll(requests)) {
-                  assertThat(total.get()).isEqualTo(3);
-                }
-              } finally {
-                threads.shutdownNow();
-              }
-            });
+        .run(context -> {
+          IntStream.range(0, CONNECTIONS).forEach(i -> sell("c" + i, 1));
+          catchUp(context, JpaTotals.class);
+          CyclicBarrier poolIsEmpty = new CyclicBarrier(CONNECTIONS);
+          ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
+          try {
+            List<Callable<Long>> requests =
+                IntStream.range(0, CONNECTIONS)
+                    .<Callable<Long>>mapToObj(i -> () -> request(context, "c" + i, poolIsEmpty))
+                    .toList();
+            for (Future<Long> total : threads.invokeAll(requests)) {
+              assertThat(total.get()).isEqualTo(3);
+            }
+          } finally {
+            threads.shutdownNow();
+          }
+        });
   }
 
   /** Binds an entity manager to the thread, as open-in-view does. */
@@ -85,28 +84,26 @@ class OwnWritesTest extends ShopTest {
   void firstWaitInsideTransactionWarns(int propagation) {
     jdbc(JdbcTotals.class)
         .withPropertyValues(longAwaitTimeout())
-        .run(
-            context -> {
-              ReadModels readModels = context.getBean(ReadModels.class);
-              try (LogCapture logged = LogCapture.ofCurrentThread()) {
+        .run(context -> {
+          ReadModels readModels = context.getBean(ReadModels.class);
+          try (LogCapture logged = LogCapture.ofCurrentThread()) {
+            readModels.await(JdbcTotals.class, sell("ada", 1));
+            assertThat(logged.lines(ReadModels.class)).isEmpty();
+            // Even without a transaction, the scope keeps the connection of its first query.
+            TransactionTemplate scope = context.getBean(TransactionTemplate.class);
+            scope.setPropagationBehavior(propagation);
+            for (int i = 0; i < 2; i++) {
+              scope.executeWithoutResult(status -> {
+                assertThat(rows(context, "customer")).hasSize(1);
                 readModels.await(JdbcTotals.class, sell("ada", 1));
-                assertThat(logged.lines(ReadModels.class)).isEmpty();
-                // Even without a transaction, the scope keeps the connection of its first query.
-                TransactionTemplate scope = context.getBean(TransactionTemplate.class);
-                scope.setPropagationBehavior(propagation);
-                for (int i = 0; i < 2; i++) {
-                  scope.executeWithoutResult(
-                      status -> {
-                        assertThat(rows(context, "customer")).hasSize(1);
-                        readModels.await(JdbcTotals.class, sell("ada", 1));
-                      });
-                }
-                assertThat(logged.lines(ReadModels.class))
-                    .singleElement()
-                    .asString()
-                    .contains("OwnWritesTest waits for a read model inside a transaction");
-              }
-            });
+              });
+            }
+            assertThat(logged.lines(ReadModels.class))
+                .singleElement()
+                .asString()
+                .contains("OwnWritesTest waits for a read model inside a transaction");
+          }
+        });
   }
 
   @Command
@@ -120,26 +117,22 @@ class OwnWritesTest extends ShopTest {
   void commandWithoutEventsWaitsForEarlierAttemptAndRejectionThrows() {
     jdbc(JdbcTotals.class)
         .withPropertyValues(longAwaitTimeout())
-        .run(
-            context -> {
-              ReadModels readModels = context.getBean(ReadModels.class);
-              AppendRequest.Builder sales = AppendRequest.builder();
-              IntStream.range(0, 500)
-                  .forEach(
-                      i ->
-                          sales.event(
-                              NewEvent.builder("customer/ada", "Sold")
-                                  .data("{\"cents\":1}")
-                                  .build()));
-              log.append(sales.build()).orThrow();
+        .run(context -> {
+          ReadModels readModels = context.getBean(ReadModels.class);
+          AppendRequest.Builder sales = AppendRequest.builder();
+          IntStream.range(0, 500)
+              .forEach(i ->
+                  sales.event(
+                      NewEvent.builder("customer/ada", "Sold").data("{\"cents\":1}").build()));
+          log.append(sales.build()).orThrow();
 
-              readModels.await(JdbcTotals.class, commands.run(new Repeat(false)));
-              assertThat(rows(context, "customer")).containsExactly("ada  500");
-              assertThatThrownBy(
-                      () -> readModels.await(JdbcTotals.class, commands.execute(new Repeat(true))))
-                  .isInstanceOf(RejectedException.class);
-              assertThatThrownBy(() -> readModels.await(String.class, 1))
-                  .hasMessageContaining("is not a @ReadModel");
-            });
+          readModels.await(JdbcTotals.class, commands.run(new Repeat(false)));
+          assertThat(rows(context, "customer")).containsExactly("ada  500");
+          assertThatThrownBy(
+                  () -> readModels.await(JdbcTotals.class, commands.execute(new Repeat(true))))
+              .isInstanceOf(RejectedException.class);
+          assertThatThrownBy(() -> readModels.await(String.class, 1))
+              .hasMessageContaining("is not a @ReadModel");
+        });
   }
 }

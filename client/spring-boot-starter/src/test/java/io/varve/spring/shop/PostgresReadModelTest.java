@@ -222,11 +222,10 @@ class PostgresReadModelTest extends ShopTest {
     jdbc(Sleeping.class)
         .withPropertyValues(properties.toArray(String[]::new))
         .withPropertyValues("varve.read-models.totals.handler-timeout=5s")
-        .run(
-            context -> {
-              await("the later sale", () -> table().containsKey("customer/ada"));
-              assertThat(parked()).containsExactly("customer/slow");
-            });
+        .run(context -> {
+          await("the later sale", () -> table().containsKey("customer/ada"));
+          assertThat(parked()).containsExactly("customer/slow");
+        });
   }
 
   private void tableEqualsFoldOfLog(
@@ -264,13 +263,12 @@ class PostgresReadModelTest extends ShopTest {
 
     ApplicationContextRunner instance =
         context.withPropertyValues(properties.toArray(String[]::new));
-    instance.run(
-        second -> {
-          ProjectionRunner<?> runner = second.getBean(ReadModels.class).runner(totals);
-          takeOver(restarted, runner);
-          erase();
-          rebuild(nextGeneration, runner);
-        });
+    instance.run(second -> {
+      ProjectionRunner<?> runner = second.getBean(ReadModels.class).runner(totals);
+      takeOver(restarted, runner);
+      erase();
+      rebuild(nextGeneration, runner);
+    });
   }
 
   private void takeOver(Process active, ProjectionRunner<?> standby) {
@@ -299,16 +297,15 @@ class PostgresReadModelTest extends ShopTest {
     try (Sales sales = new Sales()) {
       instance
           .withPropertyValues(properties.toArray(String[]::new))
-          .run(
-              newer -> {
-                assertThat(newer).hasNotFailed();
-                assertThat(older.done())
-                    .failsWithin(Eventually.TIMEOUT)
-                    .withThrowableThat()
-                    .withMessageMatching(".*(was replaced by 2|a newer generation is live).*");
-                sales.finish();
-                assertTableEqualsFold();
-              });
+          .run(newer -> {
+            assertThat(newer).hasNotFailed();
+            assertThat(older.done())
+                .failsWithin(Eventually.TIMEOUT)
+                .withThrowableThat()
+                .withMessageMatching(".*(was replaced by 2|a newer generation is live).*");
+            sales.finish();
+            assertTableEqualsFold();
+          });
     }
   }
 

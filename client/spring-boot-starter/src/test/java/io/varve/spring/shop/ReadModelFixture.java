@@ -108,15 +108,14 @@ public final class ReadModelFixture {
             "spring.datasource.url=" + url,
             "spring.datasource.username=sa",
             "variant=" + variant)
-        .run(
-            context -> {
-              Throwable failure = context.getStartupFailure();
-              if (failure == null) {
-                catchUp(context, readModel, variant).forEach(one -> lines.add("parked " + one));
-              } else {
-                lines.add("refused: " + NestedExceptionUtils.getMostSpecificCause(failure));
-              }
-            });
+        .run(context -> {
+          Throwable failure = context.getStartupFailure();
+          if (failure == null) {
+            catchUp(context, readModel, variant).forEach(one -> lines.add("parked " + one));
+          } else {
+            lines.add("refused: " + NestedExceptionUtils.getMostSpecificCause(failure));
+          }
+        });
     lines.addAll(database(url).queryForList("SELECT line FROM sale ORDER BY number", String.class));
     return lines;
   }

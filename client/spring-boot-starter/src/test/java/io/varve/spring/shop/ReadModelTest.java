@@ -59,22 +59,20 @@ class ReadModelTest extends ShopTest {
 
     application
         .withPropertyValues(longAwaitTimeout())
-        .run(
-            context -> {
-              assertThat(catchUp(context, totals))
-                  .containsExactlyInAnyOrder("customer/bad", "customer/long");
-              assertThat(rows(context, "customer")).containsExactly("ada Ada 50", "bob  7");
+        .run(context -> {
+          assertThat(catchUp(context, totals))
+              .containsExactlyInAnyOrder("customer/bad", "customer/long");
+          assertThat(rows(context, "customer")).containsExactly("ada Ada 50", "bob  7");
 
-              ReadModels readModels = context.getBean(ReadModels.class);
-              log.erasures().erase(new Erasures.Selection.Source("customer/bob"), "request-1");
-              readModels.await(
-                  totals,
-                  context.getBean(Commands.class).run(new Append("cy", new SaleEvent.Sold(2))));
-              assertThat(rows(context, "customer")).containsExactly("ada Ada 50", "cy  2");
-              assertThatThrownBy(() -> readModels.await(totals, sell("bad", 5)))
-                  .isInstanceOf(ProjectionException.class)
-                  .hasMessageContaining("parked the source 'customer/bad'");
-            });
+          ReadModels readModels = context.getBean(ReadModels.class);
+          log.erasures().erase(new Erasures.Selection.Source("customer/bob"), "request-1");
+          readModels.await(
+              totals, context.getBean(Commands.class).run(new Append("cy", new SaleEvent.Sold(2))));
+          assertThat(rows(context, "customer")).containsExactly("ada Ada 50", "cy  2");
+          assertThatThrownBy(() -> readModels.await(totals, sell("bad", 5)))
+              .isInstanceOf(ProjectionException.class)
+              .hasMessageContaining("parked the source 'customer/bad'");
+        });
   }
 
   @ReadModel(name = "totals", sources = "customer/")
@@ -111,34 +109,31 @@ class ReadModelTest extends ShopTest {
     }
     sell("ada", 1);
     jdbc(Doomed.class)
-        .run(
-            context -> {
-              assertThat(catchUp(context, Doomed.class))
-                  .containsExactlyInAnyOrder("customer/rollback", "customer/callback");
-              assertThat(rows(context, "customer")).containsExactly("ada  3");
-            });
+        .run(context -> {
+          assertThat(catchUp(context, Doomed.class))
+              .containsExactlyInAnyOrder("customer/rollback", "customer/callback");
+          assertThat(rows(context, "customer")).containsExactly("ada  3");
+        });
   }
 
   @Test
   @Tag("integration")
   void contextsWithOwnDatabasesEachGetAllEventsAndSurviveRestart() {
     ApplicationContextRunner application = jdbc(JdbcTotals.class);
-    application.run(
-        first ->
-            application
-                .withPropertyValues("spring.datasource.url=jdbc:h2:mem:other-" + name)
-                .run(
-                    second -> {
-                      sell("ada", 1);
-                      // As Spring pauses the context of an earlier test class.
-                      first.stop();
-                      sell("ada", 2);
-                      first.start();
-                      for (ApplicationContext context : List.of(first, second)) {
-                        catchUp(context, JdbcTotals.class);
-                        assertThat(rows(context, "customer")).containsExactly("ada  3");
-                      }
-                    }));
+    application.run(first ->
+        application
+            .withPropertyValues("spring.datasource.url=jdbc:h2:mem:other-" + name)
+            .run(second -> {
+              sell("ada", 1);
+              // As Spring pauses the context of an earlier test class.
+              first.stop();
+              sell("ada", 2);
+              first.start();
+              for (ApplicationContext context : List.of(first, second)) {
+                catchUp(context, JdbcTotals.class);
+                assertThat(rows(context, "customer")).containsExactly("ada  3");
+              }
+            }));
   }
 
   @Test
@@ -146,17 +141,15 @@ class ReadModelTest extends ShopTest {
   void secondInstanceStandsByAndTakesOver() {
     ApplicationContextRunner application =
         jdbc(JdbcTotals.class).withPropertyValues(longAwaitTimeout());
-    application.run(
-        first ->
-            application.run(
-                second -> {
-                  ReadModels standby = second.getBean(ReadModels.class);
-                  standby.await(JdbcTotals.class, sell("ada", 1));
-                  assertThat(standby.runner(JdbcTotals.class).metrics().applied()).isZero();
-                  first.stop();
-                  standby.await(JdbcTotals.class, sell("ada", 2));
-                  assertThat(rows(second, "customer")).containsExactly("ada  3");
-                }));
+    application.run(first ->
+        application.run(second -> {
+          ReadModels standby = second.getBean(ReadModels.class);
+          standby.await(JdbcTotals.class, sell("ada", 1));
+          assertThat(standby.runner(JdbcTotals.class).metrics().applied()).isZero();
+          first.stop();
+          standby.await(JdbcTotals.class, sell("ada", 2));
+          assertThat(rows(second, "customer")).containsExactly("ada  3");
+        }));
   }
 
   @ReadModel(name = "totals", sources = "customer/", ignoredTypes = "Rated")
@@ -170,17 +163,16 @@ class ReadModelTest extends ShopTest {
   @Tag("integration")
   void unknownTypeIsLeftToNewerInstance() {
     jdbc(JdbcTotals.class)
-        .run(
-            old -> {
-              log.append(NewEvent.builder("customer/ada", "Rated").build());
-              sell("ada", 1);
-              VarveClient client = old.getBean(VarveClient.class);
-              Eventually.holds(() -> ProjectionRunner.deferrals(client).containsKey("totals"));
-              assertThat(rows(old, "customer")).isEmpty();
+        .run(old -> {
+          log.append(NewEvent.builder("customer/ada", "Rated").build());
+          sell("ada", 1);
+          VarveClient client = old.getBean(VarveClient.class);
+          Eventually.holds(() -> ProjectionRunner.deferrals(client).containsKey("totals"));
+          assertThat(rows(old, "customer")).isEmpty();
 
-              jdbc(Ignoring.class).run(newer -> catchUp(newer, Ignoring.class));
-              assertThat(rows(old, "customer")).containsExactly("ada  1");
-            });
+          jdbc(Ignoring.class).run(newer -> catchUp(newer, Ignoring.class));
+          assertThat(rows(old, "customer")).containsExactly("ada  1");
+        });
   }
 
   @ReadModel(name = "totals", sources = "customer/", skipExpired = true)
@@ -198,15 +190,13 @@ class ReadModelTest extends ShopTest {
     assertThat(log.rules().trim("customer/ada", 1)).isOne();
 
     jdbc(JdbcTotals.class)
-        .run(
-            context ->
-                assertThat(context).getFailure().hasRootCauseInstanceOf(EventsGoneException.class));
+        .run(context ->
+            assertThat(context).getFailure().hasRootCauseInstanceOf(EventsGoneException.class));
     jdbc(Skipping.class)
-        .run(
-            context -> {
-              catchUp(context, Skipping.class);
-              assertThat(rows(context, "customer")).containsExactly("ada  2");
-            });
+        .run(context -> {
+          catchUp(context, Skipping.class);
+          assertThat(rows(context, "customer")).containsExactly("ada  2");
+        });
   }
 
   @Test
@@ -216,25 +206,24 @@ class ReadModelTest extends ShopTest {
     sell("bad", -1);
     jdbc(JdbcTotals.class)
         .withPropertyValues("varve.read-models.totals.enabled=false")
-        .run(
-            context -> {
-              JdbcTotals totals = context.getBean(JdbcTotals.class);
-              EventCodec codec = context.getBean(EventCodec.class);
-              var transactionManager = context.getBean(PlatformTransactionManager.class);
-              JdbcCheckpointStore store =
-                  SpringTransactions.checkpointStore(transactionManager).createTables();
-              var handlers =
-                  TypedHandlers.<Connection>builder(codec)
-                      .on(SaleEvent.Sold.class, totals::sold)
-                      .build();
-              try (var runner =
-                  ProjectionRunner.start(
-                      log, Projection.builder("own", store).handler(handlers).build())) {
-                runner.await(log.head().position(), Eventually.TIMEOUT);
-              }
-              assertThat(rows(context, "customer")).containsExactly("ada  1");
-              assertThatThrownBy(() -> context.getBean(ReadModels.class).runner(JdbcTotals.class))
-                  .hasMessageContaining("disabled");
-            });
+        .run(context -> {
+          JdbcTotals totals = context.getBean(JdbcTotals.class);
+          EventCodec codec = context.getBean(EventCodec.class);
+          var transactionManager = context.getBean(PlatformTransactionManager.class);
+          JdbcCheckpointStore store =
+              SpringTransactions.checkpointStore(transactionManager).createTables();
+          var handlers =
+              TypedHandlers.<Connection>builder(codec)
+                  .on(SaleEvent.Sold.class, totals::sold)
+                  .build();
+          try (var runner =
+              ProjectionRunner.start(
+                  log, Projection.builder("own", store).handler(handlers).build())) {
+            runner.await(log.head().position(), Eventually.TIMEOUT);
+          }
+          assertThat(rows(context, "customer")).containsExactly("ada  1");
+          assertThatThrownBy(() -> context.getBean(ReadModels.class).runner(JdbcTotals.class))
+              .hasMessageContaining("disabled");
+        });
   }
 }

@@ -89,10 +89,9 @@ class RebuildTest extends ShopTest {
   void generationWithResetEmptiesItsOwnTableFirst() {
     sell("ada", 1);
     jdbc(JdbcTotals.class)
-        .run(
-            old ->
-                old.getBean(JdbcTemplate.class)
-                    .execute("CREATE TABLE balance_2 AS SELECT * FROM customer"));
+        .run(old ->
+            old.getBean(JdbcTemplate.class)
+                .execute("CREATE TABLE balance_2 AS SELECT * FROM customer"));
 
     jdbc(EmptiedFirst.class)
         .run(context -> assertThat(rows(context, "balances_report")).containsExactly("ada  1"));
@@ -103,34 +102,29 @@ class RebuildTest extends ShopTest {
     sell("ada", 1);
     jdbc(JdbcTotals.class)
         .withPropertyValues(longAwaitTimeout())
-        .run(
-            old -> {
-              catchUp(old, JdbcTotals.class);
-              old.getBean(JdbcTemplate.class).update("UPDATE customer SET cents = 99");
-              ReadModels outdated = old.getBean(ReadModels.class);
+        .run(old -> {
+          catchUp(old, JdbcTotals.class);
+          old.getBean(JdbcTemplate.class).update("UPDATE customer SET cents = 99");
+          ReadModels outdated = old.getBean(ReadModels.class);
 
-              jdbc(Second.class)
-                  .run(
-                      context -> {
-                        outdated.await(JdbcTotals.class, sell("ada", 2));
-                        assertThat(rows(old, "customer")).containsExactly("ada  3");
-                        assertThat(outdated.runner(JdbcTotals.class).done())
-                            .failsWithin(Eventually.TIMEOUT);
-                        assertThatThrownBy(() -> outdated.reset(JdbcTotals.class))
-                            .hasMessageContaining("was replaced by 2");
+          jdbc(Second.class)
+              .run(context -> {
+                outdated.await(JdbcTotals.class, sell("ada", 2));
+                assertThat(rows(old, "customer")).containsExactly("ada  3");
+                assertThat(outdated.runner(JdbcTotals.class).done())
+                    .failsWithin(Eventually.TIMEOUT);
+                assertThatThrownBy(() -> outdated.reset(JdbcTotals.class))
+                    .hasMessageContaining("was replaced by 2");
 
-                        sell("bad", -1);
-                        catchUp(context, Second.class);
-                        assertThat(health(context))
-                            .startsWith("UP")
-                            .contains("parkedSources={totals=1}");
-                      });
-              assertThat(health(old)).startsWith("UP");
-            });
+                sell("bad", -1);
+                catchUp(context, Second.class);
+                assertThat(health(context)).startsWith("UP").contains("parkedSources={totals=1}");
+              });
+          assertThat(health(old)).startsWith("UP");
+        });
     jdbc(JdbcTotals.class)
-        .run(
-            context ->
-                assertThat(context).getFailure().hasStackTraceContaining("was replaced by 2"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("was replaced by 2"));
   }
 
   @ReadModel(name = "totals", sources = "customer/", park = false)
@@ -143,17 +137,16 @@ class RebuildTest extends ShopTest {
   @Test
   void failingEventOfAnOrderedReadModelTurnsHealthDownAndStopsARebuild() {
     jdbc(Ordered.class)
-        .run(
-            context -> {
-              sell("bad", -1);
-              sell("ada", 1);
+        .run(context -> {
+          sell("bad", -1);
+          sell("ada", 1);
 
-              Eventually.holds(() -> health(context).startsWith("DOWN"));
-              assertThat(health(context)).contains("blockedReadModels={totals=", "a negative sale");
-              assertThat(rows(context, "customer")).isEmpty();
-              assertThatThrownBy(() -> context.getBean(ReadModels.class).reset(Ordered.class))
-                  .hasMessageContaining("has stopped at an event");
-            });
+          Eventually.holds(() -> health(context).startsWith("DOWN"));
+          assertThat(health(context)).contains("blockedReadModels={totals=", "a negative sale");
+          assertThat(rows(context, "customer")).isEmpty();
+          assertThatThrownBy(() -> context.getBean(ReadModels.class).reset(Ordered.class))
+              .hasMessageContaining("has stopped at an event");
+        });
   }
 
   @ReadModel(name = "wider", sources = "customer/")
@@ -172,31 +165,26 @@ class RebuildTest extends ShopTest {
     sell("ada", 1);
     sell("ada", 2);
     jdbc(JdbcTotals.class, Narrow.class)
-        .run(
-            old -> {
-              catchUp(old, JdbcTotals.class);
-              for (Class<?> rebuild : List.of(Second.class, Doubled.class, Renamed.class)) {
-                jdbc(rebuild, Widened.class)
-                    .run(
-                        context ->
-                            assertThat(context)
-                                .getFailure()
-                                .hasStackTraceContaining("has run with the filter"));
-              }
-              log.rules().trim("customer/ada", 1);
-              jdbc(Second.class)
-                  .run(
-                      context ->
-                          assertThat(context)
-                              .getFailure()
-                              .hasStackTraceContaining("was not emptied"));
-              assertThatThrownBy(() -> old.getBean(ReadModels.class).reset(JdbcTotals.class))
-                  .hasMessageContaining("was not emptied");
+        .run(old -> {
+          catchUp(old, JdbcTotals.class);
+          for (Class<?> rebuild : List.of(Second.class, Doubled.class, Renamed.class)) {
+            jdbc(rebuild, Widened.class)
+                .run(context ->
+                    assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("has run with the filter"));
+          }
+          log.rules().trim("customer/ada", 1);
+          jdbc(Second.class)
+              .run(context ->
+                  assertThat(context).getFailure().hasStackTraceContaining("was not emptied"));
+          assertThatThrownBy(() -> old.getBean(ReadModels.class).reset(JdbcTotals.class))
+              .hasMessageContaining("was not emptied");
 
-              sell("ada", 4);
-              catchUp(old, JdbcTotals.class);
-              assertThat(rows(old, "customer")).containsExactly("ada  7");
-            });
+          sell("ada", 4);
+          catchUp(old, JdbcTotals.class);
+          assertThat(rows(old, "customer")).containsExactly("ada  7");
+        });
   }
 
   static class Mailer {
@@ -211,24 +199,21 @@ class RebuildTest extends ShopTest {
     log.groups().create("mailer", GroupSettings.defaults().withFilter(Filter.types("Other")));
     sell("ada", 1);
     jdbc(JdbcTotals.class)
-        .run(
-            old -> {
-              Map.of(
-                      "Widen it first",
-                      jdbc(Second.class, Mailer.class)
-                          .withPropertyValues("varve.groups.mailer.filter.types=Sold"),
-                      "has two handlers",
-                      jdbc(Second.class, Mailer.class, SecondMailer.class))
-                  .forEach(
-                      (error, release) ->
-                          release.run(
-                              context ->
-                                  assertThat(context).getFailure().hasStackTraceContaining(error)));
+        .run(old -> {
+          Map.of(
+                  "Widen it first",
+                  jdbc(Second.class, Mailer.class)
+                      .withPropertyValues("varve.groups.mailer.filter.types=Sold"),
+                  "has two handlers",
+                  jdbc(Second.class, Mailer.class, SecondMailer.class))
+              .forEach((error, release) ->
+                  release.run(
+                      context -> assertThat(context).getFailure().hasStackTraceContaining(error)));
 
-              sell("ada", 2);
-              catchUp(old, JdbcTotals.class);
-              assertThat(rows(old, "customer")).containsExactly("ada  3");
-            });
+          sell("ada", 2);
+          catchUp(old, JdbcTotals.class);
+          assertThat(rows(old, "customer")).containsExactly("ada  3");
+        });
   }
 
   /** Stands for a web server. */
@@ -264,9 +249,8 @@ class RebuildTest extends ShopTest {
   @Test
   void readModelsStartBeforeWebServerAndConsumersAfterIt() {
     jdbc(JdbcTotals.class, Mailer.class, Server.class)
-        .run(
-            context ->
-                assertThat(context.getBean(Server.class).seen).containsExactly("varveReadModels"));
+        .run(context ->
+            assertThat(context.getBean(Server.class).seen).containsExactly("varveReadModels"));
   }
 
   @ReadModel(name = "renamed", sources = "customer/")
@@ -306,32 +290,28 @@ class RebuildTest extends ShopTest {
   @Test
   void healthIsDownWhenDatabaseLosesTheRebuild() {
     jdbc(Second.class)
-        .run(
-            context -> {
-              JdbcTemplate sql = context.getBean(JdbcTemplate.class);
-              sql.update("UPDATE varve_projection SET live_generation = 1");
-              sql.update("DELETE FROM varve_checkpoint");
-              sell("ada", 1);
-              Eventually.holds(() -> health(context).startsWith("DOWN"));
-              assertThat(health(context)).contains("endedProjections={totals=");
-            });
+        .run(context -> {
+          JdbcTemplate sql = context.getBean(JdbcTemplate.class);
+          sql.update("UPDATE varve_projection SET live_generation = 1");
+          sql.update("DELETE FROM varve_checkpoint");
+          sell("ada", 1);
+          Eventually.holds(() -> health(context).startsWith("DOWN"));
+          assertThat(health(context)).contains("endedProjections={totals=");
+        });
   }
 
   @Test
   void generationWithOwnTablesIsLiveWhenStartupEnds() {
     sell("ada", 1);
     jdbc(JdbcTotals.class)
-        .run(
-            old ->
-                jdbc(Doubled.class)
-                    .run(
-                        context -> {
-                          assertThat(rows(context, "balances_report")).containsExactly("ada  2");
-                          assertThat(rows(context, "customer")).as("the old table").hasSize(1);
-                          assertThat(
-                                  context.getBean(ReadModels.class).runner(Doubled.class).isLive())
-                              .isTrue();
-                        }));
+        .run(old ->
+            jdbc(Doubled.class)
+                .run(context -> {
+                  assertThat(rows(context, "balances_report")).containsExactly("ada  2");
+                  assertThat(rows(context, "customer")).as("the old table").hasSize(1);
+                  assertThat(context.getBean(ReadModels.class).runner(Doubled.class).isLive())
+                      .isTrue();
+                }));
   }
 
   @Test
@@ -345,23 +325,21 @@ class RebuildTest extends ShopTest {
     sell("rich", Long.MAX_VALUE);
     jdbc(JdbcTotals.class).run(old -> catchUp(old, JdbcTotals.class));
     jdbc(Doubled.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("parked sources (1), such as 'customer/rich'"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("parked sources (1), such as 'customer/rich'"));
     // The abandoned generation's table keeps its rows, and so must keep its checkpoint.
     jdbc(JdbcTotals.class).run(old -> old.getBean(ReadModels.class).reset(JdbcTotals.class));
     jdbc(Doubled.class)
         .withPropertyValues("varve.read-models.totals.wait-at-startup=false")
-        .run(
-            context -> {
-              ProjectionRunner<?> runner = context.getBean(ReadModels.class).runner(Doubled.class);
-              assertThat(runner.isLive()).isFalse();
-              Eventually.holds(() -> !runner.skipAll("customer/rich"));
-              Eventually.holds(runner::isLive);
-              assertThat(rows(context, "balances_report")).containsExactly("ada  2");
-            });
+        .run(context -> {
+          ProjectionRunner<?> runner = context.getBean(ReadModels.class).runner(Doubled.class);
+          assertThat(runner.isLive()).isFalse();
+          Eventually.holds(() -> !runner.skipAll("customer/rich"));
+          Eventually.holds(runner::isLive);
+          assertThat(rows(context, "balances_report")).containsExactly("ada  2");
+        });
   }
 
   @ReadModel(name = "totals", sources = "customer/", generation = 3)
@@ -376,31 +354,27 @@ class RebuildTest extends ShopTest {
   @Test
   void generationThatWouldReuseFilledTablesIsRefused() {
     jdbc(WithoutReset.class)
-        .run(
-            context ->
-                assertThatThrownBy(
-                        () -> context.getBean(ReadModels.class).reset(WithoutReset.class))
-                    .hasMessageContaining("@OnReset"));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean(ReadModels.class).reset(WithoutReset.class))
+                .hasMessageContaining("@OnReset"));
     jdbc(RaisedAgain.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("would apply every event again"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("would apply every event again"));
   }
 
   @Test
   void resetReplaysTheLogAndAcceptsAnotherLog() {
     sell("ada", 1);
     jdbc(JdbcTotals.class)
-        .run(
-            context -> {
-              catchUp(context, JdbcTotals.class);
-              context.getBean(JdbcTemplate.class).update("UPDATE customer SET cents = 99");
-              context.getBean(ReadModels.class).reset(JdbcTotals.class);
-              catchUp(context, JdbcTotals.class);
-              assertThat(rows(context, "customer")).containsExactly("ada  1");
-            });
+        .run(context -> {
+          catchUp(context, JdbcTotals.class);
+          context.getBean(JdbcTemplate.class).update("UPDATE customer SET cents = 99");
+          context.getBean(ReadModels.class).reset(JdbcTotals.class);
+          catchUp(context, JdbcTotals.class);
+          assertThat(rows(context, "customer")).containsExactly("ada  1");
+        });
 
     log.logs().create("next-" + name);
     ApplicationContextRunner onOtherLog =
@@ -409,11 +383,10 @@ class RebuildTest extends ShopTest {
         "varve.read-models.totals.rebuild-for-log=" + log.log("next-" + name).head().logIdentity();
     onOtherLog.run(context -> assertThat(context).getFailure().hasStackTraceContaining(remedy));
     ApplicationContextRunner rebuilding = onOtherLog.withPropertyValues(remedy);
-    rebuilding.run(
-        context -> {
-          assertThat(rows(context, "customer")).isEmpty();
-          context.getBean(JdbcTemplate.class).update("INSERT INTO customer VALUES ('kept', '', 0)");
-        });
+    rebuilding.run(context -> {
+      assertThat(rows(context, "customer")).isEmpty();
+      context.getBean(JdbcTemplate.class).update("INSERT INTO customer VALUES ('kept', '', 0)");
+    });
     rebuilding.run(context -> assertThat(rows(context, "customer")).hasSize(1));
     onOtherLog
         .withPropertyValues("varve.read-models.totals.reset-at-startup=true")
@@ -426,11 +399,10 @@ class RebuildTest extends ShopTest {
     for (int start = 0; start < 2; start++) {
       jpa(JpaTotals.class)
           .withPropertyValues("spring.jpa.hibernate.ddl-auto=create-drop")
-          .run(
-              context -> {
-                catchUp(context, JpaTotals.class);
-                assertThat(rows(context, "customer")).containsExactly("ada  1");
-              });
+          .run(context -> {
+            catchUp(context, JpaTotals.class);
+            assertThat(rows(context, "customer")).containsExactly("ada  1");
+          });
     }
   }
 }

@@ -70,29 +70,25 @@ class TenantsTest extends ShopTest {
     List<String> left = List.of("tenant-b customer/ada 7");
     jdbc(Sales.class)
         .withPropertyValues(longAwaitTimeout())
-        .run(
-            context -> {
-              signUpAndSell(context, "tenant-a", 5);
-              signUpAndSell(context, "tenant-b", 7);
-              assertThat(rows(context, "sale")).hasSize(2);
+        .run(context -> {
+          signUpAndSell(context, "tenant-a", 5);
+          signUpAndSell(context, "tenant-b", 7);
+          assertThat(rows(context, "sale")).hasSize(2);
 
-              VarveClient first = log.log("tenant-a");
-              first.erasures().erase(new Erasures.Selection.Source("customer/ada"), "request");
-              ReadModels models = context.getBean(ReadModels.class);
-              models.await(Sales.class, "tenant-a", first.head().position());
-              assertThat(rows(context, "sale")).isEqualTo(left);
-              assertThat(models.logsRunner(Sales.class).parked()).isEmpty();
-            });
+          VarveClient first = log.log("tenant-a");
+          first.erasures().erase(new Erasures.Selection.Source("customer/ada"), "request");
+          ReadModels models = context.getBean(ReadModels.class);
+          models.await(Sales.class, "tenant-a", first.head().position());
+          assertThat(rows(context, "sale")).isEqualTo(left);
+          assertThat(models.logsRunner(Sales.class).parked()).isEmpty();
+        });
     jdbc(Rebuilt.class).run(context -> assertThat(rows(context, "sale")).isEqualTo(left));
   }
 
   @Test
   void methodWithoutTheLogsNameIsRefused() {
     jdbc(WithoutLogs.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("must take the log's name"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("must take the log's name"));
   }
 }

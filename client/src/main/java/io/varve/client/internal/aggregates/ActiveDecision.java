@@ -37,14 +37,12 @@ public abstract class ActiveDecision {
    */
   private static boolean isInOtherTask() {
     return Thread.currentThread() instanceof ForkJoinWorkerThread
-        && STACK.walk(
-            frames ->
-                frames
-                    .takeWhile(
-                        frame ->
-                            frame.getDeclaringClass() != ActiveDecision.class
-                                || !frame.getMethodName().equals("activate"))
-                    .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
+        && STACK.walk(frames ->
+            frames
+                .takeWhile(frame ->
+                    frame.getDeclaringClass() != ActiveDecision.class
+                        || !frame.getMethodName().equals("activate"))
+                .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
   }
 
   /** Returns this thread's decision, if its command goes to the client's log. */

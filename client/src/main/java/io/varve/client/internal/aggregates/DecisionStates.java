@@ -137,11 +137,10 @@ public final class DecisionStates {
       cacheUpdates.add(appended -> states.proved());
     }
     StateCache.Entry<S> entry =
-        cached.orElseGet(
-            () ->
-                position == StateLoader.LATEST
-                    ? read(states, source, mayBeStale ? freshness : Freshness.LINEARIZABLE)
-                    : states.at(source, position, earlier(states, source)));
+        cached.orElseGet(() ->
+            position == StateLoader.LATEST
+                ? read(states, source, mayBeStale ? freshness : Freshness.LINEARIZABLE)
+                : states.at(source, position, earlier(states, source)));
     unverified |= entry.state().position() > position;
     sources.add(new OfSource<>(states, entry, began));
     countRead();
@@ -260,19 +259,18 @@ public final class DecisionStates {
       return;
     }
     long version = before.version() + own.size();
-    cacheUpdates.add(
-        appended -> {
-          if (appended.versions().getOrDefault(source, 0L) == version) {
-            long position = appended.firstPosition() + own.get(own.size() - 1);
-            states
-                .cache()
-                .put(
-                    new StateCache.Entry<>(
-                        new AggregateState<>(source, after, version, position),
-                        loaded.entry.identity(),
-                        loaded.entry.snapshotVersion()));
-          }
-        });
+    cacheUpdates.add(appended -> {
+      if (appended.versions().getOrDefault(source, 0L) == version) {
+        long position = appended.firstPosition() + own.get(own.size() - 1);
+        states
+            .cache()
+            .put(
+                new StateCache.Entry<>(
+                    new AggregateState<>(source, after, version, position),
+                    loaded.entry.identity(),
+                    loaded.entry.snapshotVersion()));
+      }
+    });
   }
 
   /** Caches the prepared states. Runs no code of the application, and does not block. */

@@ -125,15 +125,13 @@ public final class StateLoader<S> {
           other, aggregate, fold, guard, cache, optimism, snapshots, snapshotEvery);
     }
     Optional<SnapshotStore<S>> ofLog =
-        snapshots.map(
-            store ->
-                store
-                    .forLog(other.logName())
-                    .orElseThrow(
-                        () ->
-                            new IllegalStateException(
-                                store.getClass().getName()
-                                    + " would mix the snapshots of different logs: override its forLog")));
+        snapshots.map(store ->
+            store
+                .forLog(other.logName())
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        store.getClass().getName()
+                            + " would mix the snapshots of different logs: override its forLog")));
     return new StateLoader<>(other, aggregate, fold, guard, cache, optimism, ofLog, snapshotEvery);
   }
 
@@ -414,13 +412,12 @@ public final class StateLoader<S> {
       return loadSnapshot(source)
           .filter(snapshot -> snapshot.logIdentity().equals(identity))
           .filter(snapshot -> snapshot.foldVersion() == aggregate.foldVersion())
-          .map(
-              snapshot ->
-                  new StateCache.Entry<>(
-                      new AggregateState<>(
-                          source, snapshot.state(), snapshot.version(), snapshot.position()),
-                      Optional.of(identity),
-                      snapshot.version()))
+          .map(snapshot ->
+              new StateCache.Entry<>(
+                  new AggregateState<>(
+                      source, snapshot.state(), snapshot.version(), snapshot.position()),
+                  Optional.of(identity),
+                  snapshot.version()))
           .orElse(nothing);
     } catch (io.varve.client.VarveException notTheStore) {
       throw notTheStore;

@@ -37,10 +37,9 @@ final class StoredTagCheck {
     this.declared =
         codec.types().classes().stream()
             .filter(events::isAssignableFrom)
-            .flatMap(
-                type ->
-                    codec.types().tagNames(type).stream()
-                        .map(tag -> new Tagged(codec.types().idOf(type).name(), tag)))
+            .flatMap(type ->
+                codec.types().tagNames(type).stream()
+                    .map(tag -> new Tagged(codec.types().idOf(type).name(), tag)))
             .distinct()
             .toList();
   }

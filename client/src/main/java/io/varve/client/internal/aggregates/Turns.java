@@ -59,10 +59,9 @@ public final class Turns {
   private final ObjLongConsumer<CompletableFuture<Void>> timeLimit;
 
   public Turns() {
-    this(
-        (turn, nanos) -> {
-          var unused = turn.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
-        });
+    this((turn, nanos) -> {
+      var unused = turn.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
+    });
   }
 
   /** The timer is called when a turn starts, and completes the future after the turn's length. */
@@ -88,11 +87,10 @@ public final class Turns {
     Map<State, Boolean> states = states(log, request);
     synchronized (this) {
       return states.entrySet().stream()
-          .anyMatch(
-              state -> {
-                Queue queue = queues.get(state.getKey());
-                return queue != null && !queue.predecessors(state.getValue()).isDone();
-              });
+          .anyMatch(state -> {
+            Queue queue = queues.get(state.getKey());
+            return queue != null && !queue.predecessors(state.getValue()).isDone();
+          });
     }
   }
 
@@ -102,17 +100,15 @@ public final class Turns {
     CompletableFuture<Void> released = new CompletableFuture<>();
     synchronized (this) {
       List<CompletableFuture<Void>> before = new ArrayList<>();
-      states.forEach(
-          (state, writes) ->
-              before.add(queues.computeIfAbsent(state, any -> new Queue()).predecessors(writes)));
+      states.forEach((state, writes) ->
+          before.add(queues.computeIfAbsent(state, any -> new Queue()).predecessors(writes)));
       CompletableFuture<Void> started =
           CompletableFuture.allOf(before.toArray(CompletableFuture<?>[]::new));
       CompletableFuture<Void> ended =
-          started.thenCompose(
-              unused -> {
-                timeLimit.accept(released, lengthNanos);
-                return released;
-              });
+          started.thenCompose(unused -> {
+            timeLimit.accept(released, lengthNanos);
+            return released;
+          });
       states.forEach((state, writes) -> queues.get(state).add(ended, writes));
       var unused = ended.thenRun(() -> leave(states));
       return new Turn(started, released);

@@ -127,11 +127,10 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
       sendGathered();
     } else if (!flushScheduled) {
       flushScheduled =
-          thread.execute(
-              () -> {
-                flushScheduled = false;
-                sendGathered();
-              });
+          thread.execute(() -> {
+            flushScheduled = false;
+            sendGathered();
+          });
     }
   }
 
@@ -155,13 +154,12 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
 
   @Override
   public void onReady() {
-    onThread(
-        () -> {
-          if (!ready) {
-            ready = true;
-            List.copyOf(streams).forEach(AppendStream::opened);
-          }
-        });
+    onThread(() -> {
+      if (!ready) {
+        ready = true;
+        List.copyOf(streams).forEach(AppendStream::opened);
+      }
+    });
   }
 
   @Override
@@ -173,11 +171,10 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
 
   @Override
   public void onMessage(AppendStreamResponse message) {
-    onThread(
-        () -> {
-          dispatch(message);
-          message.getFurtherList().forEach(this::dispatch);
-        });
+    onThread(() -> {
+      dispatch(message);
+      message.getFurtherList().forEach(this::dispatch);
+    });
   }
 
   private void dispatch(AppendStreamResponse response) {
@@ -196,14 +193,13 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
   @Override
   public void onClose(Status status, Metadata trailers) {
     nodes.learn(trailers);
-    onThread(
-        () -> {
-          endedNormally = status.isOk();
-          end(
-              endedNormally
-                  ? Failure.local(address + " ended the stream")
-                  : Failure.of(status, trailers, nodes.nameOf(address)));
-        });
+    onThread(() -> {
+      endedNormally = status.isOk();
+      end(
+          endedNormally
+              ? Failure.local(address + " ended the stream")
+              : Failure.of(status, trailers, nodes.nameOf(address)));
+    });
   }
 
   private void end(Failure failure) {

@@ -171,11 +171,10 @@ public final class Appender implements AppendStream.Owner {
     this.timeouts = new AttemptTimeouts(clock.nanoTime());
     this.watch = new LeaderWatch(log, network, this::move);
     for (Nodes cluster : route.clusters()) {
-      cluster.onLeader(
-          () -> {
-            // A closed client drops the task.
-            boolean unused = thread.execute(this::leaderNamed);
-          });
+      cluster.onLeader(() -> {
+        // A closed client drops the task.
+        boolean unused = thread.execute(this::leaderNamed);
+      });
     }
   }
 
@@ -190,11 +189,10 @@ public final class Appender implements AppendStream.Owner {
   /** Opens the stream ahead of the first append; tries again until the future is done. */
   public void connect(CompletableFuture<Void> connected) {
     boolean taken =
-        thread.execute(
-            () -> {
-              connecting.add(connected);
-              advance();
-            });
+        thread.execute(() -> {
+          connecting.add(connected);
+          advance();
+        });
     if (!taken) {
       completions.fail(connected, new ClientClosedException("the client is closed"));
     }
@@ -228,11 +226,10 @@ public final class Appender implements AppendStream.Owner {
     closing = true;
     CountDownLatch closed = new CountDownLatch(1);
     boolean taken =
-        thread.execute(
-            () -> {
-              shutDown();
-              closed.countDown();
-            });
+        thread.execute(() -> {
+          shutDown();
+          closed.countDown();
+        });
     // On the append thread itself, the task can only run after this call has returned.
     if (taken && !thread.isCurrent()) {
       try {
@@ -519,12 +516,11 @@ public final class Appender implements AppendStream.Owner {
   private void whileSearching(Runnable task) {
     // A closed client drops the task.
     boolean unused =
-        thread.execute(
-            () -> {
-              if (state == State.SEARCHING) {
-                task.run();
-              }
-            });
+        thread.execute(() -> {
+          if (state == State.SEARCHING) {
+            task.run();
+          }
+        });
   }
 
   private void open(Address address, boolean leads) {
@@ -626,16 +622,15 @@ public final class Appender implements AppendStream.Owner {
       // This counts as an attempt of every waiting append, although nothing was sent.
       queues
           .waiting()
-          .removeIf(
-              op -> {
-                op.lastFailure = failure;
-                op.attempts++;
-                if (AppendRetry.notSent(op, failure, maxAttempts) != AppendRetry.Next.GIVE_UP) {
-                  return false;
-                }
-                results.fail(op, AppendRetry.givenUp(op, failure.exception()));
-                return true;
-              });
+          .removeIf(op -> {
+            op.lastFailure = failure;
+            op.attempts++;
+            if (AppendRetry.notSent(op, failure, maxAttempts) != AppendRetry.Next.GIVE_UP) {
+              return false;
+            }
+            results.fail(op, AppendRetry.givenUp(op, failure.exception()));
+            return true;
+          });
     }
     cancel(pause);
     long min = Math.max(minPauseNanos, failure.retryAfter().toNanos());

@@ -25,12 +25,11 @@ public final class CausationMetadata {
   /** Returns an event's correlation id, if an index could list it. A device may have written it. */
   public static Optional<String> correlationId(Event event) {
     return Optional.of(EventMetadata.read(event.metadata(), CORRELATION))
-        .filter(
-            id ->
-                !id.isEmpty()
-                    && id.indexOf(0) < 0
-                    && Names.indexOfUnpairedSurrogate(id, 0) < 0
-                    && id.getBytes(UTF_8).length <= MAX_ID_BYTES);
+        .filter(id ->
+            !id.isEmpty()
+                && id.indexOf(0) < 0
+                && Names.indexOfUnpairedSurrogate(id, 0) < 0
+                && id.getBytes(UTF_8).length <= MAX_ID_BYTES);
   }
 
   /** Adds a reaction's ids to each event that can take them, also those of timers. */

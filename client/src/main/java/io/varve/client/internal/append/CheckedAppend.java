@@ -139,20 +139,19 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     CompletableFuture<AppendResult> unused =
         append
             .apply(op)
-            .whenComplete(
-                (result, failure) -> {
-                  try {
-                    if (failure instanceof InvalidArgumentException && refusedInParts.isPresent()) {
-                      completeExceptionally(refusedInParts.get());
-                    } else if (failure != null) {
-                      failed(conditions, failure);
-                    } else {
-                      answered(conditions, result);
-                    }
-                  } catch (RuntimeException | Error broken) {
-                    completeExceptionally(broken);
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              try {
+                if (failure instanceof InvalidArgumentException && refusedInParts.isPresent()) {
+                  completeExceptionally(refusedInParts.get());
+                } else if (failure != null) {
+                  failed(conditions, failure);
+                } else {
+                  answered(conditions, result);
+                }
+              } catch (RuntimeException | Error broken) {
+                completeExceptionally(broken);
+              }
+            });
   }
 
   private void answered(SentConditions conditions, AppendResult result) {
@@ -194,9 +193,8 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   }
 
   private void forget() {
-    lookedUpTo.forEach(
-        (index, position) ->
-            before.remove(((ConcurrencyScope) request.conditions().get(index)).filter()));
+    lookedUpTo.forEach((index, position) ->
+        before.remove(((ConcurrencyScope) request.conditions().get(index)).filter()));
     lookedUpTo.clear();
     found.clear();
   }
@@ -204,32 +202,27 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   /** Returns the caller's conditions, with each scope advanced past its scanned range. */
   private List<Condition> conditions() {
     List<Condition> conditions = new ArrayList<>(request.conditions());
-    lookedUpTo.forEach(
-        (index, position) ->
-            conditions.set(
-                index,
-                new ConcurrencyScope(
-                    ((ConcurrencyScope) conditions.get(index)).filter(), position)));
+    lookedUpTo.forEach((index, position) ->
+        conditions.set(
+            index,
+            new ConcurrencyScope(((ConcurrencyScope) conditions.get(index)).filter(), position)));
     return conditions;
   }
 
   private void conflict(SortedMap<Integer, FailedCondition> failed) {
-    found.forEach(
-        (index, event) ->
-            failed.putIfAbsent(
-                index,
-                new FailedCondition(
-                    index, request.conditions().get(index), 0, Optional.of(event))));
+    found.forEach((index, event) ->
+        failed.putIfAbsent(
+            index,
+            new FailedCondition(index, request.conditions().get(index), 0, Optional.of(event))));
     complete(
         new AppendResult.Conflict(
             failed.values().stream()
-                .map(
-                    condition ->
-                        new FailedCondition(
-                            condition.index(),
-                            request.conditions().get(condition.index()),
-                            condition.foundVersion(),
-                            condition.newest()))
+                .map(condition ->
+                    new FailedCondition(
+                        condition.index(),
+                        request.conditions().get(condition.index()),
+                        condition.foundVersion(),
+                        condition.newest()))
                 .toList()));
   }
 
@@ -250,11 +243,10 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     CompletableFuture<Void> unused =
         look(scope)
             .thenRun(() -> look(scope + 1, refused))
-            .exceptionally(
-                failure -> {
-                  completeExceptionally(unfinished(refused, failure));
-                  return null;
-                });
+            .exceptionally(failure -> {
+              completeExceptionally(unfinished(refused, failure));
+              return null;
+            });
   }
 
   private CompletableFuture<Void> look(int index) {
@@ -271,22 +263,19 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     }
     ReadOptions.Builder first = ReadOptions.builder().filter(scope.filter());
     return read(first.fromPosition(after + 1))
-        .thenCompose(
-            page ->
-                page.events().isEmpty()
-                    ? CompletableFuture.completedFuture(page)
-                    : read(ReadOptions.builder().filter(scope.filter()).backward()))
-        .thenAccept(
-            page -> {
-              lookedUpTo.put(index, Math.max(after, page.head()));
-              if (page.events().isEmpty() && !found.containsKey(index) && !hasFields) {
-                before.add(scope, page.head());
-              }
-              for (Event event : page.events()) {
-                found.put(
-                    index, new ConflictingEvent(event.position(), event.source(), event.type()));
-              }
-            });
+        .thenCompose(page ->
+            page.events().isEmpty()
+                ? CompletableFuture.completedFuture(page)
+                : read(ReadOptions.builder().filter(scope.filter()).backward()))
+        .thenAccept(page -> {
+          lookedUpTo.put(index, Math.max(after, page.head()));
+          if (page.events().isEmpty() && !found.containsKey(index) && !hasFields) {
+            before.add(scope, page.head());
+          }
+          for (Event event : page.events()) {
+            found.put(index, new ConflictingEvent(event.position(), event.source(), event.type()));
+          }
+        });
   }
 
   /** Reads the first match, if any. Ignores expired events, as a scope does. */
@@ -299,29 +288,28 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   private CompletableFuture<EventsPage> readPastMissing(ReadOptions options) {
     CompletableFuture<EventsPage> page = read.apply(options);
     lastRead = page;
-    return page.thenCompose(
-        found -> {
-          List<Event> first =
-              found.events().stream().filter(event -> !event.isMissing()).limit(1).toList();
-          if (!first.isEmpty() || found.next().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                new EventsPage(first, found.head(), Optional.empty()));
-          }
-          // Each read repeats the missing-events marker, so request two: the marker and an event.
-          ReadOptions next = found.next().get();
-          return readPastMissing(
-              new ReadOptions(
-                  next.source(),
-                  next.filter(),
-                  next.fromPosition(),
-                  next.fromVersion(),
-                  next.backward(),
-                  2,
-                  next.consistency(),
-                  next.deadline(),
-                  true,
-                  false));
-        });
+    return page.thenCompose(found -> {
+      List<Event> first =
+          found.events().stream().filter(event -> !event.isMissing()).limit(1).toList();
+      if (!first.isEmpty() || found.next().isEmpty()) {
+        return CompletableFuture.completedFuture(
+            new EventsPage(first, found.head(), Optional.empty()));
+      }
+      // Each read repeats the missing-events marker, so request two: the marker and an event.
+      ReadOptions next = found.next().get();
+      return readPastMissing(
+          new ReadOptions(
+              next.source(),
+              next.filter(),
+              next.fromPosition(),
+              next.fromVersion(),
+              next.backward(),
+              2,
+              next.consistency(),
+              next.deadline(),
+              true,
+              false));
+    });
   }
 
   private static Throwable unfinished(ScopeTooWideException refused, Throwable failure) {

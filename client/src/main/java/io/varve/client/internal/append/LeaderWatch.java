@@ -73,13 +73,12 @@ final class LeaderWatch {
             boolean unused =
                 network
                     .appendThread()
-                    .execute(
-                        () -> {
-                          searching = false;
-                          if (leads) {
-                            whenAnotherLeads.accept(on, address);
-                          }
-                        });
+                    .execute(() -> {
+                      searching = false;
+                      if (leads) {
+                        whenAnotherLeads.accept(on, address);
+                      }
+                    });
           }
 
           @Override

@@ -90,16 +90,15 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   @Override
   public Optional<News> poll(Duration timeout) throws InterruptedException {
     return next(timeout.toNanos())
-        .map(
-            response ->
-                new News(
-                    response.hasGroup()
-                        ? Optional.of(GroupMessages.group(response.getGroup()))
-                        : Optional.empty(),
-                    GroupMessages.deliveries(response.getDeliveriesList()),
-                    new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
-                    response.getIdle(),
-                    cancelled(response)));
+        .map(response ->
+            new News(
+                response.hasGroup()
+                    ? Optional.of(GroupMessages.group(response.getGroup()))
+                    : Optional.empty(),
+                GroupMessages.deliveries(response.getDeliveriesList()),
+                new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
+                response.getIdle(),
+                cancelled(response)));
   }
 
   private List<Long> cancelled(ConsumeResponse response) {

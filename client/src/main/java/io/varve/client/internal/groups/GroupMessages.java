@@ -142,31 +142,29 @@ public final class GroupMessages {
         from.getParkedSources(),
         from.getParkedEvents(),
         from.getParkedList().stream()
-            .map(
-                one ->
-                    new GroupStatus.Parked(
-                        one.getLog(),
-                        one.getSource(),
-                        one.getVersion(),
-                        one.getPosition(),
-                        one.getAttempts(),
-                        one.getError(),
-                        Convert.instant(one.getSince()),
-                        one.getEvents(),
-                        one.getErasureNotice()))
+            .map(one ->
+                new GroupStatus.Parked(
+                    one.getLog(),
+                    one.getSource(),
+                    one.getVersion(),
+                    one.getPosition(),
+                    one.getAttempts(),
+                    one.getError(),
+                    Convert.instant(one.getSince()),
+                    one.getEvents(),
+                    one.getErasureNotice()))
             .toList(),
         from.getStalledLogsList(),
         from.getFailingSources(),
         from.getFailingList().stream()
-            .map(
-                one ->
-                    new GroupStatus.Failing(
-                        one.getLog(),
-                        one.getSource(),
-                        one.getVersion(),
-                        one.getPosition(),
-                        one.getAttempts(),
-                        one.getError()))
+            .map(one ->
+                new GroupStatus.Failing(
+                    one.getLog(),
+                    one.getSource(),
+                    one.getVersion(),
+                    one.getPosition(),
+                    one.getAttempts(),
+                    one.getError()))
             .toList());
   }
 
@@ -174,9 +172,8 @@ public final class GroupMessages {
     Claim.Builder claim = Claim.newBuilder().setDelivery(delivery.number()).setLog(delivery.log());
     delivery
         .events()
-        .forEach(
-            event ->
-                claim.addVersions(event.source().isEmpty() ? event.position() : event.version()));
+        .forEach(event ->
+            claim.addVersions(event.source().isEmpty() ? event.position() : event.version()));
     return claim.build();
   }
 }

@@ -102,15 +102,14 @@ public record FieldErasureDispatch(
   private static Filter widened(Filter filter) {
     List<FilterItem> items =
         filter.anyOf().stream()
-            .map(
-                item ->
-                    new FilterItem(
-                        item.source(),
-                        item.sourceType(),
-                        item.streamType(),
-                        item.streamId(),
-                        item.types().contains(SystemType.NOTICE.type()) ? List.of() : item.types(),
-                        List.of()))
+            .map(item ->
+                new FilterItem(
+                    item.source(),
+                    item.sourceType(),
+                    item.streamType(),
+                    item.streamId(),
+                    item.types().contains(SystemType.NOTICE.type()) ? List.of() : item.types(),
+                    List.of()))
             .toList();
     return new Filter(items, filter.exceptTypes(), filter.sourcePrefixes());
   }

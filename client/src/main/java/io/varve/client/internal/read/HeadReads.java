@@ -78,16 +78,15 @@ public final class HeadReads {
     }
     CompletableFuture<Head> own = new CompletableFuture<>();
     CompletableFuture<Head> unused =
-        running.whenComplete(
-            (head, failure) -> {
-              if (failure == null) {
-                complete(own, head, null);
-              } else {
-                // The joined read may have timed out; retry with the caller's own deadline.
-                CompletableFuture<Head> unusedToo =
-                    read().whenComplete((later, reason) -> complete(own, later, reason));
-              }
-            });
+        running.whenComplete((head, failure) -> {
+          if (failure == null) {
+            complete(own, head, null);
+          } else {
+            // The joined read may have timed out; retry with the caller's own deadline.
+            CompletableFuture<Head> unusedToo =
+                read().whenComplete((later, reason) -> complete(own, later, reason));
+          }
+        });
     return own;
   }
 
@@ -101,23 +100,22 @@ public final class HeadReads {
   private void start(CompletableFuture<Head> shared) {
     CompletableFuture<Head> unused =
         call.get()
-            .whenComplete(
-                (head, failure) -> {
-                  CompletableFuture<Head> following;
-                  synchronized (this) {
-                    following = next;
-                    next = null;
-                    if (following == null) {
-                      underWay--;
-                    } else {
-                      newest = following;
-                    }
-                  }
-                  if (following != null) {
-                    start(following);
-                  }
-                  complete(shared, head, failure);
-                });
+            .whenComplete((head, failure) -> {
+              CompletableFuture<Head> following;
+              synchronized (this) {
+                following = next;
+                next = null;
+                if (following == null) {
+                  underWay--;
+                } else {
+                  newest = following;
+                }
+              }
+              if (following != null) {
+                start(following);
+              }
+              complete(shared, head, failure);
+            });
   }
 
   private static void complete(

@@ -29,24 +29,17 @@ public final class MergedPage {
   /** Reads a page of each part in parallel, all up to the same head, and merges them. */
   public static CompletableFuture<EventsPage> read(
       ReadOptions options, CompletableFuture<Long> head, Reader reader) {
-    return head.thenCompose(
-        position -> {
-          List<CompletableFuture<EventsPage>> parts = new ArrayList<>();
-          for (ReadOptions part : parts(options)) {
-            int index = parts.size();
-            parts.add(
-                reader
-                    .read(part, position)
-                    .handle((page, error) -> pageOrThrow(page, error, index)));
-          }
-          return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-              .thenApply(
-                  done ->
-                      merged(
-                          options,
-                          parts.stream().map(part -> part.join().events()).toList(),
-                          position));
-        });
+    return head.thenCompose(position -> {
+      List<CompletableFuture<EventsPage>> parts = new ArrayList<>();
+      for (ReadOptions part : parts(options)) {
+        int index = parts.size();
+        parts.add(
+            reader.read(part, position).handle((page, error) -> pageOrThrow(page, error, index)));
+      }
+      return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
+          .thenApply(done ->
+              merged(options, parts.stream().map(part -> part.join().events()).toList(), position));
+    });
   }
 
   /** Returns a copy of the options for each part of the filter. */

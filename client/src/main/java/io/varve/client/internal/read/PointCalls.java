@@ -269,14 +269,13 @@ public final class PointCalls {
     log.learn(response.getLogIdentity(), head);
     List<SourceState> sources =
         response.getSourcesList().stream()
-            .map(
-                source ->
-                    new SourceState(
-                        source.getSource(),
-                        source.getVersion(),
-                        source.getLastPosition(),
-                        head,
-                        source.getExpiredUpToVersion()))
+            .map(source ->
+                new SourceState(
+                    source.getSource(),
+                    source.getVersion(),
+                    source.getLastPosition(),
+                    head,
+                    source.getExpiredUpToVersion()))
             .toList();
     if (!response.getMore() || sources.isEmpty()) {
       return new SourcesPage(sources, head, Optional.empty());
@@ -316,22 +315,20 @@ public final class PointCalls {
     log.learn(response.getLogIdentity(), response.getHead());
     List<PendingTimer> timers =
         response.getTimersList().stream()
-            .map(
-                one ->
-                    new PendingTimer(
-                        one.getName(),
-                        Convert.instant(one.getDue()),
-                        one.getPosition(),
-                        Convert.newEvent(one.getEvent())))
+            .map(one ->
+                new PendingTimer(
+                    one.getName(),
+                    Convert.instant(one.getDue()),
+                    one.getPosition(),
+                    Convert.newEvent(one.getEvent())))
             .toList();
     Optional<PendingTimer> last =
         response.getMore() ? Optional.of(timers.get(timers.size() - 1)) : Optional.empty();
     return new TimersPage(
         timers,
         response.getHead(),
-        last.map(
-            one ->
-                new ListTimersOptions(asked.source(), one.due(), one.position(), asked.pageSize())),
+        last.map(one ->
+            new ListTimersOptions(asked.source(), one.due(), one.position(), asked.pageSize())),
         response.getPaused());
   }
 
@@ -373,11 +370,10 @@ public final class PointCalls {
             CheckRevocationResponse::getRevoked,
             true,
             deadline)
-        .exceptionallyCompose(
-            error ->
-                error instanceof UnimplementedException
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            error instanceof UnimplementedException
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(error));
   }
 
   /** The newest position recorded at or before a time. */

@@ -112,14 +112,13 @@ public final class ReadBatches {
             var unused =
                 alone
                     .apply(left)
-                    .whenComplete(
-                        (value, failure) -> {
-                          if (failure == null) {
-                            result.complete(value);
-                          } else {
-                            result.completeExceptionally(failure);
-                          }
-                        });
+                    .whenComplete((value, failure) -> {
+                      if (failure == null) {
+                        result.complete(value);
+                      } else {
+                        result.completeExceptionally(failure);
+                      }
+                    });
           }
 
           @Override
@@ -275,16 +274,15 @@ public final class ReadBatches {
     public void answered(List<BatchAnswer> answers, Optional<Address> leader) {
       // Complete on the sending thread, so that follow-up reads batch up. Dropped after close.
       boolean unused =
-          sender.thread.execute(
-              () -> {
-                for (int i = 0; i < reads.size(); i++) {
-                  settle(reads.get(i), i < answers.size() ? answers.get(i) : null);
-                }
-                underWay.remove(this);
-                if (sender.filling.containsKey(way)) {
-                  sender.send();
-                }
-              });
+          sender.thread.execute(() -> {
+            for (int i = 0; i < reads.size(); i++) {
+              settle(reads.get(i), i < answers.size() ? answers.get(i) : null);
+            }
+            underWay.remove(this);
+            if (sender.filling.containsKey(way)) {
+              sender.send();
+            }
+          });
     }
 
     @Override

@@ -146,11 +146,10 @@ public final class Reads {
     } else {
       call.start();
     }
-    return future.whenComplete(
-        (page, error) -> {
-          open.remove(closeable);
-          call.cancel();
-        });
+    return future.whenComplete((page, error) -> {
+      open.remove(closeable);
+      call.cancel();
+    });
   }
 
   /** Fetches pages as they are consumed. */

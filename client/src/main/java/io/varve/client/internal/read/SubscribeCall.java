@@ -110,13 +110,12 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
       CompletableFuture<Void> unused =
           heads
               .get()
-              .handle(
-                  (head, error) -> {
-                    if (error == null && head.position() > position) {
-                      suspect(position);
-                    }
-                    return null;
-                  });
+              .handle((head, error) -> {
+                if (error == null && head.position() > position) {
+                  suspect(position);
+                }
+                return null;
+              });
     }
   }
 

@@ -89,13 +89,12 @@ public final class Subscriptions {
     CompletableFuture<Head> unused =
         linearizableHead
             .get()
-            .whenComplete(
-                (head, error) -> {
-                  if (error == null) {
-                    call.beginAfter(head.position());
-                  } else if (!call.isOver()) {
-                    sink.failed(error);
-                  }
-                });
+            .whenComplete((head, error) -> {
+              if (error == null) {
+                call.beginAfter(head.position());
+              } else if (!call.isOver()) {
+                sink.failed(error);
+              }
+            });
   }
 }

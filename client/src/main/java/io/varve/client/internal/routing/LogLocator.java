@@ -82,11 +82,10 @@ public final class LogLocator {
   /** Returns the listing in which the log is open, or else moved, or else absent. */
   CompletableFuture<Listing> find(String log) {
     return askAll(cluster -> list(cluster, log))
-        .thenCompose(
-            listings ->
-                mayBeMoving(listings)
-                    ? askAll(cluster -> listUnlessArriving(cluster, log))
-                    : CompletableFuture.completedFuture(listings))
+        .thenCompose(listings ->
+            mayBeMoving(listings)
+                ? askAll(cluster -> listUnlessArriving(cluster, log))
+                : CompletableFuture.completedFuture(listings))
         .thenApply(listings -> choose(log, listings));
   }
 
@@ -128,27 +127,25 @@ public final class LogLocator {
       var unused =
           ask.apply(cluster)
               .exceptionally(error -> failed(cluster, error))
-              .thenAccept(
-                  answer -> {
-                    answers.put(cluster, answer);
-                    if (answers.size() == clusters.size()
-                        || (answers.keySet().containsAll(awaited)
-                            && answers.values().stream().anyMatch(Listing::isOpen))) {
-                      result.complete(
-                          clusters.stream().map(answers::get).filter(Objects::nonNull).toList());
-                    }
-                  });
+              .thenAccept(answer -> {
+                answers.put(cluster, answer);
+                if (answers.size() == clusters.size()
+                    || (answers.keySet().containsAll(awaited)
+                        && answers.values().stream().anyMatch(Listing::isOpen))) {
+                  result.complete(
+                      clusters.stream().map(answers::get).filter(Objects::nonNull).toList());
+                }
+              });
     }
     return result;
   }
 
   private CompletableFuture<Listing> list(Nodes cluster, String log) {
     return describe(unary.on(cluster), log, timeout)
-        .thenApply(
-            found -> {
-              failing.remove(cluster);
-              return new Listing(cluster, found, Optional.empty());
-            });
+        .thenApply(found -> {
+          failing.remove(cluster);
+          return new Listing(cluster, found, Optional.empty());
+        });
   }
 
   /** In this order, a log that opens in between is not missed. */
@@ -163,17 +160,15 @@ public final class LogLocator {
                     == MoveState.MOVE_STATE_ARRIVING,
             true,
             timeout)
-        .exceptionallyCompose(
-            error ->
-                error instanceof UnimplementedException
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(error))
-        .thenCompose(
-            arriving ->
-                arriving
-                    ? CompletableFuture.completedFuture(
-                        unavailable(cluster, "has not opened the moved log \"" + log + "\" yet"))
-                    : list(cluster, log));
+        .exceptionallyCompose(error ->
+            error instanceof UnimplementedException
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(error))
+        .thenCompose(arriving ->
+            arriving
+                ? CompletableFuture.completedFuture(
+                    unavailable(cluster, "has not opened the moved log \"" + log + "\" yet"))
+                : list(cluster, log));
   }
 
   private Listing failed(Nodes cluster, Throwable error) {

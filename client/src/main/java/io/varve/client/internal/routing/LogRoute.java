@@ -68,41 +68,38 @@ public final class LogRoute implements Route {
     CompletableFuture<Nodes> running = lookup.compareAndExchange(null, started);
     if (running != null) {
       // A lookup that began earlier may have missed the log's creation.
-      return running.exceptionallyCompose(
-          error ->
-              Failure.ofLookup(error).exception() instanceof LogNotFoundException
-                  ? find()
-                  : CompletableFuture.failedFuture(error));
+      return running.exceptionallyCompose(error ->
+          Failure.ofLookup(error).exception() instanceof LogNotFoundException
+              ? find()
+              : CompletableFuture.failedFuture(error));
     }
     var unused =
         find()
-            .whenComplete(
-                (cluster, error) -> {
-                  lookup.set(null);
-                  if (error == null) {
-                    started.complete(cluster);
-                  } else {
-                    started.completeExceptionally(error);
-                  }
-                });
+            .whenComplete((cluster, error) -> {
+              lookup.set(null);
+              if (error == null) {
+                started.complete(cluster);
+              } else {
+                started.completeExceptionally(error);
+              }
+            });
     return started.copy();
   }
 
   private CompletableFuture<Nodes> find() {
     return locator
         .find(log)
-        .thenApply(
-            found -> {
-              if (requiresOpen && !found.isOpen()) {
-                throw found
-                    .log()
-                    .flatMap(LogDescription::movedTo)
-                    .<VarveException>map(cluster -> movedAway(log, cluster))
-                    .orElseGet(() -> new LogNotFoundException(LogNames.notFound(log)));
-              }
-              current.set(found.cluster());
-              return found.cluster();
-            });
+        .thenApply(found -> {
+          if (requiresOpen && !found.isOpen()) {
+            throw found
+                .log()
+                .flatMap(LogDescription::movedTo)
+                .<VarveException>map(cluster -> movedAway(log, cluster))
+                .orElseGet(() -> new LogNotFoundException(LogNames.notFound(log)));
+          }
+          current.set(found.cluster());
+          return found.cluster();
+        });
   }
 
   @Override

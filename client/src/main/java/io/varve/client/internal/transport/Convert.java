@@ -81,9 +81,8 @@ public final class Convert {
     timer.at().ifPresent(at -> when.setAt(timestamp(at)));
     timer
         .delay()
-        .ifPresent(
-            delay ->
-                when.getDelayBuilder().setSeconds(delay.getSeconds()).setNanos(delay.getNano()));
+        .ifPresent(delay ->
+            when.getDelayBuilder().setSeconds(delay.getSeconds()).setNanos(delay.getNano()));
     return to.build();
   }
 
@@ -137,12 +136,11 @@ public final class Convert {
     return fields.isEmpty()
         ? List.of()
         : fields.stream()
-            .map(
-                field ->
-                    io.varve.proto.v1.FieldMatch.newBuilder()
-                        .setIndex(field.index())
-                        .setValue(field.value())
-                        .build())
+            .map(field ->
+                io.varve.proto.v1.FieldMatch.newBuilder()
+                    .setIndex(field.index())
+                    .setValue(field.value())
+                    .build())
             .toList();
   }
 
@@ -333,12 +331,11 @@ public final class Convert {
               member.getReachable() ? Math.max(1, member.getFormatLevel()) : 0,
               Optional.of(member.getLink())
                   .filter(link -> member.hasLink())
-                  .map(
-                      link ->
-                          new ClusterDescription.Link(
-                              Duration.ofMillis(link.getSilentMillis()),
-                              link.getRefillBytes(),
-                              link.getRefillSentBytes())),
+                  .map(link ->
+                      new ClusterDescription.Link(
+                          Duration.ofMillis(link.getSilentMillis()),
+                          link.getRefillBytes(),
+                          link.getRefillSentBytes())),
               Optional.of(member.getDiverged()).filter(why -> !why.isEmpty())));
     }
     return new ClusterDescription(

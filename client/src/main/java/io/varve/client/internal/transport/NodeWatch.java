@@ -83,16 +83,15 @@ public final class NodeWatch {
       thread.schedule(() -> justChecked.remove(address), PROBE_NANOS);
       // On the caller's thread, the probe would inherit the deadline of its gRPC context.
       boolean unused =
-          thread.execute(
-              () ->
-                  probe(
-                      address,
-                      () -> searchIfLagging(address),
-                      failure -> {
-                        if (failure.blamesNode()) {
-                          nodes.failed(address);
-                        }
-                      }));
+          thread.execute(() ->
+              probe(
+                  address,
+                  () -> searchIfLagging(address),
+                  failure -> {
+                    if (failure.blamesNode()) {
+                      nodes.failed(address);
+                    }
+                  }));
     }
   }
 
@@ -121,12 +120,11 @@ public final class NodeWatch {
     }
     // A copy, because a moved call may return to the map.
     Map.copyOf(calls)
-        .forEach(
-            (call, address) -> {
-              if (address.equals(lagging)) {
-                call.move();
-              }
-            });
+        .forEach((call, address) -> {
+          if (address.equals(lagging)) {
+            call.move();
+          }
+        });
   }
 
   private void probe(Address address, Runnable answered, Consumer<Failure> failed) {

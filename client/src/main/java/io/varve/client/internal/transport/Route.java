@@ -30,13 +30,12 @@ public interface Route {
     }
     var unused =
         lookUp()
-            .whenComplete(
-                (cluster, error) -> {
-                  if (error == null) {
-                    found.accept(cluster);
-                  } else {
-                    failed.accept(Failure.ofLookup(error));
-                  }
-                });
+            .whenComplete((cluster, error) -> {
+              if (error == null) {
+                found.accept(cluster);
+              } else {
+                failed.accept(Failure.ofLookup(error));
+              }
+            });
   }
 }

@@ -66,14 +66,9 @@ public final class ShareMessages {
         response.getHead(),
         Optional.of(response.getNext())
             .filter(next -> !next.isEmpty())
-            .map(
-                next ->
-                    new ListSharesOptions(
-                        asked.holder(),
-                        asked.under(),
-                        next,
-                        asked.pageSize(),
-                        asked.consistency())));
+            .map(next ->
+                new ListSharesOptions(
+                    asked.holder(), asked.under(), next, asked.pageSize(), asked.consistency())));
   }
 
   public static ShareCheck check(CheckShareResponse response) {

@@ -102,9 +102,8 @@ public final class Transport implements Network {
         TlsChannelCredentials.newBuilder()
             .trustManager(ReloadingTrustManager.of(tls.trustedCertificates()));
     tls.certificateChain()
-        .ifPresent(
-            chain ->
-                builder.keyManager(new ReloadingKeyManager(chain, tls.privateKey().orElseThrow())));
+        .ifPresent(chain ->
+            builder.keyManager(new ReloadingKeyManager(chain, tls.privateKey().orElseThrow())));
     return builder.build();
   }
 

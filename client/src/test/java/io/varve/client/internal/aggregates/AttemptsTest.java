@@ -37,19 +37,16 @@ class AttemptsTest {
   /** Returns the number of the last attempt. */
   private int execute(VarveClient client, RetryPolicy policy, long version) {
     try (Attempts attempts = Attempts.ofCommand(client, turns, Optional.of(policy))) {
-      return attempts.execute(
-          () ->
-              attempts.decide(
-                  states -> {
-                    runs++;
-                    return new Run.Append<>(
-                        expecting(version),
-                        (response, attempt) -> {
-                          assertThat(response instanceof AppendResult.Conflict)
-                              .isEqualTo(version > 0);
-                          return attempt;
-                        });
-                  }));
+      return attempts.execute(() ->
+          attempts.decide(states -> {
+            runs++;
+            return new Run.Append<>(
+                expecting(version),
+                (response, attempt) -> {
+                  assertThat(response instanceof AppendResult.Conflict).isEqualTo(version > 0);
+                  return attempt;
+                });
+          }));
     }
   }
 

@@ -32,18 +32,17 @@ class TurnsTest {
     AppendRequest request() {
       AppendRequest.Builder request = AppendRequest.builder();
       request.event(NewEvent.builder("unread", "T").build());
-      states.forEach(
-          (state, writes) -> {
-            String name = "state:" + state;
-            if (state % 2 == 0) {
-              request.scope(Filter.tags(name), 0);
-            } else {
-              request.expectVersion(name, 0);
-            }
-            if (writes) {
-              request.event(NewEvent.builder(name, "T").tag(name).build());
-            }
-          });
+      states.forEach((state, writes) -> {
+        String name = "state:" + state;
+        if (state % 2 == 0) {
+          request.scope(Filter.tags(name), 0);
+        } else {
+          request.expectVersion(name, 0);
+        }
+        if (writes) {
+          request.event(NewEvent.builder(name, "T").tag(name).build());
+        }
+      });
       return request.build();
     }
 
@@ -60,26 +59,25 @@ class TurnsTest {
   @Test
   void turnStartsExactlyWhenNoEarlierOneConflicts() {
     Seeds.random(200)
-        .forEach(
-            seed -> {
-              Random random = new Random(seed);
-              List<Member> members = new ArrayList<>();
-              for (int step = 0; step < 60; step++) {
-                if (members.isEmpty() || random.nextInt(5) < 3) {
-                  join(members, Decision.random(random));
-                } else {
-                  members.get(random.nextInt(members.size())).turn.release();
-                }
-                check(members);
-              }
-              // Turns that are never released expire.
-              while (!timers.isEmpty()) {
-                timers.remove(0).complete(null);
-                check(members);
-              }
-              assertThat(members).isEmpty();
-              assertThat(turns.isIdle()).isTrue();
-            });
+        .forEach(seed -> {
+          Random random = new Random(seed);
+          List<Member> members = new ArrayList<>();
+          for (int step = 0; step < 60; step++) {
+            if (members.isEmpty() || random.nextInt(5) < 3) {
+              join(members, Decision.random(random));
+            } else {
+              members.get(random.nextInt(members.size())).turn.release();
+            }
+            check(members);
+          }
+          // Turns that are never released expire.
+          while (!timers.isEmpty()) {
+            timers.remove(0).complete(null);
+            check(members);
+          }
+          assertThat(members).isEmpty();
+          assertThat(turns.isIdle()).isTrue();
+        });
   }
 
   @Test

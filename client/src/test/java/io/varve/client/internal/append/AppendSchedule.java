@@ -147,11 +147,10 @@ final class AppendSchedule {
     Handed append = new Handed(name, op);
     appends.add(append);
     var unused =
-        op.whenComplete(
-            (result, failure) -> {
-              append.answeredNanos = time.nanoTime();
-              trace.add(name + " " + (failure == null ? result : failure.toString()));
-            });
+        op.whenComplete((result, failure) -> {
+          append.answeredNanos = time.nanoTime();
+          trace.add(name + " " + (failure == null ? result : failure.toString()));
+        });
     clients.get(Math.min(writer, 1)).append(LOGS.get(writer), op);
     return append;
   }

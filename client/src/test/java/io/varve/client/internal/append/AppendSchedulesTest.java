@@ -101,12 +101,11 @@ class AppendSchedulesTest {
     @Override
     public CompletableFuture<List<AppendOutcome>> replicate(Command entry) {
       return raft.replicate(command.apply(entry))
-          .exceptionallyCompose(
-              failure ->
-                  CompletableFuture.failedFuture(
-                      unknownIsNotAppended
-                          ? new NotAppendedException("wrongly: " + failure)
-                          : failure));
+          .exceptionallyCompose(failure ->
+              CompletableFuture.failedFuture(
+                  unknownIsNotAppended
+                      ? new NotAppendedException("wrongly: " + failure)
+                      : failure));
     }
 
     @Override

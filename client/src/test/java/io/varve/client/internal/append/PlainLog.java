@@ -108,10 +108,9 @@ final class PlainLog {
       Collections.reverse(found);
     }
     long from = options.fromPosition().orElse(options.backward() ? Long.MAX_VALUE : 0);
-    found.removeIf(
-        event ->
-            (options.backward() ? event.position() > from : event.position() < from)
-                || !matches(options.filter().orElseThrow(), event));
+    found.removeIf(event ->
+        (options.backward() ? event.position() > from : event.position() < from)
+            || !matches(options.filter().orElseThrow(), event));
     return CollectedRead.page(options, found.stream().limit(options.limit()).toList(), head);
   }
 

@@ -233,13 +233,12 @@ public final class BackupCommand extends ClientCommand {
     // List first, so that an unusable target fails before it puts load on the cluster.
     BackupCatalog before =
         new Backups(target)
-            .list(
-                broken -> {
-                  if (broken instanceof BrokenBackupException.MissingKey) {
-                    throw CommandException.refused("no backup was made: " + broken.getMessage());
-                  }
-                  output.remark("varve: " + broken.getMessage());
-                });
+            .list(broken -> {
+              if (broken instanceof BrokenBackupException.MissingKey) {
+                throw CommandException.refused("no backup was made: " + broken.getMessage());
+              }
+              output.remark("varve: " + broken.getMessage());
+            });
     if (at.isEncrypted() && before.all().isEmpty()) {
       output.remark(
           "Warning: this starts an encrypted target. A restore from a former target misses later"

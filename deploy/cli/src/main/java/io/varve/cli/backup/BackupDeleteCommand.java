@@ -73,10 +73,9 @@ public final class BackupDeleteCommand implements Callable<Integer> {
     try (BackupTarget target = at.open(console)) {
       Deletion.Deleted deleted =
           Deletion.run(target, unused ? backups -> List.of() : this::choose)
-              .orElseThrow(
-                  () ->
-                      CommandException.refused(
-                          "a backup is being written, or was interrupted in the last ten minutes; nothing was deleted"));
+              .orElseThrow(() ->
+                  CommandException.refused(
+                      "a backup is being written, or was interrupted in the last ten minutes; nothing was deleted"));
       output.result(
           out -> {
             out.writeStringField("outcome", "deleted");

@@ -49,19 +49,17 @@ public final class BackupListCommand implements Callable<Integer> {
     try (BackupTarget target = at.open(console)) {
       BackupCatalog catalog =
           new Backups(target)
-              .list(
-                  broken -> {
-                    damaged.set(true);
-                    output.remark("varve: " + broken.getMessage());
-                  });
+              .list(broken -> {
+                damaged.set(true);
+                output.remark("varve: " + broken.getMessage());
+              });
       print(catalog.all(), output);
       List<Backup> newest = catalog.newestOfEachHistory();
       List<Backup> forks =
           newest.stream()
-              .filter(
-                  one ->
-                      newest.stream()
-                          .anyMatch(other -> !other.equals(one) && catalog.areRelated(one, other)))
+              .filter(one ->
+                  newest.stream()
+                      .anyMatch(other -> !other.equals(one) && catalog.areRelated(one, other)))
               .toList();
       if (!forks.isEmpty()) {
         output.remark(

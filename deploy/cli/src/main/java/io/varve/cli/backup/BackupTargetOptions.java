@@ -82,14 +82,13 @@ final class BackupTargetOptions {
     BackupTarget target = TargetEncryption.open(storage(console), keys);
     try {
       TargetEncryption.strayPlainFile(target)
-          .ifPresent(
-              file ->
-                  console
-                      .err()
-                      .println(
-                          "Warning: this encrypted target also holds plain text, such as "
-                              + Printable.line(file)
-                              + ". See docs/backup-encryption.md#older-versions"));
+          .ifPresent(file ->
+              console
+                  .err()
+                  .println(
+                      "Warning: this encrypted target also holds plain text, such as "
+                          + Printable.line(file)
+                          + ". See docs/backup-encryption.md#older-versions"));
     } catch (IOException e) {
       target.close();
       throw e;

@@ -74,10 +74,9 @@ final class ExactCopy {
     CatalogEntry log = store.logs().find(from).orElseThrow();
     cluster
         .lackOfSpace(store.logs().bytes(log))
-        .ifPresent(
-            why -> {
-              throw CommandException.refused(why);
-            });
+        .ifPresent(why -> {
+          throw CommandException.refused(why);
+        });
     store.logs().readImage(log, LogImage::capabilities).forEach(cluster::requireLevel);
     if (GroupImages.hasFormerFilters(store.logs(), from)) {
       cluster.requireLevel(Capability.GROUP_FILTERS);

@@ -27,11 +27,10 @@ record RestoreGaps(
     Backup latest = Iterables.getLast(catalog.of(restored.logIdentity()), restored);
     boolean hasForks =
         catalog.all().stream()
-            .anyMatch(
-                other ->
-                    !other.logIdentity().equals(restored.logIdentity())
-                        && catalog.areRelated(other, restored)
-                        && other.sequence() > restored.sequence());
+            .anyMatch(other ->
+                !other.logIdentity().equals(restored.logIdentity())
+                    && catalog.areRelated(other, restored)
+                    && other.sequence() > restored.sequence());
     return new RestoreGaps(restored, latest, hasForks, result.gaps(), result.formatLevel());
   }
 

@@ -281,12 +281,11 @@ final class RestoreReport {
     return list(
         "Keys of these sources may be missing, because their value at the restore point has expired:",
         sources.stream()
-            .map(
-                source ->
-                    source
-                        + (source.endsWith(TimerRecords.SOURCES)
-                            ? " (timers may be lost: prefer a backup from closer to the restore point)"
-                            : "")));
+            .map(source ->
+                source
+                    + (source.endsWith(TimerRecords.SOURCES)
+                        ? " (timers may be lost: prefer a backup from closer to the restore point)"
+                        : "")));
   }
 
   static String reviewShares(List<String> logs) {
@@ -461,11 +460,10 @@ final class RestoreReport {
     return erasedText(result.replayed())
         + result
             .movedTo()
-            .map(
-                cluster ->
-                    "\nThe copy lacks the appends and erasures of the cluster "
-                        + cluster
-                        + ", to which the log has moved: repeat those erasures.")
+            .map(cluster ->
+                "\nThe copy lacks the appends and erasures of the cluster "
+                    + cluster
+                    + ", to which the log has moved: repeat those erasures.")
             .orElse("")
         + followUps(result.replayed(), result.droppedIndexes());
   }

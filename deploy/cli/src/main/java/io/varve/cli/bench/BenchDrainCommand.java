@@ -86,13 +86,12 @@ public final class BenchDrainCommand extends EventsCommand {
     LongAdder handled = new LongAdder();
     GroupConsumer.Builder builder =
         GroupConsumer.builder(client, group)
-            .otherwise(
-                delivered -> {
-                  if (!failing.isEmpty() && delivered.event().source().equals(failing)) {
-                    throw new Refusal("it always fails");
-                  }
-                  handled.increment();
-                });
+            .otherwise(delivered -> {
+              if (!failing.isEmpty() && delivered.event().source().equals(failing)) {
+                throw new Refusal("it always fails");
+              }
+              handled.increment();
+            });
     long began = System.nanoTime();
     List<GroupConsumer> running = Stream.generate(builder::start).limit(consumers).toList();
     try {

@@ -61,15 +61,14 @@ final class LoadReport {
   static String deliveries(LoadResult result, String whom) {
     return result
         .deliveries()
-        .map(
-            delivered ->
-                String.format(
-                    Locale.ROOT,
-                    "%n%,d deliveries/s to %s, ms: p50 %.2f  p99 %.2f",
-                    Math.round(delivered.operationsPerSecond()),
-                    whom,
-                    delivered.p50Micros() / 1e3,
-                    delivered.p99Micros() / 1e3))
+        .map(delivered ->
+            String.format(
+                Locale.ROOT,
+                "%n%,d deliveries/s to %s, ms: p50 %.2f  p99 %.2f",
+                Math.round(delivered.operationsPerSecond()),
+                whom,
+                delivered.p50Micros() / 1e3,
+                delivered.p99Micros() / 1e3))
         .orElse("");
   }
 

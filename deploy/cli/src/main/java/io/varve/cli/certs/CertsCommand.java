@@ -91,12 +91,11 @@ public final class CertsCommand implements Callable<Integer> {
             .formatted(outcome, out, out.resolve("administrator.sh")));
     Stream.concat(nodeHosts.stream(), gatewayHosts.stream())
         .filter(host -> host.matches("\\*\\.[^.]*"))
-        .forEach(
-            host ->
-                output.remark(
-                    "varve: OpenSSL and Node.js ignore the wildcard '"
-                        + host
-                        + "', since only one label follows the '*': list each host too"));
+        .forEach(host ->
+            output.remark(
+                "varve: OpenSSL and Node.js ignore the wildcard '"
+                    + host
+                    + "', since only one label follows the '*': list each host too"));
     output.flush();
     return ExitCode.DONE.code();
   }

@@ -24,10 +24,9 @@ final class ClockCheckup {
   static List<Finding> of(Collection<SurveyedNode> nodes) {
     List<Clock> clocks =
         nodes.stream()
-            .flatMap(
-                node ->
-                    node.clockAhead().stream()
-                        .map(ahead -> new Clock(node.id(), ahead, node.clockError())))
+            .flatMap(node ->
+                node.clockAhead().stream()
+                    .map(ahead -> new Clock(node.id(), ahead, node.clockError())))
             .sorted(Comparator.comparing(Clock::ahead))
             .toList();
     if (clocks.isEmpty()) {

@@ -95,14 +95,12 @@ public final class ClusterCheckup {
         best.cluster()
             .leaderId()
             .map(id -> Finding.ok("leader", "", id + " leads, term " + best.cluster().term()))
-            .orElseGet(
-                () ->
-                    Finding.problem(
-                        "leader",
-                        "",
-                        "there is no leader, so appends fail",
-                        unlessRefused(
-                            "start the nodes that are down; docs/runbook.md#no-leader"))));
+            .orElseGet(() ->
+                Finding.problem(
+                    "leader",
+                    "",
+                    "there is no leader, so appends fail",
+                    unlessRefused("start the nodes that are down; docs/runbook.md#no-leader"))));
   }
 
   private void majority(SurveyedNode best) {

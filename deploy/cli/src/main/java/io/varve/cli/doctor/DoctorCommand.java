@@ -90,12 +90,11 @@ public final class DoctorCommand implements Callable<Integer> {
     Optional<NodeConfig> config = file == null ? Optional.empty() : load(file, findings);
     boolean named = file == null || globals.namesTarget(console.environment());
     Set<String> addresses = new LinkedHashSet<>();
-    config.ifPresent(
-        node -> {
-          addresses.add(here(node));
-          node.members().forEach(member -> addresses.add(member.clientAddress()));
-          node.joining().ifPresent(joining -> addresses.addAll(joining.contacts()));
-        });
+    config.ifPresent(node -> {
+      addresses.add(here(node));
+      node.members().forEach(member -> addresses.add(member.clientAddress()));
+      node.joining().ifPresent(joining -> addresses.addAll(joining.contacts()));
+    });
     if (named) {
       addresses.addAll(List.of(globals.target(console.environment()).split(",")));
     }

@@ -56,14 +56,13 @@ public record Finding(Severity severity, String check, String node, String seen,
   }
 
   public String json() {
-    return Json.object(
-        out -> {
-          out.writeStringField("severity", severity.name().toLowerCase(Locale.ROOT));
-          out.writeStringField("check", check);
-          out.writeStringField("node", node);
-          out.writeStringField("seen", seen);
-          out.writeStringField("todo", todo);
-        });
+    return Json.object(out -> {
+      out.writeStringField("severity", severity.name().toLowerCase(Locale.ROOT));
+      out.writeStringField("check", check);
+      out.writeStringField("node", node);
+      out.writeStringField("seen", seen);
+      out.writeStringField("todo", todo);
+    });
   }
 
   /** Formats the finding, escaping terminal control characters. */

@@ -105,21 +105,20 @@ final class MetricsCheckup {
     Map<String, Double> values = new HashMap<>();
     text.lines()
         .filter(line -> !line.startsWith("#"))
-        .forEach(
-            line -> {
-              int blank = line.lastIndexOf(' ');
-              if (blank > 0) {
-                String name = line.substring(0, blank).replaceAll("\\{.*", "");
-                try {
-                  values.merge(
-                      name,
-                      Double.parseDouble(line.substring(blank + 1).replace("Inf", "Infinity")),
-                      Math::max);
-                } catch (NumberFormatException e) {
-                  // Not a sample; perhaps an error page.
-                }
-              }
-            });
+        .forEach(line -> {
+          int blank = line.lastIndexOf(' ');
+          if (blank > 0) {
+            String name = line.substring(0, blank).replaceAll("\\{.*", "");
+            try {
+              values.merge(
+                  name,
+                  Double.parseDouble(line.substring(blank + 1).replace("Inf", "Infinity")),
+                  Math::max);
+            } catch (NumberFormatException e) {
+              // Not a sample; perhaps an error page.
+            }
+          }
+        });
     return values;
   }
 }

@@ -70,15 +70,14 @@ final class RedactedSettings {
   private static String members(ConfigSection root) {
     List<String> members =
         root.sections("members").stream()
-            .map(
-                member ->
-                    "{id: "
-                        + only(NAME, member.text("id", ""))
-                        + ", peerAddress: "
-                        + only(ADDRESS, member.text("peerAddress", ""))
-                        + ", clientAddress: "
-                        + only(ADDRESS, member.text("clientAddress", ""))
-                        + "}")
+            .map(member ->
+                "{id: "
+                    + only(NAME, member.text("id", ""))
+                    + ", peerAddress: "
+                    + only(ADDRESS, member.text("peerAddress", ""))
+                    + ", clientAddress: "
+                    + only(ADDRESS, member.text("clientAddress", ""))
+                    + "}")
             .toList();
     return members.toString();
   }

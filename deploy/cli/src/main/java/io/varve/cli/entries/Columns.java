@@ -109,11 +109,10 @@ public record Columns(
                 tags.stream(),
                 payload.columns())
             .map(flag -> flag.toLowerCase(Locale.ROOT))
-            .anyMatch(
-                flag ->
-                    flag.equals(name)
-                        || flag.contains("{" + name + "}")
-                        || flag.contains("{" + name + "."));
+            .anyMatch(flag ->
+                flag.equals(name)
+                    || flag.contains("{" + name + "}")
+                    || flag.contains("{" + name + "."));
   }
 
   /** Returns a copy with defaults for unset mappings; an empty string means none. */

@@ -56,10 +56,8 @@ final class Header {
    */
   int get(String name, String flag) throws FileFormatException {
     return find(name)
-        .orElseThrow(
-            () ->
-                new FileFormatException(
-                    flag + ": there is no column '" + name + "'; there " + this));
+        .orElseThrow(() ->
+            new FileFormatException(flag + ": there is no column '" + name + "'; there " + this));
   }
 
   /** Lists the names for an error message, after "there". */

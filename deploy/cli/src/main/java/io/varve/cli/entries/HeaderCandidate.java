@@ -109,11 +109,10 @@ record HeaderCandidate(List<String> above, String text, char separator, Columns 
     boolean setApart = above.get(above.size() - 1).isBlank();
     return above.stream()
         .filter(line -> !line.isBlank())
-        .allMatch(
-            line ->
-                Separator.in(line)
-                    .map(padding -> padding == separator && width(text) > 2)
-                    .orElse(setApart && separator == ','));
+        .allMatch(line ->
+            Separator.in(line)
+                .map(padding -> padding == separator && width(text) > 2)
+                .orElse(setApart && separator == ','));
   }
 
   private boolean looksLikeData() {

@@ -138,22 +138,20 @@ final class JsonEvents {
   /** Normalizes a Varve event exported by a database to the form that {@link EventJson} reads. */
   private String plain(Map<String, Cell> fields) {
     Map<String, Cell> plain = new LinkedHashMap<>();
-    fields.forEach(
-        (name, cell) -> {
-          if (NAMES.contains(name) && WHOLE_NUMBER.matcher(cell.text()).matches()) {
-            plain.put(name, Cell.of(cell.text()));
-          } else if (name.equals("tombstone")
-              && cell.kind() == Cell.Kind.JSON
-              && cell.text().matches("[01]")) {
-            plain.put(name, new Cell(Cell.Kind.JSON, Boolean.toString(cell.text().equals("1"))));
-          } else if (name.equals("occurred") && !cell.isAbsent()) {
-            plain.put(name, Cell.of(new Times(columns.zone()).read(cell.text()).toString()));
-          } else if (!cell.isAbsent()
-              || (name.equals("data")
-                  && fields.getOrDefault("dataBase64", Cell.ABSENT).isAbsent())) {
-            plain.put(name, cell);
-          }
-        });
+    fields.forEach((name, cell) -> {
+      if (NAMES.contains(name) && WHOLE_NUMBER.matcher(cell.text()).matches()) {
+        plain.put(name, Cell.of(cell.text()));
+      } else if (name.equals("tombstone")
+          && cell.kind() == Cell.Kind.JSON
+          && cell.text().matches("[01]")) {
+        plain.put(name, new Cell(Cell.Kind.JSON, Boolean.toString(cell.text().equals("1"))));
+      } else if (name.equals("occurred") && !cell.isAbsent()) {
+        plain.put(name, Cell.of(new Times(columns.zone()).read(cell.text()).toString()));
+      } else if (!cell.isAbsent()
+          || (name.equals("data") && fields.getOrDefault("dataBase64", Cell.ABSENT).isAbsent())) {
+        plain.put(name, cell);
+      }
+    });
     return JsonFields.write(plain);
   }
 

@@ -57,13 +57,12 @@ final class JsonFields {
 
   /** Serializes the fields as one object. */
   static String write(Map<String, Cell> fields) {
-    return Json.object(
-        out -> {
-          for (Map.Entry<String, Cell> field : fields.entrySet()) {
-            out.writeFieldName(field.getKey());
-            out.writeRawValue(field.getValue().json());
-          }
-        });
+    return Json.object(out -> {
+      for (Map.Entry<String, Cell> field : fields.entrySet()) {
+        out.writeFieldName(field.getKey());
+        out.writeRawValue(field.getValue().json());
+      }
+    });
   }
 
   private static void parse(String json, JsonToken start, BiConsumer<String, Cell> each) {

@@ -87,13 +87,12 @@ final class JsonRows {
             said.tags().stream())
         .filter(name -> fields.containsKey(name) && !firstNames.contains(name))
         .findFirst()
-        .ifPresent(
-            name -> {
-              throw EntryException.ambiguous(
-                  "the first event has no field '"
-                      + name
-                      + "', so the name was used as literal text, but this event has it: give"
-                      + " every event the field, even if null");
-            });
+        .ifPresent(name -> {
+          throw EntryException.ambiguous(
+              "the first event has no field '"
+                  + name
+                  + "', so the name was used as literal text, but this event has it: give"
+                  + " every event the field, even if null");
+        });
   }
 }

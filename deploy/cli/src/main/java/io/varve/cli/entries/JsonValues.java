@@ -41,14 +41,12 @@ final class JsonValues implements Entries {
         number,
         "event " + number + line,
         text.getBuffer().length(),
-        events.content(
-            () -> {
-              if (text.tooLong) {
-                throw new EntryException(
-                    "it is longer than " + LineReader.MAX_LINE_BYTES + " bytes");
-              }
-              return LenientUtf8.require(text.toString());
-            }));
+        events.content(() -> {
+          if (text.tooLong) {
+            throw new EntryException("it is longer than " + LineReader.MAX_LINE_BYTES + " bytes");
+          }
+          return LenientUtf8.require(text.toString());
+        }));
   }
 
   /** A buffer that discards input beyond the size limit. */

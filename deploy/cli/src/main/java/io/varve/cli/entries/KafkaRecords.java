@@ -85,13 +85,12 @@ final class KafkaRecords implements ForeignEventFormat {
           .add(all.get(i + 1).json());
     }
     Map<String, Cell> headers = new LinkedHashMap<>();
-    values.forEach(
-        (name, json) ->
-            headers.put(
-                name,
-                new Cell(
-                    Cell.Kind.JSON,
-                    json.size() == 1 ? json.get(0) : "[" + String.join(",", json) + "]")));
+    values.forEach((name, json) ->
+        headers.put(
+            name,
+            new Cell(
+                Cell.Kind.JSON,
+                json.size() == 1 ? json.get(0) : "[" + String.join(",", json) + "]")));
     return new Cell(Cell.Kind.JSON, JsonFields.write(headers));
   }
 }

@@ -74,11 +74,9 @@ final class RowLabels {
     return templates()
         .filter(
             one -> one.getValue().literal().matches(one.getKey().equals("type") ? "[a-z_]+" : ".+"))
-        .map(
-            one ->
-                "--%s: there is no column %s, so every event gets that text; there %s. If a table's header is another line, pass --skip-lines"
-                    .formatted(
-                        one.getKey(), EntryException.quote(one.getValue().literal()), header))
+        .map(one ->
+            "--%s: there is no column %s, so every event gets that text; there %s. If a table's header is another line, pass --skip-lines"
+                .formatted(one.getKey(), EntryException.quote(one.getValue().literal()), header))
         .toList();
   }
 
@@ -97,11 +95,10 @@ final class RowLabels {
    * Implements {@link Entry.Content#foreign}; the row is read only if there is a version column.
    */
   Optional<ForeignRecord> foreign(Supplier<List<Cell>> row) {
-    return version.map(
-        column -> {
-          List<Cell> cells = row.get();
-          return ForeignEventFormat.version(source.of(cells), column.of(cells));
-        });
+    return version.map(column -> {
+      List<Cell> cells = row.get();
+      return ForeignEventFormat.version(source.of(cells), column.of(cells));
+    });
   }
 
   /**
@@ -158,18 +155,17 @@ final class RowLabels {
 
   private Template required(Optional<String> said, String name) throws FileFormatException {
     return part(said, name)
-        .orElseThrow(
-            () ->
-                new FileFormatException(
-                    "no column for the event's "
-                        + name
-                        + ": --"
-                        + name
-                        + " takes a column or a template, such as --"
-                        + name
-                        + (name.equals("type") ? " OrderPlaced" : " 'order/{id}'")
-                        + "; there "
-                        + header));
+        .orElseThrow(() ->
+            new FileFormatException(
+                "no column for the event's "
+                    + name
+                    + ": --"
+                    + name
+                    + " takes a column or a template, such as --"
+                    + name
+                    + (name.equals("type") ? " OrderPlaced" : " 'order/{id}'")
+                    + "; there "
+                    + header));
   }
 
   private Optional<Template> part(Optional<String> said, String name) throws FileFormatException {

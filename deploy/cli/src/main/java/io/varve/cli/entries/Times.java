@@ -64,13 +64,12 @@ final class Times {
     }
     LocalDateTime local = time instanceof LocalDate day ? day.atStartOfDay() : (LocalDateTime) time;
     ZoneId said =
-        zone.orElseThrow(
-            () ->
-                new EntryException(
-                    "the time '"
-                        + text
-                        + "' has no time zone: pass one, such as --zone UTC or --zone"
-                        + " Europe/Oslo"));
+        zone.orElseThrow(() ->
+            new EntryException(
+                "the time '"
+                    + text
+                    + "' has no time zone: pass one, such as --zone UTC or --zone"
+                    + " Europe/Oslo"));
     List<ZoneOffset> offsets = said.getRules().getValidOffsets(local);
     if (offsets.size() != 1 && !(time instanceof LocalDate)) {
       throw EntryException.ambiguous(

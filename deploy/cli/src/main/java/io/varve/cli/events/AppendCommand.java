@@ -209,12 +209,11 @@ public class AppendCommand extends EventsCommand {
   private static String hint(OutcomeUnknownException unknown) {
     return unknown
         .appendId()
-        .map(
-            id ->
-                "; to find out the outcome, repeat the append with --append-id "
-                    + id.id()
-                    + " --known-position "
-                    + id.knownPosition())
+        .map(id ->
+            "; to find out the outcome, repeat the append with --append-id "
+                + id.id()
+                + " --known-position "
+                + id.knownPosition())
         .orElse("");
   }
 

@@ -89,11 +89,10 @@ public final class TailCommand extends EventsCommand {
     output
         .console()
         .lifetime()
-        .onStop(
-            () -> {
-              stopped.set(true);
-              output.flush();
-            });
+        .onStop(() -> {
+          stopped.set(true);
+          output.flush();
+        });
     try (SubscriptionStream stream = client.follow(options.build())) {
       print(stream, output, stopped);
     }

@@ -66,31 +66,28 @@ public final class GatewayIdentity {
   public CompletableFuture<GatewayToken> token(ClientKeyPair key) {
     String jwk = key.publicKey().toJwk();
     return exchange("/v1/identity/challenge", "{\"publicKey\":" + jwk + "}")
-        .thenCompose(
-            challenge -> {
-              String text = challenge.path("challenge").asText();
-              String audience = challenge.path("audience").asText();
-              return exchange(
-                  "/v1/identity/token",
-                  Json.object(
-                      out -> {
-                        out.writeFieldName("publicKey");
-                        out.writeRawValue(jwk);
-                        out.writeStringField("challenge", text);
-                        out.writeStringField("signature", key.answer(audience, text));
-                      }));
-            })
-        .thenApply(
-            token ->
-                new GatewayToken(
-                    token.path("clientId").asText(),
-                    token.path("token").asText(),
-                    Instant.parse(token.path("expires").asText()),
-                    new Grants(
-                        texts(token.at("/grants/read")),
-                        texts(token.at("/grants/append")),
-                        texts(token.at("/grants/appendTypes")),
-                        texts(token.at("/grants/logs")))));
+        .thenCompose(challenge -> {
+          String text = challenge.path("challenge").asText();
+          String audience = challenge.path("audience").asText();
+          return exchange(
+              "/v1/identity/token",
+              Json.object(out -> {
+                out.writeFieldName("publicKey");
+                out.writeRawValue(jwk);
+                out.writeStringField("challenge", text);
+                out.writeStringField("signature", key.answer(audience, text));
+              }));
+        })
+        .thenApply(token ->
+            new GatewayToken(
+                token.path("clientId").asText(),
+                token.path("token").asText(),
+                Instant.parse(token.path("expires").asText()),
+                new Grants(
+                    texts(token.at("/grants/read")),
+                    texts(token.at("/grants/append")),
+                    texts(token.at("/grants/appendTypes")),
+                    texts(token.at("/grants/logs")))));
   }
 
   private CompletableFuture<JsonNode> exchange(String path, String json) {
@@ -101,14 +98,13 @@ public final class GatewayIdentity {
                 .POST(HttpRequest.BodyPublishers.ofString(json))
                 .build(),
             HttpResponse.BodyHandlers.ofString())
-        .thenApply(
-            answer -> {
-              if (answer.statusCode() != 200) {
-                throw GatewayResponses.refused(
-                    "the gateway refused to issue a token to this client", answer);
-              }
-              return GatewayResponses.json(answer);
-            });
+        .thenApply(answer -> {
+          if (answer.statusCode() != 200) {
+            throw GatewayResponses.refused(
+                "the gateway refused to issue a token to this client", answer);
+          }
+          return GatewayResponses.json(answer);
+        });
   }
 
   private static List<String> texts(JsonNode array) {

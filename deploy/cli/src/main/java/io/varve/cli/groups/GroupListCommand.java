@@ -40,12 +40,11 @@ public final class GroupListCommand extends EventsCommand {
       groups.forEach(group -> output.line(Json.object(out -> GroupJson.writeFields(out, group))));
     } else {
       TextTable table = new TextTable("GROUP", "LOG", "EVENTS");
-      groups.forEach(
-          group ->
-              table.row(
-                  group.name(),
-                  GroupText.logs(group),
-                  group.settings().filter().map(FilterJson::text).orElse("all")));
+      groups.forEach(group ->
+          table.row(
+              group.name(),
+              GroupText.logs(group),
+              group.settings().filter().map(FilterJson::text).orElse("all")));
       output.line(groups.isEmpty() ? "no groups" : table.toString());
     }
     return ExitCode.DONE;

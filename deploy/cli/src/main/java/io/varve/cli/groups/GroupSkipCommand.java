@@ -124,10 +124,9 @@ public final class GroupSkipCommand extends OneGroupCommand {
             .filter(one -> one.source().equals(source))
             .findFirst()
             .or(() -> deferred(groups))
-            .orElseThrow(
-                () ->
-                    CommandException.refused(
-                        "the group " + name() + " has not parked the source " + source));
+            .orElseThrow(() ->
+                CommandException.refused(
+                    "the group " + name() + " has not parked the source " + source));
     if (upTo(parked) < parked.version()) {
       throw CommandException.invalid(
           source + " is parked at version " + parked.version() + ", above " + upToVersion,
@@ -140,18 +139,17 @@ public final class GroupSkipCommand extends OneGroupCommand {
     return groups.describe(name()).failing().stream()
         .filter(one -> one.source().equals(source) && GroupText.isDeferred(one))
         .findFirst()
-        .map(
-            one ->
-                new Parked(
-                    one.log(),
-                    one.source(),
-                    one.version(),
-                    one.position(),
-                    one.attempts(),
-                    one.error(),
-                    Instant.EPOCH,
-                    1,
-                    false));
+        .map(one ->
+            new Parked(
+                one.log(),
+                one.source(),
+                one.version(),
+                one.position(),
+                one.attempts(),
+                one.error(),
+                Instant.EPOCH,
+                1,
+                false));
   }
 
   private Collection<Parked> listParked(Groups groups) {

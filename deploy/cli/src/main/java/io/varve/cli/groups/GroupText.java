@@ -75,22 +75,19 @@ public final class GroupText {
     lines.add(Counts.of(status.consumers().size(), "consumer"));
     status
         .consumers()
-        .forEach(
-            consumer ->
-                lines.add(
-                    "  " + Printable.line(consumer.name()) + ": " + consumer.open() + " open"));
+        .forEach(consumer ->
+            lines.add("  " + Printable.line(consumer.name()) + ": " + consumer.open() + " open"));
     status
         .stalledLogs()
-        .forEach(
-            log ->
-                lines.add(
-                    "STALLED in "
-                        + log
-                        + (status.parkedSources() < settings.maxBehind()
-                            ? ": deferred and parked"
-                            : ": parked")
-                        + " sources have reached --max-behind "
-                        + settings.maxBehind()));
+        .forEach(log ->
+            lines.add(
+                "STALLED in "
+                    + log
+                    + (status.parkedSources() < settings.maxBehind()
+                        ? ": deferred and parked"
+                        : ": parked")
+                    + " sources have reached --max-behind "
+                    + settings.maxBehind()));
     if (status.failingSources() > 0) {
       lines.add(failing(status));
     }
@@ -104,16 +101,15 @@ public final class GroupText {
           new TextTable("LOG", "SOURCE", "VERSION", "POSITION", "EVENTS", "ATTEMPTS", "ERROR");
       status
           .parked()
-          .forEach(
-              one ->
-                  table.row(
-                      one.log(),
-                      one.source(),
-                      "" + one.version(),
-                      "" + one.position(),
-                      "" + one.events(),
-                      "" + one.attempts(),
-                      one.error()));
+          .forEach(one ->
+              table.row(
+                  one.log(),
+                  one.source(),
+                  "" + one.version(),
+                  "" + one.position(),
+                  "" + one.events(),
+                  "" + one.attempts(),
+                  one.error()));
       lines.add(table.toString());
     }
     long shown = parkedOffset + (long) status.parked().size();

@@ -64,9 +64,8 @@ public final class GroupUpdateCommand extends OneGroupCommand {
     SettingChanges changes = new SettingChanges(result.previous(), result.current());
     Map<String, Long> positions = result.filterAppliesAfter();
     StringBuilder text = new StringBuilder(changes.text());
-    positions.forEach(
-        (log, position) ->
-            text.append("\nthe filter applies after position %d of %s".formatted(position, log)));
+    positions.forEach((log, position) ->
+        text.append("\nthe filter applies after position %d of %s".formatted(position, log)));
     return printOutcome(
         output,
         "updated",

@@ -132,16 +132,15 @@ final class WebhookHandler implements ConsumerCommand.Handler {
               return HttpResponse.BodySubscribers.discarding();
             });
     var unused =
-        exchange.exceptionally(
-            failure -> {
-              // The JDK rejects a 204 whose headers announce a body, and says so only in words.
-              if (String.valueOf(failure.getMessage()).endsWith("with 204 response")) {
-                head.complete(new Response(204, ""));
-              } else {
-                head.completeExceptionally(failure);
-              }
-              return null;
-            });
+        exchange.exceptionally(failure -> {
+          // The JDK rejects a 204 whose headers announce a body, and says so only in words.
+          if (String.valueOf(failure.getMessage()).endsWith("with 204 response")) {
+            head.complete(new Response(204, ""));
+          } else {
+            head.completeExceptionally(failure);
+          }
+          return null;
+        });
     try {
       Response response = head.get();
       hold(delivered, exchange, BODY_TIMEOUT);

@@ -56,13 +56,12 @@ record WebhookProxy(InetSocketAddress address, Optional<String> authorization) {
   private static boolean isExcluded(URI endpoint, String noProxy) {
     String host = "." + endpoint.getHost().toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
     return Stream.of(noProxy.toLowerCase(Locale.ROOT).split("[,\\s]+", -1))
-        .anyMatch(
-            entry -> {
-              String domain = "." + entry.replaceAll("^\\*?\\.|[\\[\\]]", "");
-              return entry.equals("*")
-                  || host.endsWith(domain)
-                  || (host + ":" + port(endpoint)).endsWith(domain);
-            });
+        .anyMatch(entry -> {
+          String domain = "." + entry.replaceAll("^\\*?\\.|[\\[\\]]", "");
+          return entry.equals("*")
+              || host.endsWith(domain)
+              || (host + ":" + port(endpoint)).endsWith(domain);
+        });
   }
 
   private static int port(URI uri) {

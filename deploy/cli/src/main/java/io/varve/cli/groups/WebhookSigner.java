@@ -36,10 +36,8 @@ final class WebhookSigner {
     try (InputStream in = Files.newInputStream(file)) {
       content =
           SavedText.read(in, MAX_FILE_BYTES)
-              .orElseThrow(
-                  () ->
-                      PROBLEMS.invalid(
-                          "--secret-file is larger than " + MAX_FILE_BYTES + " bytes"));
+              .orElseThrow(() ->
+                  PROBLEMS.invalid("--secret-file is larger than " + MAX_FILE_BYTES + " bytes"));
     } catch (IOException e) {
       throw PROBLEMS.unreadable(e);
     }

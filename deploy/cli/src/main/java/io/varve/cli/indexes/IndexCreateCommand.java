@@ -123,10 +123,9 @@ public final class IndexCreateCommand extends EventsCommand {
                 .filter(one -> one.state() != IndexStatus.State.DROPPING)
                 .filter(one -> one.definition().equals(created.definition()))
                 .findAny()
-                .orElseThrow(
-                    () ->
-                        CommandException.refused(
-                            "the index " + name + " was dropped while it was building"));
+                .orElseThrow(() ->
+                    CommandException.refused(
+                        "the index " + name + " was dropped while it was building"));
       }
       return status;
     } finally {

@@ -203,15 +203,14 @@ public final class AppendBench {
       var unused =
           logOf(source)
               .sourceAsync(prefix + source, ReadConsistency.linearizable())
-              .whenComplete(
-                  (state, failure) -> {
-                    if (state == null) {
-                      slot.failed(() -> recover(slot, source));
-                    } else {
-                      versions.set(source, state.version());
-                      slot.done();
-                    }
-                  });
+              .whenComplete((state, failure) -> {
+                if (state == null) {
+                  slot.failed(() -> recover(slot, source));
+                } else {
+                  versions.set(source, state.version());
+                  slot.done();
+                }
+              });
     }
 
     private Bytes randomPayload() {

@@ -37,11 +37,10 @@ final class DeliveryLatency implements AutoCloseable {
       var unused =
           subscription
               .done()
-              .exceptionally(
-                  failure -> {
-                    meter.error();
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                meter.error();
+                return null;
+              });
       subscriptions.add(subscription);
     }
   }

@@ -199,14 +199,13 @@ public final class GatewayBench {
         return;
       }
       pushes.error();
-      slot.failed(
-          () -> {
-            if (slot.isStopped()) {
-              slot.done();
-            } else {
-              push(slot);
-            }
-          });
+      slot.failed(() -> {
+        if (slot.isStopped()) {
+          slot.done();
+        } else {
+          push(slot);
+        }
+      });
     }
 
     private static long landedThrough(HttpResponse<String> answer) {
@@ -218,26 +217,25 @@ public final class GatewayBench {
     }
 
     private String body() {
-      return Json.object(
-          out -> {
-            out.writeStringField("clientId", client.clientId());
-            out.writeStringField("bufferId", "bench");
-            out.writeArrayFieldStart("events");
-            for (int i = 0; i < plan.eventsPerPush(); i++) {
-              out.writeStartObject();
-              out.writeNumberField("clientSeq", next + i);
-              out.writeStringField("source", source);
-              out.writeStringField("type", "Measured");
-              out.writeStringField("sourceType", "Bench");
-              out.writeArrayFieldStart("tags");
-              out.writeString(tag());
-              out.writeEndArray();
-              out.writeStringField("contentType", "application/octet-stream");
-              out.writeStringField("dataBase64", payload());
-              out.writeEndObject();
-            }
-            out.writeEndArray();
-          });
+      return Json.object(out -> {
+        out.writeStringField("clientId", client.clientId());
+        out.writeStringField("bufferId", "bench");
+        out.writeArrayFieldStart("events");
+        for (int i = 0; i < plan.eventsPerPush(); i++) {
+          out.writeStartObject();
+          out.writeNumberField("clientSeq", next + i);
+          out.writeStringField("source", source);
+          out.writeStringField("type", "Measured");
+          out.writeStringField("sourceType", "Bench");
+          out.writeArrayFieldStart("tags");
+          out.writeString(tag());
+          out.writeEndArray();
+          out.writeStringField("contentType", "application/octet-stream");
+          out.writeStringField("dataBase64", payload());
+          out.writeEndObject();
+        }
+        out.writeEndArray();
+      });
     }
 
     private String payload() {

@@ -71,15 +71,14 @@ final class GatewayClient {
   /** Posts JSON; the future completes normally for any HTTP status. */
   CompletableFuture<HttpResponse<String>> post(String path, String json) {
     return access()
-        .thenCompose(
-            now ->
-                http.sendAsync(
-                    authorized(path, now.token())
-                        .timeout(deadline)
-                        .header("content-type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString(json))
-                        .build(),
-                    HttpResponse.BodyHandlers.ofString()));
+        .thenCompose(now ->
+            http.sendAsync(
+                authorized(path, now.token())
+                    .timeout(deadline)
+                    .header("content-type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString(json))
+                    .build(),
+                HttpResponse.BodyHandlers.ofString()));
   }
 
   /** Opens a stream and passes its body to the handler. */

@@ -61,17 +61,16 @@ public final class ReadBench {
             var unused =
                 finds
                     .apply(random)
-                    .whenComplete(
-                        (found, failure) -> {
-                          if (failure == null && found) {
-                            meter.succeeded(slot.begunNanos());
-                            meter.events(1);
-                            slot.done();
-                          } else {
-                            meter.error();
-                            slot.failed(slot::done);
-                          }
-                        });
+                    .whenComplete((found, failure) -> {
+                      if (failure == null && found) {
+                        meter.succeeded(slot.begunNanos());
+                        meter.events(1);
+                        slot.done();
+                      } else {
+                        meter.error();
+                        slot.failed(slot::done);
+                      }
+                    });
           };
         };
     return new Slots(inFlight, timing, reads).run(meter, Optional.empty());

@@ -77,25 +77,23 @@ final class StreamFollower {
                     head.statusCode() == 200
                         ? HttpResponse.BodySubscribers.fromSubscriber(new Lines(), lines -> "")
                         : HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8))
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null && answer.statusCode() == 200) {
-                    again();
-                    return;
-                  }
-                  if (!stopped) {
-                    meter.error();
-                  }
-                  boolean first =
-                      caughtUp.completeExceptionally(
-                          failure == null
-                              ? GatewayResponses.refused(
-                                  "the gateway did not open the stream", answer)
-                              : failure);
-                  if (!first) {
-                    again();
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              if (failure == null && answer.statusCode() == 200) {
+                again();
+                return;
+              }
+              if (!stopped) {
+                meter.error();
+              }
+              boolean first =
+                  caughtUp.completeExceptionally(
+                      failure == null
+                          ? GatewayResponses.refused("the gateway did not open the stream", answer)
+                          : failure);
+              if (!first) {
+                again();
+              }
+            });
   }
 
   private void again() {

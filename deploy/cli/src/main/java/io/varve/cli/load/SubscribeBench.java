@@ -49,13 +49,12 @@ public final class SubscribeBench {
       var unused =
           subscription
               .done()
-              .whenComplete(
-                  (nothing, failure) -> {
-                    if (failure != null) {
-                      meter.error();
-                      slot.failed(slot::done);
-                    }
-                  });
+              .whenComplete((nothing, failure) -> {
+                if (failure != null) {
+                  meter.error();
+                  slot.failed(slot::done);
+                }
+              });
       catchUp.ready();
     }
   }

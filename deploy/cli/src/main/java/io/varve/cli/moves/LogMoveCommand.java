@@ -250,11 +250,10 @@ public final class LogMoveCommand extends ClientCommand {
     LogMove moved;
     try {
       moved =
-          mover.move(
-              events -> {
-                copying.set(true);
-                bar.show(events, events / head);
-              });
+          mover.move(events -> {
+            copying.set(true);
+            bar.show(events, events / head);
+          });
     } catch (VarveException | CommandException e) {
       if (copying.get()) {
         warnOfSeal(output);

@@ -96,10 +96,8 @@ record MovePlan(LogInfo log, List<Group> groupsToCreate, List<String> risks) {
     }
     to.getContext().getPrefixGroupsList().stream()
         .filter(group -> find(group, from.getContext()).isEmpty())
-        .forEach(
-            group ->
-                risks.add(
-                    "only the target has " + name(group) + ", which would get the whole log"));
+        .forEach(group ->
+            risks.add("only the target has " + name(group) + ", which would get the whole log"));
     return new MovePlan(log, toCreate, risks);
   }
 

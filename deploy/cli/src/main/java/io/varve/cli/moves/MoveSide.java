@@ -60,9 +60,8 @@ public final class MoveSide {
     this.calls = calls;
     this.log = log;
     this.cluster =
-        Suppliers.memoize(
-            () ->
-                call(ClusterServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance()));
+        Suppliers.memoize(() ->
+            call(ClusterServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance()));
   }
 
   public static MoveSide of(VarveClient client, String log) {
@@ -157,11 +156,10 @@ public final class MoveSide {
               GroupServiceGrpc.getListGroupsMethod(),
               ListGroupsRequest.newBuilder().setAfter(after).build());
       page.getGroupsList().stream()
-          .filter(
-              group ->
-                  group.getName().getLogPrefix().isEmpty()
-                      ? log.equals(group.getName().getLog())
-                      : log.startsWith(group.getName().getLogPrefix()))
+          .filter(group ->
+              group.getName().getLogPrefix().isEmpty()
+                  ? log.equals(group.getName().getLog())
+                  : log.startsWith(group.getName().getLogPrefix()))
           .forEach(groups::add);
       after = page.getNext();
     } while (!after.isEmpty());
@@ -225,12 +223,11 @@ public final class MoveSide {
   private <Q, R> CompletableFuture<R> start(MethodDescriptor<Q, R> method, Q request) {
     return calls
         .call(method, request)
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                lastFailure = failure instanceof CompletionException ? failure.getCause() : failure;
-              }
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
+            lastFailure = failure instanceof CompletionException ? failure.getCause() : failure;
+          }
+        });
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

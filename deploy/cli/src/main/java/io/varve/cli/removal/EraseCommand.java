@@ -176,10 +176,9 @@ public final class EraseCommand extends EventsCommand {
 
   private static String matches(String kind, Map<String, Long> counts) {
     StringBuilder text = new StringBuilder();
-    counts.forEach(
-        (name, events) ->
-            text.append("\n  " + kind + " " + Printable.line(name) + ": ")
-                .append(Counts.of(events, "event")));
+    counts.forEach((name, events) ->
+        text.append("\n  " + kind + " " + Printable.line(name) + ": ")
+            .append(Counts.of(events, "event")));
     return text.toString();
   }
 

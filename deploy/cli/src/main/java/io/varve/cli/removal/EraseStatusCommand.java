@@ -145,12 +145,11 @@ public final class EraseStatusCommand extends ClientCommand {
                 Erasures.FormerCluster::clusterId,
                 TreeMap::new,
                 Collectors.mapping(Erasures.FormerCluster::log, Collectors.joining(", "))))
-        .forEach(
-            (cluster, logs) ->
-                lines.add(
-                    ("  the backups of cluster %s, and its files until its own status says"
-                            + " gone and lists no copy of these logs: %s")
-                        .formatted(cluster, logs)));
+        .forEach((cluster, logs) ->
+            lines.add(
+                ("  the backups of cluster %s, and its files until its own status says"
+                        + " gone and lists no copy of these logs: %s")
+                    .formatted(cluster, logs)));
     if (status.newest().isPresent()) {
       lines.add(
           status.backedUp()

@@ -138,11 +138,9 @@ public final class RuleSetCommand extends EventsCommand {
       return rule
           + client.indexes().list().stream()
               .filter(index -> index.state() != IndexStatus.State.DROPPING)
-              .map(
-                  index ->
-                      "\n  index "
-                          + Printable.line(
-                              index.name() + ": " + IndexText.fields(index.definition())))
+              .map(index ->
+                  "\n  index "
+                      + Printable.line(index.name() + ": " + IndexText.fields(index.definition())))
               .collect(Collectors.joining());
     } catch (PermissionDeniedException | UnimplementedException e) {
       return rule + "\nThe log's indexes cannot be listed: " + e.getMessage();

@@ -42,12 +42,11 @@ record JvmOptions(String before, String after) {
 
   private Optional<Long> size(String names) {
     return last(after, "(?:" + names + ")(\\d{1,18})([kmgtKMGT]?)")
-        .map(
-            option -> {
-              String unit = option.group(2).toLowerCase(Locale.ROOT);
-              int power = List.of("", "k", "m", "g", "t").indexOf(unit);
-              return Long.parseLong(option.group(1)) << (10 * power);
-            });
+        .map(option -> {
+          String unit = option.group(2).toLowerCase(Locale.ROOT);
+          int power = List.of("", "k", "m", "g", "t").indexOf(unit);
+          return Long.parseLong(option.group(1)) << (10 * power);
+        });
   }
 
   private static Optional<MatchResult> last(String options, String option) {

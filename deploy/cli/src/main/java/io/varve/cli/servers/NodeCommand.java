@@ -52,11 +52,10 @@ public final class NodeCommand implements Callable<Integer> {
       AtomicBoolean stopped = new AtomicBoolean();
       console
           .lifetime()
-          .onStop(
-              () -> {
-                stopped.set(true);
-                close.run();
-              });
+          .onStop(() -> {
+            stopped.set(true);
+            close.run();
+          });
       while (!node.ready() && !stopped.get()) {
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       }

@@ -46,16 +46,15 @@ public final class ShareListCommand extends EventsCommand {
     try (Paged<Share> shares = client.listShares(options.under(prefix))) {
       shares.stream()
           .takeWhile(any -> !output.abandoned())
-          .forEach(
-              share ->
-                  output.result(
-                      out -> ShareJson.writeFields(out, share),
-                      Printable.line(
-                          String.join(
-                              "  ",
-                              HolderOptions.describe(share.holder()),
-                              share.prefix(),
-                              ShareJson.word(share.access())))));
+          .forEach(share ->
+              output.result(
+                  out -> ShareJson.writeFields(out, share),
+                  Printable.line(
+                      String.join(
+                          "  ",
+                          HolderOptions.describe(share.holder()),
+                          share.prefix(),
+                          ShareJson.word(share.access())))));
     }
     return ExitCode.DONE;
   }

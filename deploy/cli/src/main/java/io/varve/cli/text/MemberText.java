@@ -18,14 +18,13 @@ public final class MemberText {
     return member
         .link()
         .filter(link -> link.refillBytes() > 0)
-        .map(
-            link ->
-                String.format(
-                    Locale.ROOT,
-                    "is being refilled: %d%%, %,d of %,d MiB",
-                    100 * link.refillSentBytes() / link.refillBytes(),
-                    link.refillSentBytes() >> 20,
-                    link.refillBytes() >> 20));
+        .map(link ->
+            String.format(
+                Locale.ROOT,
+                "is being refilled: %d%%, %,d of %,d MiB",
+                100 * link.refillSentBytes() / link.refillBytes(),
+                link.refillSentBytes() >> 20,
+                link.refillBytes() >> 20));
   }
 
   /** Returns a warning if the member has not responded to the leader for a long time. */

@@ -69,14 +69,13 @@ final class ClientRecords {
 
   static String text(Optional<Grants> grants) {
     return grants
-        .map(
-            own ->
-                "reads "
-                    + prefixes(own.read())
-                    + ", appends to "
-                    + prefixes(own.append())
-                    + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes()))
-                    + (own.logs().isEmpty() ? "" : ", in the logs " + prefixes(own.logs())))
+        .map(own ->
+            "reads "
+                + prefixes(own.read())
+                + ", appends to "
+                + prefixes(own.append())
+                + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes()))
+                + (own.logs().isEmpty() ? "" : ", in the logs " + prefixes(own.logs())))
         .orElse("the gateways' default grants");
   }
 

@@ -92,13 +92,12 @@ public final class TokenGrantCommand extends ClientCommand {
     ClientRecord next =
         found
             .record()
-            .orElseThrow(
-                () ->
-                    new CommandException(
-                        ExitCode.REFUSED,
-                        "CLIENT_UNKNOWN",
-                        "client " + clientId + " is not registered: use 'varve token register'",
-                        "--client"));
+            .orElseThrow(() ->
+                new CommandException(
+                    ExitCode.REFUSED,
+                    "CLIENT_UNKNOWN",
+                    "client " + clientId + " is not registered: use 'varve token register'",
+                    "--client"));
     if (grants.isPresent()) {
       next = ClientRecords.withGrants(next, grants.get(), "--client");
     }

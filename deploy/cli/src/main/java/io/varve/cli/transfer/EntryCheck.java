@@ -120,10 +120,9 @@ final class EntryCheck {
       validator
           .get()
           .check(Append.newBuilder().addEvents(sent).build())
-          .ifPresent(
-              refused -> {
-                throw new EntryException(refused.message().replace("append.events[0].", ""));
-              });
+          .ifPresent(refused -> {
+            throw new EntryException(refused.message().replace("append.events[0].", ""));
+          });
     }
     Optional<Instant> recorded = keepRecorded ? entry.content().recorded() : Optional.empty();
     if (keepRecorded && recorded.isEmpty()) {

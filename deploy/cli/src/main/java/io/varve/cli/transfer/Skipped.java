@@ -84,17 +84,16 @@ final class Skipped {
 
   ImportResult report() {
     StringBuilder text = new StringBuilder();
-    counts.forEach(
-        (reason, count) -> {
-          if (reason != Reason.OTHER) {
-            text.append(
-                String.format(
-                    Locale.ROOT, "\nSkipped %s (%,d): %s.", reason.what, count, reason.advice));
-          }
-          if (reason == Reason.INVALID) {
-            text.append(" One is ").append(Printable.line(invalidExample));
-          }
-        });
+    counts.forEach((reason, count) -> {
+      if (reason != Reason.OTHER) {
+        text.append(
+            String.format(
+                Locale.ROOT, "\nSkipped %s (%,d): %s.", reason.what, count, reason.advice));
+      }
+      if (reason == Reason.INVALID) {
+        text.append(" One is ").append(Printable.line(invalidExample));
+      }
+    });
     return new ImportResult(
         out -> {
           out.writeObjectFieldStart("skipped");

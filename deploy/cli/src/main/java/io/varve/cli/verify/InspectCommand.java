@@ -99,10 +99,9 @@ public final class InspectCommand implements Callable<Integer> {
     Path stores = directory.resolve("store");
     Path store =
         (Files.isDirectory(stores) ? LiveStore.locate(stores) : Optional.<Path>empty())
-            .orElseThrow(
-                () ->
-                    CommandException.invalid(
-                        directory + " is not a node's data directory: it has no store", "DIR"));
+            .orElseThrow(() ->
+                CommandException.invalid(
+                    directory + " is not a node's data directory: it has no store", "DIR"));
     try {
       return AuditProgress.run(store, log, position, output);
     } catch (NoSuchElementException e) {

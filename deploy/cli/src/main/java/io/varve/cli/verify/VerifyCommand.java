@@ -120,10 +120,8 @@ public final class VerifyCommand extends EventsCommand {
         failure = String.valueOf(e.getMessage());
         logAbsent =
             Optional.of(e)
-                .filter(
-                    error ->
-                        error.code() == ErrorCode.LOG_NOT_FOUND
-                            || error instanceof LogMovedException);
+                .filter(error ->
+                    error.code() == ErrorCode.LOG_NOT_FOUND || error instanceof LogMovedException);
         return Optional.empty();
       }
     }
@@ -236,9 +234,8 @@ public final class VerifyCommand extends EventsCommand {
     boolean complete = asked.stream().noneMatch(node -> node.failed() || node.behind(newest) > 0);
     String diverged =
         asked.stream()
-            .flatMap(
-                node ->
-                    node.diverged.map(why -> "DIFFERENT: node " + node.id + ": " + why).stream())
+            .flatMap(node ->
+                node.diverged.map(why -> "DIFFERENT: node " + node.id + ": " + why).stream())
             .collect(Collectors.joining("\n"));
     String outcome =
         !equal || !sameLog || !diverged.isEmpty() ? "different" : complete ? "equal" : "incomplete";
@@ -393,14 +390,13 @@ public final class VerifyCommand extends EventsCommand {
   private static String behind(List<Node> compared, long newest) {
     return compared.stream()
         .filter(node -> node.behind(newest) > 0)
-        .map(
-            node ->
-                "\nBEHIND: node "
-                    + node.id
-                    + " lacks "
-                    + node.behind(newest)
-                    + " of the events up to position "
-                    + newest)
+        .map(node ->
+            "\nBEHIND: node "
+                + node.id
+                + " lacks "
+                + node.behind(newest)
+                + " of the events up to position "
+                + newest)
         .collect(Collectors.joining());
   }
 

@@ -35,13 +35,12 @@ class ClientDomainTest {
   private static Map<String, String> byName(CliNodes nodes) {
     String members =
         IntStream.range(0, 3)
-            .mapToObj(
-                node ->
-                    "{id: n%d, clientAddress: '%s', peerAddress: '%s'}"
-                        .formatted(
-                            node + 1,
-                            nodes.address(node).replace("127.0.0.1", "localhost"),
-                            nodes.peerAddress(node)))
+            .mapToObj(node ->
+                "{id: n%d, clientAddress: '%s', peerAddress: '%s'}"
+                    .formatted(
+                        node + 1,
+                        nodes.address(node).replace("127.0.0.1", "localhost"),
+                        nodes.peerAddress(node)))
             .collect(Collectors.joining(",", "[", "]"));
     return Map.of("VARVE_MEMBERS", members, "VARVE_CLIENT_DOMAIN", "shop.svc");
   }
@@ -55,9 +54,8 @@ class ClientDomainTest {
       assertThat(client.describe().members())
           .allMatch(member -> member.clientAddress().startsWith("localhost:"));
       assertThat(log.lines())
-          .anyMatch(
-              line ->
-                  line.contains("until this node's certificate has the name localhost.shop.svc"));
+          .anyMatch(line ->
+              line.contains("until this node's certificate has the name localhost.shop.svc"));
 
       cluster.makeCertificates("*.shop.svc");
 

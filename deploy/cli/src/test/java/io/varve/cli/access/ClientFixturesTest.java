@@ -136,9 +136,8 @@ class ClientFixturesTest {
         "the node and its supervisor have ended",
         () ->
             ProcessHandle.allProcesses()
-                .noneMatch(
-                    process ->
-                        process.info().commandLine().orElse("").contains(temporary.toString())));
+                .noneMatch(process ->
+                    process.info().commandLine().orElse("").contains(temporary.toString())));
     assertThat(temporary).isEmptyDirectory();
   }
 

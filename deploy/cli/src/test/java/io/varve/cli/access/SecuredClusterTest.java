@@ -291,9 +291,8 @@ class SecuredClusterTest {
   private static String token(String words) throws IOException {
     String token = cluster.administer("access create " + words);
     long head = administrator.head().position();
-    Eventually.holds(
-        () ->
-            administrator.describe().members().stream().allMatch(member -> member.head() >= head));
+    Eventually.holds(() ->
+        administrator.describe().members().stream().allMatch(member -> member.head() >= head));
     return token;
   }
 
@@ -337,15 +336,13 @@ class SecuredClusterTest {
 
       Eventually.holds(() -> ended.size() == 3);
       assertThat(ended.keySet())
-          .allSatisfy(
-              error ->
-                  assertThat(error)
-                      .isInstanceOf(UnauthenticatedException.class)
-                      .hasMessageContaining("'leaving' was revoked"));
-      clients.forEach(
-          client ->
-              assertThatThrownBy(() -> client.append(event("leaving")))
+          .allSatisfy(error ->
+              assertThat(error)
+                  .isInstanceOf(UnauthenticatedException.class)
                   .hasMessageContaining("'leaving' was revoked"));
+      clients.forEach(client ->
+          assertThatThrownBy(() -> client.append(event("leaving")))
+              .hasMessageContaining("'leaving' was revoked"));
       assertThat(administrator.version("leaving")).isEqualTo(3);
       Eventually.holds(() -> !metrics().contains("leaving"));
       JsonNode revocation =
@@ -484,13 +481,13 @@ class SecuredClusterTest {
         Files.writeString(
             directory.resolve("gateway.yaml"),
             """
-        listen: %1$s
-        targets: %2$s
-        admin: https://%3$s
-        identity: {mode: open}
-        tls: {certificateChain: %4$s/tls.crt, privateKey: %4$s/tls.key, trustedCertificates: %4$s/ca.crt}
-        cluster: {certificateChain: %4$s/tls.crt, privateKey: %4$s/tls.key, trustedCertificates: %4$s/ca.crt}
-        """
+            listen: %1$s
+            targets: %2$s
+            admin: https://%3$s
+            identity: {mode: open}
+            tls: {certificateChain: %4$s/tls.crt, privateKey: %4$s/tls.key, trustedCertificates: %4$s/ca.crt}
+            cluster: {certificateChain: %4$s/tls.crt, privateKey: %4$s/tls.key, trustedCertificates: %4$s/ca.crt}
+            """
                 .formatted(
                     address,
                     cluster.nodes.addresses(),
@@ -526,10 +523,8 @@ class SecuredClusterTest {
         before.put(port, certificateAt(port));
       }
       cluster.makeCertificates();
-      before.forEach(
-          (port, old) ->
-              Eventually.holds(
-                  "a new certificate at " + port, () -> !certificateAt(port).equals(old)));
+      before.forEach((port, old) ->
+          Eventually.holds("a new certificate at " + port, () -> !certificateAt(port).equals(old)));
       awaitStatusForForeignCertificate(403);
       cluster.administer("append --source renewed --type Written");
     } finally {

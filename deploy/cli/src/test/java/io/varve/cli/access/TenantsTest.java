@@ -439,10 +439,9 @@ class TenantsTest {
             DeliveryStream theirs =
                 neighbour.groups().ofPrefix("shared-").join("all", "theirs", 1);
             DeliveryStream ours = shared.join("all", "ours", 1)) {
-          Eventually.holds(
-              () ->
-                  theirs.poll(Eventually.TIMEOUT).isPresent()
-                      && ours.poll(Eventually.TIMEOUT).isPresent());
+          Eventually.holds(() ->
+              theirs.poll(Eventually.TIMEOUT).isPresent()
+                  && ours.poll(Eventually.TIMEOUT).isPresent());
           assertThat(shared.describe("all").consumers())
               .extracting(consumer -> consumer.name())
               .containsOnly("ours");

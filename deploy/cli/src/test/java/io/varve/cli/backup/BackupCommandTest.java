@@ -130,15 +130,14 @@ class BackupCommandTest {
   void concurrentBackupsUnderLoadPassVerification(Cli cli) throws Exception {
     AtomicBoolean stop = new AtomicBoolean();
     CompletableFuture<Long> appended =
-        CompletableFuture.supplyAsync(
-            () -> {
-              String source = "load-" + UUID.randomUUID();
-              long last = 0;
-              while (!stop.get()) {
-                last = append(cli, source);
-              }
-              return last;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          String source = "load-" + UUID.randomUUID();
+          long last = 0;
+          while (!stop.get()) {
+            last = append(cli, source);
+          }
+          return last;
+        });
 
     Cli.Running one = cli.start("backup", target(), "--json", "--keep", "5");
     Cli.Running other = cli.start("backup", target(), "--json", "--keep", "5");

@@ -51,9 +51,8 @@ class BackupToS3Test {
     assertThat(done(cli.run("backup", "verify", TARGET, "--json")).get("backup"))
         .isEqualTo(third.get("backup"));
     assertThat(store.s3.listObjectsV2(list -> list.bucket("backups")).contents())
-        .allMatch(
-            object ->
-                object.key().matches("varve/one/(files|backups|revocations|withdrawals)/[^/]+"));
+        .allMatch(object ->
+            object.key().matches("varve/one/(files|backups|revocations|withdrawals)/[^/]+"));
   }
 
   @Tag("system")

@@ -61,27 +61,25 @@ class CachedCommandsModelTest {
   @Test
   void cacheChangesNoOutcomeThroughRestoreAndMove() {
     Seeds.random(4)
-        .forEach(
-            seed -> {
-              ShopModel model = model(seed, ShopModel.Bug.NONE);
-              Path backups = root.resolve("backups-" + seed);
-              model.run(STEPS);
-              cli("backup " + backups);
-              model.rush();
-              model.run(STEPS);
+        .forEach(seed -> {
+          ShopModel model = model(seed, ShopModel.Bug.NONE);
+          Path backups = root.resolve("backups-" + seed);
+          model.run(STEPS);
+          cli("backup " + backups);
+          model.rush();
+          model.run(STEPS);
 
-              restore(backups, "shop-" + seed);
-              // The new history reaches the versions of the cached states, with other events.
-              model.runWithoutCache(STEPS);
-              model.rush();
-              model.run(STEPS);
+          restore(backups, "shop-" + seed);
+          // The new history reaches the versions of the cached states, with other events.
+          model.runWithoutCache(STEPS);
+          model.rush();
+          model.run(STEPS);
 
-              cli("log move shop-%s --yes --force --to=%s".formatted(seed, away.target()));
-              model.run(STEPS);
-              assertThat(model.outcomes())
-                  .contains(
-                      "appended", "rejected", "overtaken", "nested", "erased", "expired", "torn");
-            });
+          cli("log move shop-%s --yes --force --to=%s".formatted(seed, away.target()));
+          model.run(STEPS);
+          assertThat(model.outcomes())
+              .contains("appended", "rejected", "overtaken", "nested", "erased", "expired", "torn");
+        });
   }
 
   private void restore(Path backups, String log) {

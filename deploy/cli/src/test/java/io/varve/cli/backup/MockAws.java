@@ -34,7 +34,8 @@ final class MockAws implements AutoCloseable {
       <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult>
       <Credentials><AccessKeyId>ROLEKEY</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
       <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration></Credentials>
-      </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""";
+      </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>\
+      """;
 
   final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
   final Set<String> archived = ConcurrentHashMap.newKeySet();
@@ -156,16 +157,15 @@ final class MockAws implements AutoCloseable {
   private String list(String prefix) {
     return objects.entrySet().stream()
         .filter(object -> object.getKey().startsWith(prefix))
-        .map(
-            object ->
-                "<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified><StorageClass>%s</StorageClass></Contents>"
-                    .formatted(
-                        object.getKey(),
-                        object.getValue().length,
-                        Instant.now(),
-                        tiered
-                            ? "INTELLIGENT_TIERING"
-                            : archived.contains(object.getKey()) ? "GLACIER" : "STANDARD"))
+        .map(object ->
+            "<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified><StorageClass>%s</StorageClass></Contents>"
+                .formatted(
+                    object.getKey(),
+                    object.getValue().length,
+                    Instant.now(),
+                    tiered
+                        ? "INTELLIGENT_TIERING"
+                        : archived.contains(object.getKey()) ? "GLACIER" : "STANDARD"))
         .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
   }
 

@@ -178,11 +178,10 @@ final class ShopModel {
         Commands.builder(log).eventTypes(EventTypes.of(Booked.class, Stocked.class)).build();
     this.instances =
         clients.stream()
-            .map(
-                client ->
-                    Commands.builder(intercepted(client))
-                        .readCommittedOnly(bug == Bug.HIDES_PENDING_EVENTS)
-                        .build())
+            .map(client ->
+                Commands.builder(intercepted(client))
+                    .readCommittedOnly(bug == Bug.HIDES_PENDING_EVENTS)
+                    .build())
             .toList();
   }
 
@@ -276,11 +275,10 @@ final class ShopModel {
       beforeAppend =
           () -> {
             uncached.run(
-                new Decide(
-                    (decision, nested) ->
-                        amount % 2 == 0
-                            ? Effect.append(first.account, new Booked(amount, "rival"))
-                            : Effect.append(first.shelf, new Stocked(first.sku, -1))));
+                new Decide((decision, nested) ->
+                    amount % 2 == 0
+                        ? Effect.append(first.account, new Booked(amount, "rival"))
+                        : Effect.append(first.shelf, new Stocked(first.sku, -1))));
             history.add("overtaken by " + amount);
             outcomes.add("overtaken");
             expected.set(byFolding(purchases));
@@ -310,10 +308,8 @@ final class ShopModel {
                 .join();
     Commands instance = pick(instances);
     String actual =
-        outcome(
-            () ->
-                instance.run(
-                    new Decide((decision, nested) -> purchase.decide(decision, true, rival))));
+        outcome(() ->
+            instance.run(new Decide((decision, nested) -> purchase.decide(decision, true, rival))));
     outcomes.add("torn");
     assertThat(actual)
         .as("rests on states that never held together after %s", history)
@@ -330,14 +326,13 @@ final class ShopModel {
     // The first runs meet, so that all but one conflict.
     CountDownLatch loaded = new CountDownLatch(RUSH);
     Decide book =
-        new Decide(
-            (decision, nested) -> {
-              Total seen = decision.load(ACCOUNT, account);
-              runs.incrementAndGet();
-              loaded.countDown();
-              Eventually.holds(() -> loaded.getCount() == 0);
-              return Effect.append(account, new Booked(1, seen.toString()));
-            });
+        new Decide((decision, nested) -> {
+          Total seen = decision.load(ACCOUNT, account);
+          runs.incrementAndGet();
+          loaded.countDown();
+          Eventually.holds(() -> loaded.getCount() == 0);
+          return Effect.append(account, new Booked(1, seen.toString()));
+        });
     Supplier<Commands> caller =
         () -> bug == Bug.TAKES_NO_TURNS ? Commands.of(log).withRetry(EAGER) : instance;
     long first = log.head().position() + 1;
@@ -362,58 +357,48 @@ final class ShopModel {
   }
 
   private String byFolding(List<Purchase> purchases) {
-    return outcome(
-        () ->
-            uncached.run(
-                new Decide(
-                    (decision, commands) -> {
-                      purchases.forEach(
-                          one ->
-                              commands.run(
-                                  new Decide((inner, unused) -> one.decide(inner, false))));
-                      List<Event> pending =
-                          decision
-                              .includingGone()
-                              .events(Filter.types("Booked", "Stocked"))
-                              .stream()
-                              .map(DecodedEvent::event)
-                              .filter(event -> event.position() == 0)
-                              .toList();
-                      throw new DryRun(describe(pending));
-                    })));
+    return outcome(() ->
+        uncached.run(
+            new Decide((decision, commands) -> {
+              purchases.forEach(
+                  one -> commands.run(new Decide((inner, unused) -> one.decide(inner, false))));
+              List<Event> pending =
+                  decision.includingGone().events(Filter.types("Booked", "Stocked")).stream()
+                      .map(DecodedEvent::event)
+                      .filter(event -> event.position() == 0)
+                      .toList();
+              throw new DryRun(describe(pending));
+            })));
   }
 
   private String byLoading(Commands instance, List<Purchase> purchases) {
     AtomicReference<RejectedException> firstRejection = new AtomicReference<>();
     Decide command =
-        new Decide(
-            (decision, commands) -> {
-              if (bug == Bug.KEEPS_FIRST_REJECTION && firstRejection.get() != null) {
-                throw firstRejection.get();
-              }
-              try {
-                for (Purchase nested : purchases.subList(0, purchases.size() - 1)) {
-                  commands.run(new Decide((inner, unused) -> nested.decide(inner, true)));
-                }
-                Effect last = purchases.get(purchases.size() - 1).decide(decision, true);
-                if (bug == Bug.KEEPS_FIRST_REJECTION) {
-                  commands.run(new Decide((inner, unused) -> last));
-                  return Effect.none();
-                }
-                return last;
-              } catch (RejectedException rejected) {
-                firstRejection.set(rejected);
-                throw rejected;
-              }
-            });
-    return outcome(
-        () -> {
-          var result = (CommandResult.Appended) instance.run(command);
-          long count = result.lastPosition() - result.firstPosition() + 1;
-          return describe(
-              read(
-                  ReadOptions.builder().fromPosition(result.firstPosition()).limit(count).build()));
+        new Decide((decision, commands) -> {
+          if (bug == Bug.KEEPS_FIRST_REJECTION && firstRejection.get() != null) {
+            throw firstRejection.get();
+          }
+          try {
+            for (Purchase nested : purchases.subList(0, purchases.size() - 1)) {
+              commands.run(new Decide((inner, unused) -> nested.decide(inner, true)));
+            }
+            Effect last = purchases.get(purchases.size() - 1).decide(decision, true);
+            if (bug == Bug.KEEPS_FIRST_REJECTION) {
+              commands.run(new Decide((inner, unused) -> last));
+              return Effect.none();
+            }
+            return last;
+          } catch (RejectedException rejected) {
+            firstRejection.set(rejected);
+            throw rejected;
+          }
         });
+    return outcome(() -> {
+      var result = (CommandResult.Appended) instance.run(command);
+      long count = result.lastPosition() - result.firstPosition() + 1;
+      return describe(
+          read(ReadOptions.builder().fromPosition(result.firstPosition()).limit(count).build()));
+    });
   }
 
   private static String outcome(Supplier<?> command) {

@@ -101,13 +101,12 @@ class OutputTest {
       "x"
     };
     String twice =
-        Json.object(
-            out -> {
-              out.writeStringField("source", source);
-              out.writeStringField("type", "T");
-              out.writeFieldName("tags");
-              out.writeArray(new String[] {CONTROL_TEXT, CONTROL_TEXT}, 0, 2);
-            });
+        Json.object(out -> {
+          out.writeStringField("source", source);
+          out.writeStringField("type", "T");
+          out.writeFieldName("tags");
+          out.writeArray(new String[] {CONTROL_TEXT, CONTROL_TEXT}, 0, 2);
+        });
     for (Cli.Result result :
         List.of(
             cli.run(append),

@@ -201,10 +201,9 @@ class DoctorCommandTest {
       throws IOException {
     String members =
         cluster.config(nodeId).members().stream()
-            .map(
-                member ->
-                    "  - {id: %s, peerAddress: '%s', clientAddress: '%s'}%n"
-                        .formatted(member.id(), member.peerAddress(), member.clientAddress()))
+            .map(member ->
+                "  - {id: %s, peerAddress: '%s', clientAddress: '%s'}%n"
+                    .formatted(member.id(), member.peerAddress(), member.clientAddress()))
             .collect(Collectors.joining());
     Path file = directory.resolve("node-" + System.nanoTime() + ".yaml");
     return Files.writeString(

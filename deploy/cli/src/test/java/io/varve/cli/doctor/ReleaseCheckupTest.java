@@ -21,11 +21,11 @@ class ReleaseCheckupTest {
       delimiter = '|',
       textBlock =
           """
-      0.4.0          | 0.4.0          | 4 | 4 | OK      | 0.4.0 (format level 4) on n1, n2
-      0.4.0          | 0.1.0-SNAPSHOT | 4 | 4 | WARNING | on n2; 0.4.0 (format level 4) on n1
-      0.1.0-SNAPSHOT | 0.1.0-SNAPSHOT | 3 | 3 | WARNING | 0.1.0-SNAPSHOT (format level 3) on n2;
-      0.4.0          | 0.4.0          | 4 | 3 | WARNING | the active format level is still 3
-      """)
+          0.4.0          | 0.4.0          | 4 | 4 | OK      | 0.4.0 (format level 4) on n1, n2
+          0.4.0          | 0.1.0-SNAPSHOT | 4 | 4 | WARNING | on n2; 0.4.0 (format level 4) on n1
+          0.1.0-SNAPSHOT | 0.1.0-SNAPSHOT | 3 | 3 | WARNING | 0.1.0-SNAPSHOT (format level 3) on n2;
+          0.4.0          | 0.4.0          | 4 | 3 | WARNING | the active format level is still 3
+          """)
   void unfinishedUpgradeIsAWarning(
       String firstVersion,
       String secondVersion,

@@ -184,11 +184,10 @@ class ReadingTest {
     Cli.Running tail = cli.start("tail", "--json", by, selected, "--from", "head", "--limit", "1");
 
     // The start of the subscription is not observable, so append until an event arrives.
-    Eventually.holds(
-        () -> {
-          append(6);
-          return tail.result().isDone();
-        });
+    Eventually.holds(() -> {
+      append(6);
+      return tail.result().isDone();
+    });
 
     assertThat(tail.result().get().onlyJson().get("version").asInt()).isGreaterThan(5);
   }

@@ -41,10 +41,9 @@ class SinceTest {
     run("log create " + log);
     cli.input(
         IntStream.rangeClosed(1, 5)
-            .mapToObj(
-                day ->
-                    "{\"source\":\"%s\",\"type\":\"T%d\",\"recorded\":\"2020-01-0%dT00:00:00Z\"}\n"
-                        .formatted(day % 2 == 0 ? "b" : "a", day, day))
+            .mapToObj(day ->
+                "{\"source\":\"%s\",\"type\":\"T%d\",\"recorded\":\"2020-01-0%dT00:00:00Z\"}\n"
+                    .formatted(day % 2 == 0 ? "b" : "a", day, day))
             .collect(Collectors.joining()));
     run("import --as=days --keep-recorded");
   }
@@ -62,11 +61,10 @@ class SinceTest {
 
   private String positions(String command) {
     return run(command).json().stream()
-        .map(
-            event ->
-                event.get("type").asText().equals("_varve/Missing")
-                    ? "gap"
-                    : event.get("position").asText())
+        .map(event ->
+            event.get("type").asText().equals("_varve/Missing")
+                ? "gap"
+                : event.get("position").asText())
         .collect(Collectors.joining(" "));
   }
 
@@ -135,11 +133,10 @@ class SinceTest {
     Instant time = Instant.now().plusSeconds(2);
     Cli.Running tail = cli.start("tail", "--json", "--limit=1", "--since=" + time);
 
-    Eventually.holds(
-        () -> {
-          run("append --source=a --type=T");
-          return tail.result().isDone();
-        });
+    Eventually.holds(() -> {
+      run("append --source=a --type=T");
+      return tail.result().isDone();
+    });
 
     assertThat(tail.result().get().done()).isEqualTo(run("read --limit=1 --since=" + time).done());
   }

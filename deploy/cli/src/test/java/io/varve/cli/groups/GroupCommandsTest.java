@@ -95,10 +95,9 @@ class GroupCommandsTest {
       assertThat(cli.run("group", "describe", "g").out())
           .contains("0 waiting events", "done up to position 1", "1 parked source with 2 events")
           .containsPattern("bad +1 +2 +2 +2 +exit code 3: out of paper");
-      Eventually.holds(
-          () ->
-              metrics(cluster.adminAddress(leader))
-                  .contains("varve_group_parked_sources{group=\"g\",log=\"default\"} 1"));
+      Eventually.holds(() ->
+          metrics(cluster.adminAddress(leader))
+              .contains("varve_group_parked_sources{group=\"g\",log=\"default\"} 1"));
 
       assertThat(cli.run("group", "skip", "g", "--source=bad").err())
           .contains("would skip version 1 of bad", "out of paper");
@@ -170,13 +169,12 @@ class GroupCommandsTest {
         direct.append(NewEvent.builder("b", "T").build());
         DeliveryStream stream = through.groups().join("g", "c", 1);
         stream.grant(1);
-        Eventually.holds(
-            () ->
-                direct
-                    .groups()
-                    .describe("g")
-                    .consumers()
-                    .equals(List.of(new GroupStatus.Consumer("c", 1))));
+        Eventually.holds(() ->
+            direct
+                .groups()
+                .describe("g")
+                .consumers()
+                .equals(List.of(new GroupStatus.Consumer("c", 1))));
         cluster.stop(follower);
         assertThatThrownBy(
                 () -> {

@@ -154,18 +154,18 @@ class RulesPageTest {
       delimiter = '|',
       textBlock =
           """
-      erase --yes --reason=r                        | name the events
-      erase --except-type=T                         | name the events
-      erase --source=s --position=1                 | name the events
-      erase --source=s --yes                        | --reason is missing
-      erase --position=0                            | the first position is 1
-      erase status --patience=long                  | --patience must be a duration
-      rule set --prefix=p                           | give either --keep
-      rule set --prefix=p --keep --max-count=1      | give either --keep
-      rule set --prefix=p --max-age=1y              | --max-age must be a duration
-      rule set --prefix=p --max-count=0             | must be 1 or more
-      trim s --up-to-version=0                      | must be 1 or more
-      """)
+          erase --yes --reason=r                        | name the events
+          erase --except-type=T                         | name the events
+          erase --source=s --position=1                 | name the events
+          erase --source=s --yes                        | --reason is missing
+          erase --position=0                            | the first position is 1
+          erase status --patience=long                  | --patience must be a duration
+          rule set --prefix=p                           | give either --keep
+          rule set --prefix=p --keep --max-count=1      | give either --keep
+          rule set --prefix=p --max-age=1y              | --max-age must be a duration
+          rule set --prefix=p --max-count=0             | must be 1 or more
+          trim s --up-to-version=0                      | must be 1 or more
+          """)
   void invalidArgumentsAreUsageErrors(String command, String says) {
     Cli.Result result = new Cli().run(command.split(" "));
     assertThat(result.exit()).isEqualTo(2);

@@ -80,7 +80,8 @@ class GatewayCommandTest {
             "",
             """
             {"clientId":"c","bufferId":"b","events":[
-              {"clientSeq":1,"source":"gateway-command","type":"Pushed"}]}""");
+              {"clientSeq":1,"source":"gateway-command","type":"Pushed"}]}\
+            """);
     assertThat(pushed.statusCode()).as(pushed.body()).isEqualTo(200);
     assertThat(
             cli.with("VARVE_TARGET", targets)
@@ -237,10 +238,9 @@ class GatewayCommandTest {
           http.send(
               request(address, "/v1/stream?source=nothing-ever", "").build(),
               HttpResponse.BodyHandlers.ofLines());
-      Eventually.holds(
-          () ->
-              metric(address, "varve_gateway_waiting_requests") == 1
-                  && metric(address, "varve_gateway_streams_open") == 1);
+      Eventually.holds(() ->
+          metric(address, "varve_gateway_waiting_requests") == 1
+              && metric(address, "varve_gateway_streams_open") == 1);
 
       assertThat(new ProcessBuilder("sh", "-c", "kill -TERM " + process.pid()).start().waitFor())
           .isZero();
@@ -326,13 +326,12 @@ class GatewayCommandTest {
     KeyPair pair = generator.generateKeyPair();
     ECPublicKey key = (ECPublicKey) pair.getPublic();
     String jwk =
-        Json.object(
-            out -> {
-              out.writeStringField("kty", "EC");
-              out.writeStringField("crv", "P-256");
-              out.writeStringField("x", coordinate(key.getW().getAffineX()));
-              out.writeStringField("y", coordinate(key.getW().getAffineY()));
-            });
+        Json.object(out -> {
+          out.writeStringField("kty", "EC");
+          out.writeStringField("crv", "P-256");
+          out.writeStringField("x", coordinate(key.getW().getAffineX()));
+          out.writeStringField("y", coordinate(key.getW().getAffineY()));
+        });
     HttpResponse<String> asked =
         post(address, "/v1/identity/challenge", "", "{\"publicKey\":" + jwk + "}");
     assertThat(asked.statusCode()).as(asked.body()).isEqualTo(200);

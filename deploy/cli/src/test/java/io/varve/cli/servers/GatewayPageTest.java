@@ -88,9 +88,8 @@ class GatewayPageTest {
 
     assertThat(matches("\"(/v1/[^\"]+)\"", gatewaySources()))
         .isNotEmpty()
-        .allMatch(
-            path ->
-                shown.stream().anyMatch(one -> one.matches(path.replaceAll("\\{\\w+}", "[^/]+"))));
+        .allMatch(path ->
+            shown.stream().anyMatch(one -> one.matches(path.replaceAll("\\{\\w+}", "[^/]+"))));
   }
 
   private static String gatewaySources() throws IOException {

@@ -88,12 +88,11 @@ class HttpApiDocTest {
     }
     JsonNode codes = api.at("/components/schemas/Problem/properties/code/enum");
     assertThat(codes).isNotEmpty();
-    codes.forEach(
-        code -> {
-          if (!List.of("INTERNAL", "UNIMPLEMENTED").contains(code.asText())) {
-            assertThat(page).contains("`" + code.asText() + "`");
-          }
-        });
+    codes.forEach(code -> {
+      if (!List.of("INTERNAL", "UNIMPLEMENTED").contains(code.asText())) {
+        assertThat(page).contains("`" + code.asText() + "`");
+      }
+    });
   }
 
   /** Runs commands against a new demo cluster, and returns their output. */

@@ -68,14 +68,13 @@ class TimerCommandsTest {
       Eventually.holds(() -> run("read --source b").out().contains("Fired"));
       assertThat(run("timer list").out()).isEmpty();
       run("timer set far --source a --type T --in 1d --json").done();
-      Eventually.holds(
-          () ->
-              metrics(node)
-                  .containsAll(
-                      List.of(
-                          "varve_timers_pending 1",
-                          "varve_timers_fired_total 1",
-                          "varve_timers_late_seconds 0")));
+      Eventually.holds(() ->
+          metrics(node)
+              .containsAll(
+                  List.of(
+                      "varve_timers_pending 1",
+                      "varve_timers_fired_total 1",
+                      "varve_timers_late_seconds 0")));
     }
   }
 
@@ -95,10 +94,9 @@ class TimerCommandsTest {
       run("timer set t --source a --type T --in 1d --json").done();
       var released = ClusterServiceGrpc.newBlockingStub(NodeCalls.channel(client, node.target()));
 
-      assertThatThrownBy(
-              () ->
-                  released.erase(
-                      EraseRequest.newBuilder().setReason("asked").addWholeSources("a").build()))
+      assertThatThrownBy(() ->
+              released.erase(
+                  EraseRequest.newBuilder().setReason("asked").addWholeSources("a").build()))
           .hasMessageContainingAll("FAILED_PRECONDITION", "this log has timers");
     }
   }
@@ -138,12 +136,11 @@ class TimerCommandsTest {
             "--in must be a duration",
             " --at 2126-03-01T00:00:00",
             "--at: ")
-        .forEach(
-            (flags, message) -> {
-              Cli.Result result = run("timer set t --source a --type T" + flags);
-              assertThat(result.exit()).isEqualTo(2);
-              assertThat(result.err()).contains(message);
-            });
+        .forEach((flags, message) -> {
+          Cli.Result result = run("timer set t --source a --type T" + flags);
+          assertThat(result.exit()).isEqualTo(2);
+          assertThat(result.err()).contains(message);
+        });
   }
 
   @Tag("integration")
@@ -258,22 +255,18 @@ class TimerCommandsTest {
         assertThat(run("timer list --log " + log).err()).contains("are paused");
       }
       assertThat(run("doctor").out()).contains("timers are paused in shop-1, shop-2");
-      Eventually.holds(
-          () ->
-              metrics(node)
-                  .containsAll(
-                      List.of("varve_timers_paused_logs 2", "varve_timers_late_seconds 0")));
+      Eventually.holds(() ->
+          metrics(node)
+              .containsAll(List.of("varve_timers_paused_logs 2", "varve_timers_late_seconds 0")));
 
       assertThat(run("timer resume --all-logs --except shop2").err()).contains("shop2");
       assertThat(run("timer resume --all-logs --except shop-2").out())
           .contains("shop-1")
           .doesNotContain("shop-2");
       assertThat(run("timer resume --all-logs").lines()).hasSize(3);
-      Eventually.holds(
-          () ->
-              metrics(node)
-                  .containsAll(
-                      List.of("varve_timers_paused_logs 0", "varve_timers_fired_total 3")));
+      Eventually.holds(() ->
+          metrics(node)
+              .containsAll(List.of("varve_timers_paused_logs 0", "varve_timers_fired_total 3")));
     }
   }
 
@@ -314,10 +307,9 @@ class TimerCommandsTest {
       clockBehind = Duration.ZERO;
       run("timer set t --log shop --source a --type T --in 2s --json").done();
 
-      Eventually.holds(
-          () ->
-              metrics(node).stream()
-                  .anyMatch(line -> line.matches("varve_timers_late_seconds 7\\d{3}.*")));
+      Eventually.holds(() ->
+          metrics(node).stream()
+              .anyMatch(line -> line.matches("varve_timers_late_seconds 7\\d{3}.*")));
     }
   }
 }

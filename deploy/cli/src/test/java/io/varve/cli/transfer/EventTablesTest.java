@@ -59,12 +59,12 @@ class EventTablesTest {
       delimiter = '|',
       textBlock =
           """
-      Message DB        | {"by":"Zoë"}
-      Marten            | {"headers":{"by":"Zoë"},"tenant_id":"*DEFAULT*","causation_id":"cause","mt_dotnet_type":"Shop.Placed, Shop"}
-      Rails Event Store | {"by":"Zoë","valid_at":"2025-01-01T00:00:00"}
-      Axon              | {"by":"Zoë","revision":"2","aggregate":"Order"}
-      Commanded         | {"by":"Zoë","causation_id":null,"correlation_id":"00000000-0000-0000-0000-000000000007"}
-      """)
+          Message DB        | {"by":"Zoë"}
+          Marten            | {"headers":{"by":"Zoë"},"tenant_id":"*DEFAULT*","causation_id":"cause","mt_dotnet_type":"Shop.Placed, Shop"}
+          Rails Event Store | {"by":"Zoë","valid_at":"2025-01-01T00:00:00"}
+          Axon              | {"by":"Zoë","revision":"2","aggregate":"Order"}
+          Commanded         | {"by":"Zoë","causation_id":null,"correlation_id":"00000000-0000-0000-0000-000000000007"}
+          """)
   void documentedQueryGivesTheEvent(String store, String metadata) throws IOException {
     Cli.Result result = dryRun(query(store), FLAGS);
 
@@ -75,7 +75,8 @@ class EventTablesTest {
         .isEqualTo(
             """
             {"source":"00000000-0000-0000-0000-000000000007","type":"Placed","data":{"n":1},"metadata":%s,\
-            "occurred":"2026-01-05T10:00:00Z","id":"00000000-0000-0000-0000-000000000001"}"""
+            "occurred":"2026-01-05T10:00:00Z","id":"00000000-0000-0000-0000-000000000001"}\
+            """
                 .formatted(metadata));
     assertThat(result.err())
         .contains("time -> occurred", "version -> version check")
@@ -102,14 +103,14 @@ class EventTablesTest {
       quoteCharacter = '`',
       textBlock =
           """
-      message_store.messages | --source stream --data data --zone UTC       | there is no column 'stream'
-      message_store.messages | --source stream --zone UTC                   | there is no column 'stream'
-      message_store.messages | --source stream_name --data data --zone UTC  | not imported: 'global_position', 'position', 'metadata', 'id'
-      mt_events              | --source stream_id --data data               | 'tenant_id'
-      event_store_events     | --source id --type event_type --data data    | convert_from(data, 'UTF8')
-      events                 | --source event_id --type event_type --data event_type --metadata metadata | convert_from(metadata, 'UTF8')
-      domain_event_entry     | --source aggregate_identifier --data payload | convert_from(lo_get(payload), 'UTF8')
-      """)
+          message_store.messages | --source stream --data data --zone UTC       | there is no column 'stream'
+          message_store.messages | --source stream --zone UTC                   | there is no column 'stream'
+          message_store.messages | --source stream_name --data data --zone UTC  | not imported: 'global_position', 'position', 'metadata', 'id'
+          mt_events              | --source stream_id --data data               | 'tenant_id'
+          event_store_events     | --source id --type event_type --data data    | convert_from(data, 'UTF8')
+          events                 | --source event_id --type event_type --data event_type --metadata metadata | convert_from(metadata, 'UTF8')
+          domain_event_entry     | --source aggregate_identifier --data payload | convert_from(lo_get(payload), 'UTF8')
+          """)
   void wholeTableIsNotMisreadSilently(String table, String flags, String message) {
     assertThat(dryRun("TABLE " + table, flags).err()).contains(message);
   }

@@ -90,9 +90,11 @@ class ForeignFormatImportTest {
         .containsExactly(
             """
             {"source":"account-1","type":"Deposited","data":{"note":"Zoë said \\"hi\\"\\nC:\\\\new","amount":12.50},\
-            "metadata":{"by":"ann"},"occurred":"2026-07-01T10:15:30.123456Z","id":"1"}""",
+            "metadata":{"by":"ann"},"occurred":"2026-07-01T10:15:30.123456Z","id":"1"}\
+            """,
             """
-            {"source":"tab\\there","type":"Closed","occurred":"2026-11-21T10:15:30Z","id":"2"}""");
+            {"source":"tab\\there","type":"Closed","occurred":"2026-11-21T10:15:30Z","id":"2"}\
+            """);
   }
 
   @ParameterizedTest
@@ -122,13 +124,16 @@ class ForeignFormatImportTest {
             """
             {"source":"order-1","type":"shop.ordered","data":{"amount":12.50},"contentType":"application/json",\
             "metadata":{"specversion":"1.0","subject":"order-1","traceparent":"00-ab-cd-01","source":"/shop"},\
-            "occurred":"2026-11-21T10:15:30Z","id":"a1"}""",
+            "occurred":"2026-11-21T10:15:30Z","id":"a1"}\
+            """,
             """
             {"source":"order-1","type":"shop.noted","dataBase64":"Wm/Dqw==","contentType":"text/plain",\
-            "metadata":{"specversion":"1.0","subject":"order-1","source":"/shop"},"id":"a2"}""",
+            "metadata":{"specversion":"1.0","subject":"order-1","source":"/shop"},"id":"a2"}\
+            """,
             """
             {"source":"order-2","type":"shop.scanned","dataBase64":"AP8=",\
-            "metadata":{"specversion":"1.0","subject":"order-2","source":"/shop"},"id":"a3"}""");
+            "metadata":{"specversion":"1.0","subject":"order-2","source":"/shop"},"id":"a3"}\
+            """);
     assertThat(events("cloudevents.json", ""))
         .allMatch(event -> event.startsWith("{\"source\":\"/shop\""));
   }
@@ -140,7 +145,8 @@ class ForeignFormatImportTest {
         .containsExactly(
             """
             {"source":"account-1","type":"Deposited","data":{"amount":12.50},"metadata":{"by":"Zoë"},\
-            "occurred":"2026-11-21T10:15:30.123456700Z","id":"e1"}""");
+            "occurred":"2026-11-21T10:15:30.123456700Z","id":"e1"}\
+            """);
   }
 
   @Test
@@ -176,20 +182,20 @@ class ForeignFormatImportTest {
       quoteCharacter = '`',
       textBlock =
           """
-      {"id":1,"source":7,"type":"T","key":null,"tags":null,"metadata":null} | `` | {"source":"7","type":"T","id":"1"}
-      {"source":"a","type":"T","key":"k","tombstone":1,"occurred":"2026-01-01 10:00:00"} | --zone UTC | {"source":"a","type":"T","key":"k","tombstone":true,"occurred":"2026-01-01T10:00:00Z"}
-      {"source":"a","type":"T","data":"{\\"n\\":1}"} | --json-columns data | {"source":"a","type":"T","data":{"n":1}}
-      {"source":"a","type":"T","data":"{\\"n\\":1}"} | --format jsonl | {"source":"a","type":"T","data":"{\\"n\\":1}"}
-      {"source":"a","type":"T","data":"\\ud800"} | `` | {"source":"a","type":"T","data":"\\ud800"}
-      {"source":"a","type":"T","data":"C:\\\\data"} | `` | {"source":"a","type":"T","data":"C:\\\\data"}
-      {"p":{"o":{"id":9007199254740993}},"n":1.10,"l":["x",2]} | --source o/{p.o.id} --type T --tag l --data n | {"source":"o/9007199254740993","type":"T","tags":["x","2"],"data":{"n":1.10}}
-      source,type,l⏎a,T,"{x,y}" | --tag l --text-columns l | {"source":"a","type":"T","tags":["x","y"],"data":{"l":"{x,y}"}}
-      id,source,type,data,metadata⏎1,a,T,[1],{} | `` | {"source":"a","type":"T","data":[1],"metadata":{},"id":"1"}
-      source,type,n,j⏎a,T,NULL,[1] | --null NULL --json-columns j | {"source":"a","type":"T","data":{"j":[1]}}
-      source,type,n⏎a,T,NULL | --null= | {"source":"a","type":"T","data":{"n":"NULL"}}
-      source→type→n⏎a→T→C:\\new | --format tsv | {"source":"a","type":"T","data":{"n":"C:\\\\new"}}
-      source→type→n⏎a→T→ "x" | --format text | {"source":"a","type":"T","data":{"n":" \\"x\\""}}
-      """)
+          {"id":1,"source":7,"type":"T","key":null,"tags":null,"metadata":null} | `` | {"source":"7","type":"T","id":"1"}
+          {"source":"a","type":"T","key":"k","tombstone":1,"occurred":"2026-01-01 10:00:00"} | --zone UTC | {"source":"a","type":"T","key":"k","tombstone":true,"occurred":"2026-01-01T10:00:00Z"}
+          {"source":"a","type":"T","data":"{\\"n\\":1}"} | --json-columns data | {"source":"a","type":"T","data":{"n":1}}
+          {"source":"a","type":"T","data":"{\\"n\\":1}"} | --format jsonl | {"source":"a","type":"T","data":"{\\"n\\":1}"}
+          {"source":"a","type":"T","data":"\\ud800"} | `` | {"source":"a","type":"T","data":"\\ud800"}
+          {"source":"a","type":"T","data":"C:\\\\data"} | `` | {"source":"a","type":"T","data":"C:\\\\data"}
+          {"p":{"o":{"id":9007199254740993}},"n":1.10,"l":["x",2]} | --source o/{p.o.id} --type T --tag l --data n | {"source":"o/9007199254740993","type":"T","tags":["x","2"],"data":{"n":1.10}}
+          source,type,l⏎a,T,"{x,y}" | --tag l --text-columns l | {"source":"a","type":"T","tags":["x","y"],"data":{"l":"{x,y}"}}
+          id,source,type,data,metadata⏎1,a,T,[1],{} | `` | {"source":"a","type":"T","data":[1],"metadata":{},"id":"1"}
+          source,type,n,j⏎a,T,NULL,[1] | --null NULL --json-columns j | {"source":"a","type":"T","data":{"j":[1]}}
+          source,type,n⏎a,T,NULL | --null= | {"source":"a","type":"T","data":{"n":"NULL"}}
+          source→type→n⏎a→T→C:\\new | --format tsv | {"source":"a","type":"T","data":{"n":"C:\\\\new"}}
+          source→type→n⏎a→T→ "x" | --format text | {"source":"a","type":"T","data":{"n":" \\"x\\""}}
+          """)
   void validInputYieldsExpectedEvent(String text, String flags, String event) throws IOException {
     assertThat(events(dryRun(text, flags))).containsExactly(event);
   }
@@ -200,33 +206,33 @@ class ForeignFormatImportTest {
       quoteCharacter = '`',
       textBlock =
           """
-      {"source":"a","type":""} | `` | line 1: type: an event needs a type
-      {"source":"a","type":"T","tags":["x","x"]} | `` | 'x' occurs twice
-      {"source":"a","type":"T","tombstone":true} | `` | a tombstone needs a key
-      {"source":"a\\u0000","type":"T"} | `` | must not contain NUL
-      {"source":"\\ud800","type":"T"} | `` | an unpaired surrogate
-      {"source":"a","type":"T"} | --keep-recorded | has no recorded time
-      {"source":"a","type":"T","recorded":"2026-01-02T00:00:00Z"}⏎{"source":"a","type":"T","recorded":"2026-01-01T00:00:00Z"} | --keep-recorded | line 2: it was recorded at
-      {"source":"a","type":"T","id":1.0} | `` | field 'id' must be a string
-      {"source":"a","type":"T","data":"{\\"n\\":1}"} | `` | --json-columns data
-      {"source":"a","type":"T","data":"a\\\\nb"} | `` | doubled backslashes
-      {"stream":"a","type":"T"} | `` | map their fields with --source, --type and --data
-      {"source":"a","type":"T"}⏎{"source":"a","type":"T","sku":"1"} | --key sku | the first event has no field 'sku'
-      source,type,n,j⏎a,T,1,[1] | `` | the column 'j' holds JSON
-      source,type,j⏎a,T,text⏎a,T,[1] | `` | line 3: the column 'j' holds JSON
-      source,type,j⏎a,T,[1 | `` | the column 'j' must be JSON
-      source,type,j⏎a,T,\\x7b7d | `` | convert_from(j, 'UTF8')
-      source,type,time⏎a,T,2026-10-25 02:30:00 | --zone Europe/Oslo | is ambiguous
-      source,type,time⏎a,T,2026-03-29 02:30:00 | --zone Europe/Oslo | does not exist
-      source,type,time⏎a,T,0000-00-00 00:00:00 | --zone UTC | is not a valid time
-      --⏎-- PostgreSQL database dump | `` | this is a database dump
-      {"topic":"t","partition":0,"offset":0,"payload":"x"} | `` | Kafka records have no type
-      {"specversion":"0.3","source":"a","type":"T"} | `` | only CloudEvents 1.0 is supported
-      {"entries":[],"links":[]} | `` | newest event first
-      {"streamId":"a","eventType":"T","eventNumber":1,"data":{}}⏎{"streamId":"a","eventType":"T","eventNumber":0,"data":{}} | `` | oldest first
-      {"streamId":"a","eventType":"T","eventNumber":0} | `` | embed=body
-      {"streamId":"a","type":"T","revision":0,"isJson":false,"data":{"0":1}} | `` | dataBase64
-      """)
+          {"source":"a","type":""} | `` | line 1: type: an event needs a type
+          {"source":"a","type":"T","tags":["x","x"]} | `` | 'x' occurs twice
+          {"source":"a","type":"T","tombstone":true} | `` | a tombstone needs a key
+          {"source":"a\\u0000","type":"T"} | `` | must not contain NUL
+          {"source":"\\ud800","type":"T"} | `` | an unpaired surrogate
+          {"source":"a","type":"T"} | --keep-recorded | has no recorded time
+          {"source":"a","type":"T","recorded":"2026-01-02T00:00:00Z"}⏎{"source":"a","type":"T","recorded":"2026-01-01T00:00:00Z"} | --keep-recorded | line 2: it was recorded at
+          {"source":"a","type":"T","id":1.0} | `` | field 'id' must be a string
+          {"source":"a","type":"T","data":"{\\"n\\":1}"} | `` | --json-columns data
+          {"source":"a","type":"T","data":"a\\\\nb"} | `` | doubled backslashes
+          {"stream":"a","type":"T"} | `` | map their fields with --source, --type and --data
+          {"source":"a","type":"T"}⏎{"source":"a","type":"T","sku":"1"} | --key sku | the first event has no field 'sku'
+          source,type,n,j⏎a,T,1,[1] | `` | the column 'j' holds JSON
+          source,type,j⏎a,T,text⏎a,T,[1] | `` | line 3: the column 'j' holds JSON
+          source,type,j⏎a,T,[1 | `` | the column 'j' must be JSON
+          source,type,j⏎a,T,\\x7b7d | `` | convert_from(j, 'UTF8')
+          source,type,time⏎a,T,2026-10-25 02:30:00 | --zone Europe/Oslo | is ambiguous
+          source,type,time⏎a,T,2026-03-29 02:30:00 | --zone Europe/Oslo | does not exist
+          source,type,time⏎a,T,0000-00-00 00:00:00 | --zone UTC | is not a valid time
+          --⏎-- PostgreSQL database dump | `` | this is a database dump
+          {"topic":"t","partition":0,"offset":0,"payload":"x"} | `` | Kafka records have no type
+          {"specversion":"0.3","source":"a","type":"T"} | `` | only CloudEvents 1.0 is supported
+          {"entries":[],"links":[]} | `` | newest event first
+          {"streamId":"a","eventType":"T","eventNumber":1,"data":{}}⏎{"streamId":"a","eventType":"T","eventNumber":0,"data":{}} | `` | oldest first
+          {"streamId":"a","eventType":"T","eventNumber":0} | `` | embed=body
+          {"streamId":"a","type":"T","revision":0,"isJson":false,"data":{"0":1}} | `` | dataBase64
+          """)
   void dryRunRejectsInvalidInputWithReason(String text, String flags, String why)
       throws IOException {
     Cli.Result result = dryRun(text, flags);
@@ -242,12 +248,12 @@ class ForeignFormatImportTest {
         Files.writeString(
             directory.resolve("node.yaml"),
             """
-        nodeId: n1
-        dataDirectory: data
-        members:
-          - {id: n1, peerAddress: "127.0.0.1:1", clientAddress: "127.0.0.1:2"}
-        limits: {payloadBytes: 2MiB}
-        """);
+            nodeId: n1
+            dataDirectory: data
+            members:
+              - {id: n1, peerAddress: "127.0.0.1:1", clientAddress: "127.0.0.1:2"}
+            limits: {payloadBytes: 2MiB}
+            """);
 
     assertThat(dryRun(large, "").err()).contains("at most 1048576 are allowed");
     assertThat(events(dryRun(large, "--limits-of " + node))).hasSize(1);

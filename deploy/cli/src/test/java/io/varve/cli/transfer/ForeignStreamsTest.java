@@ -46,11 +46,11 @@ class ForeignStreamsTest {
       delimiter = '|',
       textBlock =
           """
-      {"streamId":"%s","eventType":"T","eventNumber":%d,"data":{}} | --void-invalid
-      {"topic":"%s","partition":0,"offset":%d,"payload":"x"}       | --type T
-      {"source":"%s","type":"T","n":%d}                            | --source-version n
-      %s,T,%d | --columns source,type,n --source-version n
-      """)
+          {"streamId":"%s","eventType":"T","eventNumber":%d,"data":{}} | --void-invalid
+          {"topic":"%s","partition":0,"offset":%d,"payload":"x"}       | --type T
+          {"source":"%s","type":"T","n":%d}                            | --source-version n
+          %s,T,%d | --columns source,type,n --source-version n
+          """)
   void versionsMustRiseWithinEachStream(String form, String flags) throws IOException {
     Map<List<Integer>, Integer> exits =
         Map.of(List.of(0, 1, 5), 0, List.of(2, 1, 0), 1, List.of(0, 1, 1), 1);
@@ -58,10 +58,9 @@ class ForeignStreamsTest {
       StringBuilder text = new StringBuilder();
       versions
           .getKey()
-          .forEach(
-              n ->
-                  List.of("a", "b")
-                      .forEach(stream -> text.append(form.formatted(stream, n)).append('\n')));
+          .forEach(n ->
+              List.of("a", "b")
+                  .forEach(stream -> text.append(form.formatted(stream, n)).append('\n')));
 
       for (Cli.Result result :
           List.of(fromFile(text.toString(), flags), fromPipe(text.toString(), flags))) {

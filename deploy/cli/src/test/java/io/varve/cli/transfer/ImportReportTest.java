@@ -55,15 +55,9 @@ class ImportReportTest {
     try (VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
       // The second import gets the responses of resent appends.
       List<OriginImport> imports =
-          Stream.generate(
-                  () ->
-                      new OriginImport(
-                          client,
-                          name,
-                          false,
-                          new EntryCheck(false, false, Optional.empty()),
-                          0,
-                          0))
+          Stream.generate(() ->
+                  new OriginImport(
+                      client, name, false, new EntryCheck(false, false, Optional.empty()), 0, 0))
               .limit(2)
               .toList();
       for (OriginImport importing : imports) {

@@ -62,21 +62,21 @@ class SpreadsheetsTest {
       delimiter = '|',
       textBlock =
           """
-    X;;/a;b;c/1;2;  | ''                           | {"a":"1","b":"2"}
-    a,/x,1          | ''                           | {"a":"x","column 2":"1"}
-    a,,/x,1,2       | ''                           | {"a":"x","column 2":"1","column 3":"2"}
-    a,b,/1,T,x      | ''                           | {"a":"1","b":"T","column 3":"x"}
-    a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
-    "a/b",c/1,2     | --format csv --numbers c     | "c":2}
-    ;;/a;b;c/1;2;   | ''                           | {"a":"1","b":"2"}
-    Orders//a,b/1,2 | ''                           | {"a":"1","b":"2"}
-    x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
-    Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
-    a,/1,2          | --skip-lines 0               | {"a":"1","column 2":"2"}
-    a,/1,2          | --numbers a                  | {"a":1,"column 2":"2"}
-    ,a/1,T          | ''                           | {"column 1":"1","a":"T"}
-    note/x;y/z;w    | --format csv                 | {"note":"x;y"}
-    """)
+          X;;/a;b;c/1;2;  | ''                           | {"a":"1","b":"2"}
+          a,/x,1          | ''                           | {"a":"x","column 2":"1"}
+          a,,/x,1,2       | ''                           | {"a":"x","column 2":"1","column 3":"2"}
+          a,b,/1,T,x      | ''                           | {"a":"1","b":"T","column 3":"x"}
+          a,b/1,x;y;time  | ''                           | {"a":"1","b":"x;y;time"}
+          "a/b",c/1,2     | --format csv --numbers c     | "c":2}
+          ;;/a;b;c/1;2;   | ''                           | {"a":"1","b":"2"}
+          Orders//a,b/1,2 | ''                           | {"a":"1","b":"2"}
+          x,y,z/a,b/1,2   | --skip-lines 1               | {"a":"1","b":"2"}
+          Orders/1,2      | --skip-lines 1 --columns a,b | {"a":"1","b":"2"}
+          a,/1,2          | --skip-lines 0               | {"a":"1","column 2":"2"}
+          a,/1,2          | --numbers a                  | {"a":1,"column 2":"2"}
+          ,a/1,T          | ''                           | {"column 1":"1","a":"T"}
+          note/x;y/z;w    | --format csv                 | {"note":"x;y"}
+          """)
   void onlyTitlesAreSkipped(String lines, String flags, String data) throws IOException {
     assertThat(dryRun(lines.replace('/', '\n'), "--source s --type T " + flags).out())
         .contains(data);
@@ -87,20 +87,20 @@ class SpreadsheetsTest {
       delimiter = '|',
       textBlock =
           """
-    Sorted by;id;//id;a;b/1;x;y       | o{id}  | {"id":"1","a":"x","b":"y"}
-    Sorted by;id;/By;me;/id;a;b/1;x;y | o{id}  | {"id":"1","a":"x","b":"y"}
-    Orders;;Page 1/id;a;b/1;x;y       | id     | {"a":"x","b":"y"}
-    Orders;;/id;2025;2026/1;x;y       | id     | {"2025":"x","2026":"y"}
-    Report;May;/id;2025;2026/k;x;y    | id     | {"2025":"x","2026":"y"}
-    Report;May;;/id;1;2;3/k;x;y;      | id     | {"1":"x","2":"y"}
-    a,b,/k,orders,x/j,orders,y        | orders | {"a":"k","b":"orders","column 3":"x"}
-    id,,/k,x,y                        | id     | {"column 2":"x","column 3":"y"}
-    id,a,/1,id,x                      | id     | {"a":"id","column 3":"x"}
-    id,a,/k,w;x;id;y,z                | id     | {"a":"w;x;id;y","column 3":"z"}
-    ,a/k,orders                       | orders | {"column 1":"k","a":"orders"}
-    a,,c/k,orders,2026-05-01          | orders | {"a":"k","column 2":"orders","c":"2026-05-01"}
-    a,b/orders,x                      | orders | {"a":"orders","b":"x"}
-    """)
+          Sorted by;id;//id;a;b/1;x;y       | o{id}  | {"id":"1","a":"x","b":"y"}
+          Sorted by;id;/By;me;/id;a;b/1;x;y | o{id}  | {"id":"1","a":"x","b":"y"}
+          Orders;;Page 1/id;a;b/1;x;y       | id     | {"a":"x","b":"y"}
+          Orders;;/id;2025;2026/1;x;y       | id     | {"2025":"x","2026":"y"}
+          Report;May;/id;2025;2026/k;x;y    | id     | {"2025":"x","2026":"y"}
+          Report;May;;/id;1;2;3/k;x;y;      | id     | {"1":"x","2":"y"}
+          a,b,/k,orders,x/j,orders,y        | orders | {"a":"k","b":"orders","column 3":"x"}
+          id,,/k,x,y                        | id     | {"column 2":"x","column 3":"y"}
+          id,a,/1,id,x                      | id     | {"a":"id","column 3":"x"}
+          id,a,/k,w;x;id;y,z                | id     | {"a":"w;x;id;y","column 3":"z"}
+          ,a/k,orders                       | orders | {"column 1":"k","a":"orders"}
+          a,,c/k,orders,2026-05-01          | orders | {"a":"k","column 2":"orders","c":"2026-05-01"}
+          a,b/orders,x                      | orders | {"a":"orders","b":"x"}
+          """)
   void widerLineWithTheColumnsIsTheHeader(String lines, String source, String data)
       throws IOException {
     assertThat(dryRun(lines.replace('/', '\n'), "--type T --source " + source).out())
@@ -167,17 +167,17 @@ class SpreadsheetsTest {
       delimiter = '|',
       textBlock =
           """
-    1200,5    | ''          | 1200.5  | assuming a decimal comma
-    −0,125    | ''          | -0.125  | assuming a decimal comma
-    1.200,50  | ''          | 1200.50 | assuming a decimal comma
-    1 200,5   | ''          | 1200.5  | assuming a decimal comma
-    1,5E+20   | ''          | 1.5E+20 | assuming a decimal comma
-    1,200.5   | ''          | 1200.5  | assuming a decimal point
-    1.200     | ''          | 1.200   | is not 1200
-    1,200     | --decimal , | 1.200   | ''
-    1,200     | --decimal . | 1200    | ''
-    1.200     | --decimal , | 1200    | ''
-    """)
+          1200,5    | ''          | 1200.5  | assuming a decimal comma
+          −0,125    | ''          | -0.125  | assuming a decimal comma
+          1.200,50  | ''          | 1200.50 | assuming a decimal comma
+          1 200,5   | ''          | 1200.5  | assuming a decimal comma
+          1,5E+20   | ''          | 1.5E+20 | assuming a decimal comma
+          1,200.5   | ''          | 1200.5  | assuming a decimal point
+          1.200     | ''          | 1.200   | is not 1200
+          1,200     | --decimal , | 1.200   | ''
+          1,200     | --decimal . | 1200    | ''
+          1.200     | --decimal , | 1200    | ''
+          """)
   void numbersKeepTheirDigits(String cell, String flags, String json, String warning)
       throws IOException {
     Cli.Result result = amounts(cell, flags);

@@ -58,9 +58,8 @@ class BaselineCoverageTest {
     JsonNode exports =
         new ObjectMapper().readTree(Checkout.file(manifest).toFile()).path("exports");
     return exports.properties().stream()
-        .map(
-            one ->
-                one.getKey() + " " + Path.of(one.getValue().path("types").asText()).getFileName())
+        .map(one ->
+            one.getKey() + " " + Path.of(one.getValue().path("types").asText()).getFileName())
         .toList();
   }
 }

@@ -44,20 +44,18 @@ class BomTest {
     assertThat(bom.version()).isEqualTo(Pom.in(ROOT).version());
     assertThat(bom.below("parent")).as("would manage what is not ours").isEmpty();
     assertThat(managed())
-        .allSatisfy(
-            dependency -> {
-              assertThat(Pom.text(dependency, "groupId")).hasValue("io.varve");
-              assertThat(Pom.text(dependency, "version")).hasValue("${project.version}");
-            });
+        .allSatisfy(dependency -> {
+          assertThat(Pom.text(dependency, "groupId")).hasValue("io.varve");
+          assertThat(Pom.text(dependency, "version")).hasValue("${project.version}");
+        });
   }
 
   @Test
   void formatterVersionMatchesRootPom() throws IOException {
     Element theirs =
         Pom.in(ROOT).below("build", "plugins", "plugin").stream()
-            .filter(
-                plugin ->
-                    Pom.text(plugin, "artifactId").equals(Optional.of("spotless-maven-plugin")))
+            .filter(plugin ->
+                Pom.text(plugin, "artifactId").equals(Optional.of("spotless-maven-plugin")))
             .findFirst()
             .orElseThrow();
     assertThat(bom().managedPlugin("spotless-maven-plugin"))

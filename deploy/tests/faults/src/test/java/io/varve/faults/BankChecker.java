@@ -45,28 +45,25 @@ final class BankChecker {
     }
     decoded
         .as(MoneySent.class)
-        .ifPresent(
-            money -> {
-              inTransit = money.amount();
-              sentAt = position;
-              sent = money.transfer() + " to " + money.to();
-              if (!transfers.add(money.transfer())) {
-                violations.add(
-                    "transfer " + money.transfer() + " landed twice, again at " + position);
-              }
-            });
+        .ifPresent(money -> {
+          inTransit = money.amount();
+          sentAt = position;
+          sent = money.transfer() + " to " + money.to();
+          if (!transfers.add(money.transfer())) {
+            violations.add("transfer " + money.transfer() + " landed twice, again at " + position);
+          }
+        });
     decoded
         .as(MoneyReceived.class)
-        .ifPresent(
-            money -> {
-              if (!sent.equals(money.transfer() + " to " + event.source())) {
-                violations.add(money + " at " + position + " was not sent");
-              }
-              if (money.amount() != inTransit) {
-                violations.add(money.amount() + " of " + inTransit + " arrived at " + position);
-              }
-              inTransit = 0;
-            });
+        .ifPresent(money -> {
+          if (!sent.equals(money.transfer() + " to " + event.source())) {
+            violations.add(money + " at " + position + " was not sent");
+          }
+          if (money.amount() != inTransit) {
+            violations.add(money.amount() + " of " + inTransit + " arrived at " + position);
+          }
+          inTransit = 0;
+        });
     if (sum + inTransit != opened) {
       violations.add("at " + position + " there is " + (sum + inTransit) + " of " + opened);
     }

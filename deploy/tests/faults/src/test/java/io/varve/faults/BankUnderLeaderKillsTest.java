@@ -199,26 +199,25 @@ class BankUnderLeaderKillsTest {
         .filter(bank())
         .partitions(PARTITIONS)
         .lease(Duration.ofSeconds(5))
-        .handler(
-            (event, connection) -> {
-              long change = Bank.change(Bank.CODEC.decode(event));
-              try (PreparedStatement update =
-                  connection.prepareStatement(
-                      "UPDATE account SET balance = balance + ?, events = events + 1"
-                          + " WHERE id = ?")) {
-                update.setLong(1, change);
-                update.setString(2, event.source());
-                if (update.executeUpdate() == 1) {
-                  return;
-                }
-              }
-              try (PreparedStatement insert =
-                  connection.prepareStatement("INSERT INTO account VALUES (?, ?, 1)")) {
-                insert.setString(1, event.source());
-                insert.setLong(2, change);
-                insert.executeUpdate();
-              }
-            })
+        .handler((event, connection) -> {
+          long change = Bank.change(Bank.CODEC.decode(event));
+          try (PreparedStatement update =
+              connection.prepareStatement(
+                  "UPDATE account SET balance = balance + ?, events = events + 1"
+                      + " WHERE id = ?")) {
+            update.setLong(1, change);
+            update.setString(2, event.source());
+            if (update.executeUpdate() == 1) {
+              return;
+            }
+          }
+          try (PreparedStatement insert =
+              connection.prepareStatement("INSERT INTO account VALUES (?, ?, 1)")) {
+            insert.setString(1, event.source());
+            insert.setLong(2, change);
+            insert.executeUpdate();
+          }
+        })
         .build();
   }
 

@@ -195,9 +195,8 @@ final class BuggyLog extends LogServiceGrpc.LogServiceImplBase implements AutoCl
         log.add(record);
       }
     }
-    versions.forEach(
-        (source, version) ->
-            answer.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
+    versions.forEach((source, version) ->
+        answer.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
     return answer
         .setLastPosition(answer.getFirstPosition() + append.getEventsCount() - 1)
         .setRecorded(recorded)

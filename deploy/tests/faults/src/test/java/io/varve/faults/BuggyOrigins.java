@@ -199,9 +199,8 @@ final class BuggyOrigins implements AppendTarget {
     if (bug == Bug.REORDERS && misbehave) {
       reverse(answer);
     }
-    touched.forEach(
-        (source, version) ->
-            answer.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
+    touched.forEach((source, version) ->
+        answer.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
     boolean replayed = skipped == run.size();
     if (replayed && bug == Bug.ANSWERS_ANEW) {
       positions.stream()

@@ -58,11 +58,10 @@ final class Burst {
     for (int i = 0; i < count; i++) {
       Operation operation =
           history.begin(Caller.append(prefix + "-" + i, prefix + "-" + (i % 50), 0, payloadBytes));
-      appends.add(
-          () -> {
-            long sent = System.nanoTime();
-            return operation.answered(sent, node.append(operation.append(), limit));
-          });
+      appends.add(() -> {
+        long sent = System.nanoTime();
+        return operation.answered(sent, node.append(operation.append(), limit));
+      });
     }
     return Parallel.all(64, appends);
   }

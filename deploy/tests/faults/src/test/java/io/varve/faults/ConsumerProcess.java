@@ -113,21 +113,19 @@ final class ConsumerProcess implements AutoCloseable {
             GroupConsumer.builder(client, arguments[1])
                 .concurrency(4)
                 .batchEvents(3)
-                .otherwise(
-                    delivered -> {
-                      String source = delivered.event().source();
-                      System.out.println("started " + source + " " + System.nanoTime() / 1_000);
-                      try {
-                        react(delivered, client.log(arguments[2]));
-                      } finally {
-                        System.out.println("ended " + source + " " + System.nanoTime() / 1_000);
-                      }
-                    })
-                .onReceipt(
-                    receipt ->
-                        receipt
-                            .confirmed()
-                            .forEach(number -> System.out.println("confirmed " + number)))
+                .otherwise(delivered -> {
+                  String source = delivered.event().source();
+                  System.out.println("started " + source + " " + System.nanoTime() / 1_000);
+                  try {
+                    react(delivered, client.log(arguments[2]));
+                  } finally {
+                    System.out.println("ended " + source + " " + System.nanoTime() / 1_000);
+                  }
+                })
+                .onReceipt(receipt ->
+                    receipt
+                        .confirmed()
+                        .forEach(number -> System.out.println("confirmed " + number)))
                 .start()) {
       System.in.transferTo(OutputStream.nullOutputStream());
     }

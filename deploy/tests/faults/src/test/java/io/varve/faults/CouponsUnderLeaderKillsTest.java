@@ -139,15 +139,13 @@ class CouponsUnderLeaderKillsTest {
       Leader leader = cluster.awaitLeader(LIMIT);
       List<Callable<Object>> orders =
           IntStream.range(first, first + perRound)
-              .mapToObj(
-                  order ->
-                      Executors.callable(
-                          () -> {
-                            use(commands, new UseCoupon("order-" + order, order / RIVALS));
-                            if (order == first + perRound / 2) {
-                              leader.node().kill();
-                            }
-                          }))
+              .mapToObj(order ->
+                  Executors.callable(() -> {
+                    use(commands, new UseCoupon("order-" + order, order / RIVALS));
+                    if (order == first + perRound / 2) {
+                      leader.node().kill();
+                    }
+                  }))
               .toList();
       Parallel.all(8 * RIVALS, orders);
       cluster.awaitLeaderAfter(leader, LIMIT);

@@ -134,16 +134,15 @@ final class DeviceLoad {
     var unused =
         client
             .appendAsync(append.build())
-            .whenComplete(
-                (result, failure) -> {
-                  if (result instanceof AppendResult.Appended appended) {
-                    versions[device] = appended.version(source(device));
-                    acknowledgedEvents.addAndGet(events);
-                  } else {
-                    failures.add(
-                        failure != null ? failure : new AssertionError("not appended: " + result));
-                  }
-                  issue(device, plan, done);
-                });
+            .whenComplete((result, failure) -> {
+              if (result instanceof AppendResult.Appended appended) {
+                versions[device] = appended.version(source(device));
+                acknowledgedEvents.addAndGet(events);
+              } else {
+                failures.add(
+                    failure != null ? failure : new AssertionError("not appended: " + result));
+              }
+              issue(device, plan, done);
+            });
   }
 }

@@ -62,15 +62,14 @@ final class DiskAudit {
   static void assertEqualChains(ProcessCluster cluster, long head) {
     Map<NodeProcess, Report> reports = new LinkedHashMap<>();
     cluster.nodes().forEach(node -> reports.put(node, assertSound(node, head)));
-    reports.forEach(
-        (node, report) ->
-            System.out.printf(
-                "%s: chain at %d of %d is %s, index %d%n",
-                node,
-                report.chainPosition(),
-                report.head(),
-                report.chainHash().substring(0, 16),
-                report.appliedIndex()));
+    reports.forEach((node, report) ->
+        System.out.printf(
+            "%s: chain at %d of %d is %s, index %d%n",
+            node,
+            report.chainPosition(),
+            report.head(),
+            report.chainHash().substring(0, 16),
+            report.appliedIndex()));
     assertThat(reports.values()).allMatch(report -> report.head() == head, "has all events");
     List<String> chains = reports.values().stream().map(Report::chainHash).distinct().toList();
     assertThat(chains).as("the chains recomputed from each disk").hasSize(1);

@@ -100,16 +100,15 @@ final class FixedRateLoad implements AutoCloseable {
    */
   List<Call> callsSince(long nanos, BiFunction<Long, Long, OptionalLong> succeeded) {
     return byDueNanos.tailMap(nanos).entrySet().stream()
-        .map(
-            append -> {
-              for (Answer answer : append.getValue().answers()) {
-                if (answer.attempt() instanceof Attempt.Committed committed) {
-                  long position = committed.appended().getLastPosition();
-                  return new Call(append.getKey(), succeeded.apply(position, answer.endedNanos()));
-                }
-              }
-              return new Call(append.getKey(), OptionalLong.empty());
-            })
+        .map(append -> {
+          for (Answer answer : append.getValue().answers()) {
+            if (answer.attempt() instanceof Attempt.Committed committed) {
+              long position = committed.appended().getLastPosition();
+              return new Call(append.getKey(), succeeded.apply(position, answer.endedNanos()));
+            }
+          }
+          return new Call(append.getKey(), OptionalLong.empty());
+        })
         .toList();
   }
 
@@ -122,11 +121,10 @@ final class FixedRateLoad implements AutoCloseable {
         "every append to end",
         () -> byDueNanos.values().stream().noneMatch(append -> append.answers().isEmpty()));
     Map<Operation, AppendId> retries = Map.copyOf(unknown);
-    retries.forEach(
-        (append, id) ->
-            send(
-                append,
-                JavaClientCalls.request(append.append()).appendId(id).deadline(TestScale.TIMEOUT)));
+    retries.forEach((append, id) ->
+        send(
+            append,
+            JavaClientCalls.request(append.append()).appendId(id).deadline(TestScale.TIMEOUT)));
     Eventually.holds(
         "every retry to be acknowledged",
         TestScale.TIMEOUT,

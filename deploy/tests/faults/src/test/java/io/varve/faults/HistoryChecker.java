@@ -315,12 +315,11 @@ final class HistoryChecker {
 
   private void checkReads() {
     Map<Integer, Operation> byIndex = new HashMap<>();
-    committedAt.forEach(
-        (operation, first) -> {
-          for (int i = 0; i < operation.append().getEventsCount(); i++) {
-            byIndex.put(first + i, operation);
-          }
-        });
+    committedAt.forEach((operation, first) -> {
+      for (int i = 0; i < operation.append().getEventsCount(); i++) {
+        byIndex.put(first + i, operation);
+      }
+    });
     Map<String, long[]> earliestAcknowledged = new HashMap<>();
     for (VersionRead read : history.reads()) {
       List<Integer> indexes = indexesBySource.getOrDefault(read.source(), List.of());

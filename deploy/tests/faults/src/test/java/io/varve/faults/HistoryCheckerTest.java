@@ -50,25 +50,23 @@ class HistoryCheckerTest {
     Appended.Builder answer = Appended.newBuilder().setFirstPosition(first);
     append
         .getEventsList()
-        .forEach(
-            event ->
-                log.add(
-                    RecordedEvent.newBuilder()
-                        .setPosition(log.size() + 1L)
-                        .setVersion(
-                            1
-                                + log.stream()
-                                    .filter(
-                                        earlier -> earlier.getSource().equals(event.getSource()))
-                                    .count())
-                        .setSource(event.getSource())
-                        .setType(event.getType())
-                        .setSourceType(event.getSourceType())
-                        .addAllTags(event.getTagsList())
-                        .setData(event.getData())
-                        .setId(event.getId())
-                        .setRecorded(Timestamp.newBuilder().setSeconds(first))
-                        .build()));
+        .forEach(event ->
+            log.add(
+                RecordedEvent.newBuilder()
+                    .setPosition(log.size() + 1L)
+                    .setVersion(
+                        1
+                            + log.stream()
+                                .filter(earlier -> earlier.getSource().equals(event.getSource()))
+                                .count())
+                    .setSource(event.getSource())
+                    .setType(event.getType())
+                    .setSourceType(event.getSourceType())
+                    .addAllTags(event.getTagsList())
+                    .setData(event.getData())
+                    .setId(event.getId())
+                    .setRecorded(Timestamp.newBuilder().setSeconds(first))
+                    .build()));
     RecordedEvent last = log.get(log.size() - 1);
     return answer
         .setLastPosition(last.getPosition())

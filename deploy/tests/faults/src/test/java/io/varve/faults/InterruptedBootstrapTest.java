@@ -158,10 +158,9 @@ class InterruptedBootstrapTest {
         .hasSize(1)
         .doesNotContain(ByteString.EMPTY);
     assertThat(views)
-        .allSatisfy(
-            view ->
-                assertThat(view.getMembersList())
-                    .extracting(Member::getId)
-                    .containsExactly("n1", "n2", "n3"));
+        .allSatisfy(view ->
+            assertThat(view.getMembersList())
+                .extracting(Member::getId)
+                .containsExactly("n1", "n2", "n3"));
   }
 }

@@ -46,10 +46,8 @@ final class JavaClientCalls {
               .setReplayed(appended.replayed());
       appended
           .versions()
-          .forEach(
-              (source, version) ->
-                  answer.addVersions(
-                      SourceVersion.newBuilder().setSource(source).setVersion(version)));
+          .forEach((source, version) ->
+              answer.addVersions(SourceVersion.newBuilder().setSource(source).setVersion(version)));
       return new Attempt.Committed(answer.build());
     }
     Conflict.Builder conflict = Conflict.newBuilder();
@@ -61,13 +59,12 @@ final class JavaClientCalls {
               .setFoundVersion(failed.foundVersion());
       failed
           .newest()
-          .ifPresent(
-              newest ->
-                  condition.setNewest(
-                      ConflictingEvent.newBuilder()
-                          .setPosition(newest.position())
-                          .setSource(newest.source())
-                          .setType(newest.type())));
+          .ifPresent(newest ->
+              condition.setNewest(
+                  ConflictingEvent.newBuilder()
+                      .setPosition(newest.position())
+                      .setSource(newest.source())
+                      .setType(newest.type())));
       conflict.addFailed(condition);
     }
     return new Attempt.Conflicted(conflict.build());

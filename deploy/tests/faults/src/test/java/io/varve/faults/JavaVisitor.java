@@ -108,10 +108,9 @@ final class JavaVisitor implements AutoCloseable {
     return new Visitor(
         device.buffer().clientId(),
         written.stream()
-            .map(
-                one ->
-                    new IntentState(
-                        one.id(), one.buildsOn(), states.getOrDefault(one.id(), one.state())))
+            .map(one ->
+                new IntentState(
+                    one.id(), one.buildsOn(), states.getOrDefault(one.id(), one.state())))
             .toList(),
         seats,
         shownAfterRefusal);

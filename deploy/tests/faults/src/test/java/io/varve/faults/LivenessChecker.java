@@ -117,13 +117,12 @@ final class LivenessChecker {
                 Collectors.toList()))
         .values()
         .stream()
-        .map(
-            second ->
-                "%d/%d/%d"
-                    .formatted(
-                        second.stream().filter(call -> call.succeededWithin(latency)).count(),
-                        second.stream().filter(call -> call.succeededNanos().isPresent()).count(),
-                        second.size()))
+        .map(second ->
+            "%d/%d/%d"
+                .formatted(
+                    second.stream().filter(call -> call.succeededWithin(latency)).count(),
+                    second.stream().filter(call -> call.succeededNanos().isPresent()).count(),
+                    second.size()))
         .collect(Collectors.joining(" ", "prompt/successful/all calls in each second: ", ""));
   }
 }

@@ -90,10 +90,9 @@ class LivenessCheckerTest {
     Duration brief = Duration.ofMillis(10);
     List<Call> calls = history(2, due -> due < 1_000 ? FAILS : 500);
 
-    assertThatThrownBy(
-            () ->
-                LivenessChecker.assertRecovers(
-                    "appends", since -> calls, 0, new Bound(brief, brief, brief)))
+    assertThatThrownBy(() ->
+            LivenessChecker.assertRecovers(
+                "appends", since -> calls, 0, new Bound(brief, brief, brief)))
         .hasMessageContaining("0/0/50 0/50/50");
   }
 }

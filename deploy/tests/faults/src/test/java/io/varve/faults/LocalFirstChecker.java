@@ -107,9 +107,8 @@ final class LocalFirstChecker {
             "missing: %s appended %d, and %d landed", client.name(), client.written().size(), next);
       }
     }
-    byBuffer.forEach(
-        (buffer, events) ->
-            found("invented: %d events of %s, which is nobody's", events.size(), buffer));
+    byBuffer.forEach((buffer, events) ->
+        found("invented: %d events of %s, which is nobody's", events.size(), buffer));
   }
 
   private void compare(Client client, Committed event) {

@@ -175,10 +175,8 @@ class LostRepliesTest {
   private static void lookUpAll(
       NodeConnection node, List<Operation> lost, Map<String, Appended> originals) throws Exception {
     List<Callable<Appended>> questions = new ArrayList<>();
-    lost.forEach(
-        operation ->
-            questions.add(
-                () -> node.getAppend(operation.append().getAppendId(), LIMIT).getAppended()));
+    lost.forEach(operation ->
+        questions.add(() -> node.getAppend(operation.append().getAppendId(), LIMIT).getAppended()));
     assertThat(Parallel.all(RETRIERS, questions))
         .isEqualTo(lost.stream().map(operation -> original(originals, operation)).toList());
   }

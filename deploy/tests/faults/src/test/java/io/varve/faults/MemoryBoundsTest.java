@@ -111,16 +111,14 @@ class MemoryBoundsTest {
           LIMIT,
           () ->
               requireHealthy(followers).stream()
-                  .allMatch(
-                      follower ->
-                          follower.tally().last() >= expected.get(follower.selected()).last()));
+                  .allMatch(follower ->
+                      follower.tally().last() >= expected.get(follower.selected()).last()));
       double catchUpSeconds = (System.nanoTime() - catchingUp) / 1e9;
       assertThat(followers)
-          .allSatisfy(
-              follower ->
-                  assertThat(follower.tally())
-                      .as("what %s saw, of what the log holds", follower.selected())
-                      .isEqualTo(expected.get(follower.selected())));
+          .allSatisfy(follower ->
+              assertThat(follower.tally())
+                  .as("what %s saw, of what the log holds", follower.selected())
+                  .isEqualTo(expected.get(follower.selected())));
       sampler.stop();
       long taken = ProcessMemory.outside(followed);
       boolean trimmed = ProcessMemory.trim(followed);
@@ -208,10 +206,9 @@ class MemoryBoundsTest {
     for (Follower follower : followers) {
       follower
           .failure()
-          .ifPresent(
-              failure -> {
-                throw new AssertionError(follower.selected() + " failed", failure);
-              });
+          .ifPresent(failure -> {
+            throw new AssertionError(follower.selected() + " failed", failure);
+          });
     }
     return followers;
   }
@@ -231,11 +228,10 @@ class MemoryBoundsTest {
         long position = event.getPosition();
         assertThat(position).as("the log of %s has no gap", node).isEqualTo(++last);
         int device = DeviceLoad.device(event.getSource());
-        expected.replaceAll(
-            (selected, tally) ->
-                selected.selects(device) && (position > headAtStart || !selected.fromHead())
-                    ? tally.and(position, event.getVersion())
-                    : tally);
+        expected.replaceAll((selected, tally) ->
+            selected.selects(device) && (position > headAtStart || !selected.fromHead())
+                ? tally.and(position, event.getVersion())
+                : tally);
       }
     }
     return expected;

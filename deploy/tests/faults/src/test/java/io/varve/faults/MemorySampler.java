@@ -93,11 +93,10 @@ final class MemorySampler {
           .add(kernel.anonymous() - jvm.committed());
     }
     AdminPort.metrics(node, METRICS_LIMIT)
-        .ifPresent(
-            metrics -> {
-              recordPeak(node, "heap in use", metrics, "jvm_memory_used_bytes{area=\"heap\"}");
-              STORE.forEach(name -> recordPeak(node, name, metrics, name));
-            });
+        .ifPresent(metrics -> {
+          recordPeak(node, "heap in use", metrics, "jvm_memory_used_bytes{area=\"heap\"}");
+          STORE.forEach(name -> recordPeak(node, name, metrics, name));
+        });
   }
 
   private void recordPeak(NodeProcess node, String what, Map<String, Double> metrics, String name) {
@@ -117,30 +116,26 @@ final class MemorySampler {
   void assertNoFailures() {
     failure
         .get()
-        .ifPresent(
-            thrown -> {
-              throw new AssertionError("the memory could not be measured", thrown);
-            });
+        .ifPresent(thrown -> {
+          throw new AssertionError("the memory could not be measured", thrown);
+        });
   }
 
   /** Prints each node's peaks, and its memory outside the JVM over time. */
   void print() {
     synchronized (peaks) {
-      peaks.forEach(
-          (node, seen) -> {
-            StringBuilder line = new StringBuilder(node + " at most, MiB:");
-            seen.forEach((what, bytes) -> line.append(" %s %d;".formatted(what, bytes / MIB)));
-            System.out.println(line);
-          });
-      outside.forEach(
-          (node, samples) -> {
-            StringBuilder line = new StringBuilder(node + " outside the JVM over time, MiB:");
-            for (int i = 0; i < PRINTED_SAMPLES; i++) {
-              line.append(' ')
-                  .append(samples.get(i * (samples.size() - 1) / PRINTED_SAMPLES) / MIB);
-            }
-            System.out.println(line);
-          });
+      peaks.forEach((node, seen) -> {
+        StringBuilder line = new StringBuilder(node + " at most, MiB:");
+        seen.forEach((what, bytes) -> line.append(" %s %d;".formatted(what, bytes / MIB)));
+        System.out.println(line);
+      });
+      outside.forEach((node, samples) -> {
+        StringBuilder line = new StringBuilder(node + " outside the JVM over time, MiB:");
+        for (int i = 0; i < PRINTED_SAMPLES; i++) {
+          line.append(' ').append(samples.get(i * (samples.size() - 1) / PRINTED_SAMPLES) / MIB);
+        }
+        System.out.println(line);
+      });
     }
   }
 

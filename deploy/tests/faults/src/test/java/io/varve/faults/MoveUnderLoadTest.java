@@ -230,11 +230,10 @@ class MoveUnderLoadTest {
         .among(groups)
         .concurrency(8)
         .onErased((notice, delivered) -> {})
-        .otherwise(
-            delivered -> {
-              onDelivery.accept(delivered.event().position());
-              invoice(delivered);
-            })
+        .otherwise(delivered -> {
+          onDelivery.accept(delivered.event().position());
+          invoice(delivered);
+        })
         .start();
   }
 

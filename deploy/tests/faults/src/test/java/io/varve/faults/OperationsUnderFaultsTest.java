@@ -107,11 +107,10 @@ class OperationsUnderFaultsTest {
     try (VarveClient client = DeviceLoad.client(cluster)) {
       CompletableFuture<Void> first =
           CompletableFuture.runAsync(() -> client.admin().removeMember(old.id()));
-      Eventually.holds(
-          () ->
-              first.isDone()
-                  || cluster.nodes().stream()
-                      .anyMatch(node -> node.logContains(old + " is no longer a member")));
+      Eventually.holds(() ->
+          first.isDone()
+              || cluster.nodes().stream()
+                  .anyMatch(node -> node.logContains(old + " is no longer a member")));
       cutSome(cluster);
       Eventually.holds(first::isDone);
       client.admin().removeMember(old.id());
@@ -123,13 +122,11 @@ class OperationsUnderFaultsTest {
   private void backUp(ProcessCluster cluster) {
     NodeProcess backup =
         varve(Map.of(), "backup", backups().toString(), "--target", cluster.target());
-    Eventually.holds(
-        () ->
-            !backup.alive()
-                || cluster.nodes().stream()
-                    .anyMatch(
-                        node ->
-                            !FileTrees.children(node.dataDirectory().resolve("copies")).isEmpty()));
+    Eventually.holds(() ->
+        !backup.alive()
+            || cluster.nodes().stream()
+                .anyMatch(
+                    node -> !FileTrees.children(node.dataDirectory().resolve("copies")).isEmpty()));
     cutAndAwaitReady(cluster);
     if (backup.exitCode() != 0) {
       repeated++;
@@ -146,10 +143,9 @@ class OperationsUnderFaultsTest {
       Backups backups = new Backups(target);
       List<Backup> all =
           backups
-              .list(
-                  broken -> {
-                    throw new AssertionError(broken);
-                  })
+              .list(broken -> {
+                throw new AssertionError(broken);
+              })
               .all();
       assertThat(all).hasSizeGreaterThan(ROUNDS);
       for (Backup backup : all) {

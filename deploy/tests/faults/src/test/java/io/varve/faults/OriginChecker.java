@@ -79,10 +79,9 @@ final class OriginChecker {
       long number = event.getClientSequence();
       Optional<OriginBuffer> of =
           positions.keySet().stream()
-              .filter(
-                  buffer ->
-                      buffer.client().equals(event.getClientId())
-                          && buffer.buffer().equals(event.getBufferId()))
+              .filter(buffer ->
+                  buffer.client().equals(event.getClientId())
+                      && buffer.buffer().equals(event.getBufferId()))
               .findFirst();
       if (of.isEmpty() || number < 1 || number > of.get().size() || of.get().isVoid(number)) {
         found(
@@ -109,14 +108,13 @@ final class OriginChecker {
         found("altered: number %d of %s at position %d", number, buffer, event.getPosition());
       }
     }
-    positions.forEach(
-        (buffer, byNumber) -> {
-          for (int number = 1; number <= buffer.size(); number++) {
-            if (byNumber[number] == 0 && !buffer.isVoid(number)) {
-              found("missing: number %d of %s is not there", number, buffer);
-            }
-          }
-        });
+    positions.forEach((buffer, byNumber) -> {
+      for (int number = 1; number <= buffer.size(); number++) {
+        if (byNumber[number] == 0 && !buffer.isVoid(number)) {
+          found("missing: number %d of %s is not there", number, buffer);
+        }
+      }
+    });
   }
 
   private void check(Sending sending) {

@@ -32,12 +32,11 @@ class OriginCheckerTest {
       buffers.add(buffer);
       OriginReplayer replayer =
           new OriginReplayer(buffer, List.of(log, log), history, random.split());
-      replays.add(
-          () -> {
-            replayer.replay();
-            replayer.replayAll();
-            return true;
-          });
+      replays.add(() -> {
+        replayer.replay();
+        replayer.replayAll();
+        return true;
+      });
     }
     Parallel.all(ORIGINS, replays);
     return OriginChecker.check(history, buffers, log.log());

@@ -101,20 +101,18 @@ class OriginReplaysTest {
   private CompletableFuture<Void> inParallel(java.util.function.Consumer<OriginReplayer> what) {
     List<Callable<Boolean>> calls = new ArrayList<>();
     for (OriginReplayer replayer : replayers) {
-      calls.add(
-          () -> {
-            what.accept(replayer);
-            return true;
-          });
+      calls.add(() -> {
+        what.accept(replayer);
+        return true;
+      });
     }
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            Parallel.all(ORIGINS, calls);
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      try {
+        Parallel.all(ORIGINS, calls);
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 
   private long committed() {
@@ -157,11 +155,10 @@ class OriginReplaysTest {
 
   private static long refused(List<Sending> sendings, Kind kind, ErrorCode code) {
     return sendings.stream()
-        .filter(
-            sending ->
-                sending.kind() == kind
-                    && sending.attempt() instanceof Attempt.NotAppended refused
-                    && refused.code() == code)
+        .filter(sending ->
+            sending.kind() == kind
+                && sending.attempt() instanceof Attempt.NotAppended refused
+                && refused.code() == code)
         .count();
   }
 

@@ -195,12 +195,11 @@ class PartialFailuresTest {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     var unusedPauses = timer.scheduleAtFixedRate(paused::pause, 0, 1_000, MILLISECONDS);
     var unusedResumes = timer.scheduleAtFixedRate(paused::resume, 700, 1_000, MILLISECONDS);
-    undo.add(
-        () -> {
-          timer.shutdown();
-          Eventually.holds(timer::isTerminated);
-          paused.resume();
-        });
+    undo.add(() -> {
+      timer.shutdown();
+      Eventually.holds(timer::isTerminated);
+      paused.resume();
+    });
 
     load.assertRecovers("pauses of the leader", Bound.ONE_SLOW_NODE);
     assertThat(cluster.awaitLeader(LIMIT).node()).isNotEqualTo(paused);

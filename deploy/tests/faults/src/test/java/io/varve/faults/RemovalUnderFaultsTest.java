@@ -80,11 +80,10 @@ class RemovalUnderFaultsTest {
         boolean whilePurging = round % 2 == 0;
         long purges = purgesBegun(cluster);
         CompletableFuture<?> erasing =
-            CompletableFuture.runAsync(
-                () -> {
-                  log.erasures().erase(new Erasures.Selection.Source(PERSON), "asked");
-                  log.erasures().purge();
-                });
+            CompletableFuture.runAsync(() -> {
+              log.erasures().erase(new Erasures.Selection.Source(PERSON), "asked");
+              log.erasures().purge();
+            });
         if (whilePurging) {
           Eventually.holds(
               "a purge to begin", LIMIT, () -> purgesBegun(cluster) > purges, cluster::summary);
@@ -148,10 +147,9 @@ class RemovalUnderFaultsTest {
     for (NodeProcess victim : victims) {
       assertThat(victim.dataDirectory())
           .as("cached events outlive the power cut, so no purge would reach them")
-          .isDirectoryNotContaining(
-              file ->
-                  file.getFileName().toString().startsWith("history-cache")
-                      && file.toFile().length() > 0);
+          .isDirectoryNotContaining(file ->
+              file.getFileName().toString().startsWith("history-cache")
+                  && file.toFile().length() > 0);
     }
     victims.forEach(NodeProcess::start);
     cluster.awaitReady();

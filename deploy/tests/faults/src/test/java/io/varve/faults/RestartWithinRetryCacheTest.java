@@ -90,11 +90,10 @@ class RestartWithinRetryCacheTest {
 
   private static void assertNewlyCommitted(List<Attempt> attempts) {
     assertThat(attempts)
-        .allSatisfy(
-            attempt ->
-                assertThat(attempt)
-                    .isInstanceOfSatisfying(
-                        Attempt.Committed.class,
-                        committed -> assertThat(committed.appended().getReplayed()).isFalse()));
+        .allSatisfy(attempt ->
+            assertThat(attempt)
+                .isInstanceOfSatisfying(
+                    Attempt.Committed.class,
+                    committed -> assertThat(committed.appended().getReplayed()).isFalse()));
   }
 }

@@ -82,11 +82,10 @@ final class SteadyCallers implements AutoCloseable {
       for (long version = 0; !stopped; version++) {
         long expected = version;
         AppendResult result =
-            timed(
-                () ->
-                    client.append(
-                        NewEvent.builder(source, name).build(),
-                        ExpectedVersion.exactly(source, expected)));
+            timed(() ->
+                client.append(
+                    NewEvent.builder(source, name).build(),
+                    ExpectedVersion.exactly(source, expected)));
         long committed = result.orThrow().version(source);
         long read = timed(() -> client.version(source));
         if (committed != version + 1 || read != committed) {

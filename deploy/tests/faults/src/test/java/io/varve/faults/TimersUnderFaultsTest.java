@@ -133,14 +133,13 @@ class TimersUnderFaultsTest {
     }
     assertThat(outcomes.keySet()).isEqualTo(payments.keySet());
     Instant now = Instant.now();
-    outcomes.forEach(
-        (order, events) -> {
-          boolean paid = payments.get(order).join() instanceof AppendResult.Appended;
-          assertThat(events).as(order).map(Event::type).containsExactly(paid ? "Paid" : "TimedOut");
-          assertThat(events.get(0).recorded())
-              .as(order)
-              .isBetween(paid ? Instant.EPOCH : due.get(order), now);
-        });
+    outcomes.forEach((order, events) -> {
+      boolean paid = payments.get(order).join() instanceof AppendResult.Appended;
+      assertThat(events).as(order).map(Event::type).containsExactly(paid ? "Paid" : "TimedOut");
+      assertThat(events.get(0).recorded())
+          .as(order)
+          .isBetween(paid ? Instant.EPOCH : due.get(order), now);
+    });
     Map<String, Long> counts =
         outcomes.values().stream()
             .collect(Collectors.groupingBy(events -> events.get(0).type(), Collectors.counting()));

@@ -58,9 +58,8 @@ final class VerdictChecker {
       List<Verdict> known =
           visitor.wishes().stream()
               .filter(intent -> List.of("accepted", "refused").contains(intent.state()))
-              .map(
-                  intent ->
-                      new Verdict(visitor.client(), intent.id(), intent.state().equals("accepted")))
+              .map(intent ->
+                  new Verdict(visitor.client(), intent.id(), intent.state().equals("accepted")))
               .toList();
       List<Verdict> given =
           verdicts.stream().filter(verdict -> verdict.client().equals(visitor.client())).toList();

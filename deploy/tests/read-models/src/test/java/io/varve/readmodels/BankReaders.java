@@ -69,12 +69,11 @@ final class BankReaders {
               .createIfMissing(GroupSettings.defaults().withFilter(Filter.types("Paid")))
               .codec(codec)
               .on(Paid.class, (paid, delivered) -> write(database, paid, delivered.event()))
-              .onErased(
-                  (notice, delivered) -> {
-                    try (Connection sql = database.getConnection()) {
-                      delete(sql, "group", notice.source());
-                    }
-                  });
+              .onErased((notice, delivered) -> {
+                try (Connection sql = database.getConnection()) {
+                  delete(sql, "group", notice.source());
+                }
+              });
       if (Boolean.parseBoolean(arguments[2])) {
         projection.onFieldsErased(writing(codec));
         consumer.onFieldsErased(

@@ -297,19 +297,18 @@ final class History {
   private void restore() {
     // A seeded leak would hide the seeded bug of the rebuild.
     long named = release.seededBug() ? 0 : log.appendNamedOrder(1);
-    log.restoreAfter(
-        () -> {
-          settle();
-          if (named > 0) {
-            log.eraseBuyer(named);
-            settle();
-          }
-          if (release.refunds() == Refunds.UNKNOWN && random.nextBoolean()) {
-            // Instances that wait for a newer release must notice the restore too.
-            log.appendRefund();
-            fleet.awaitLag();
-          }
-        });
+    log.restoreAfter(() -> {
+      settle();
+      if (named > 0) {
+        log.eraseBuyer(named);
+        settle();
+      }
+      if (release.refunds() == Refunds.UNKNOWN && random.nextBoolean()) {
+        // Instances that wait for a newer release must notice the restore too.
+        log.appendRefund();
+        fleet.awaitLag();
+      }
+    });
     List<Instance> stale = fleet.instances();
     log.appendAtRandom(3);
     for (Instance instance : stale) {

@@ -137,22 +137,19 @@ class MixedReleasesTest {
     /** Starts a rebuild, and asks the former generation while the tables are incomplete. */
     private Instance startHeldRebuild(Fleet rebuilding, Fleet serving, Release next) {
       Instance former = serving.instances().get(0);
-      return traffic.paused(
-          () -> {
-            // Then only the rebuild can reach the gate.
-            serving.awaitCurrent(former);
-            database.closeGate(log.oracle.lastPosition());
-            Instance first = rebuilding.start(next);
-            database.awaitHandlerAtGate();
-            if (serving.equals(old)) {
-              // For some seconds, 0.8 still confirms the positions that it has reached before.
-              log.appendAtRandom(1);
-            }
-            assertThat(serving.probe(former))
-                .as("the error of a wait during a rebuild")
-                .isPresent();
-            return first;
-          });
+      return traffic.paused(() -> {
+        // Then only the rebuild can reach the gate.
+        serving.awaitCurrent(former);
+        database.closeGate(log.oracle.lastPosition());
+        Instance first = rebuilding.start(next);
+        database.awaitHandlerAtGate();
+        if (serving.equals(old)) {
+          // For some seconds, 0.8 still confirms the positions that it has reached before.
+          log.appendAtRandom(1);
+        }
+        assertThat(serving.probe(former)).as("the error of a wait during a rebuild").isPresent();
+        return first;
+      });
     }
 
     /**

@@ -43,12 +43,11 @@ class ReadModelsTest {
   @ParameterizedTest
   @MethodSource("clients")
   void randomHistoriesKeepTablesRight(Client client) {
-    SEEDS.forEach(
-        seed -> {
-          List<Step> steps = new ArrayList<>(List.of(Step.values()));
-          Collections.shuffle(steps, random(seed));
-          play(client, false, seed, steps);
-        });
+    SEEDS.forEach(seed -> {
+      List<Step> steps = new ArrayList<>(List.of(Step.values()));
+      Collections.shuffle(steps, random(seed));
+      play(client, false, seed, steps);
+    });
   }
 
   @Tag("sample")

@@ -40,11 +40,10 @@ final class ReleasedClients {
   String classPath() {
     Stream<String> kept =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(
-                entry ->
-                    !Path.of(entry).startsWith(Checkout.ROOT)
-                        || Path.of(entry).startsWith(Checkout.file("deploy/tests"))
-                        || !entry.contains("/target/"));
+            .filter(entry ->
+                !Path.of(entry).startsWith(Checkout.ROOT)
+                    || Path.of(entry).startsWith(Checkout.file("deploy/tests"))
+                    || !entry.contains("/target/"));
     return Stream.concat(Stream.of(clients.resolve("spring-boot-starter") + "/*"), kept)
         .collect(Collectors.joining(File.pathSeparator));
   }

@@ -112,12 +112,11 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
         new SpringApplicationBuilder(Application.class)
             .bannerMode(Banner.Mode.OFF)
             .properties(properties)
-            .initializers(
-                (GenericApplicationContext context) -> {
-                  context.registerBean(Release.class, () -> release);
-                  context.registerBean(EventTypes.class, () -> Service.types(release));
-                  context.registerBean(readModel);
-                })
+            .initializers((GenericApplicationContext context) -> {
+              context.registerBean(Release.class, () -> release);
+              context.registerBean(EventTypes.class, () -> Service.types(release));
+              context.registerBean(readModel);
+            })
             .run(),
         readModel);
   }

@@ -55,13 +55,12 @@ public final class Eventually {
           .pollDelay(Duration.ZERO)
           .pollInterval((polls, before) -> pause(polls, pollNanos[0]))
           .atMost(limit)
-          .until(
-              () -> {
-                long began = System.nanoTime();
-                boolean holds = condition.call();
-                pollNanos[0] = System.nanoTime() - began;
-                return holds;
-              });
+          .until(() -> {
+            long began = System.nanoTime();
+            boolean holds = condition.call();
+            pollNanos[0] = System.nanoTime() - began;
+            return holds;
+          });
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("waited " + limit + " in vain for " + what + suffix(seen), e);
     }

@@ -59,31 +59,30 @@ public final class GroupChecker {
     List<String> findings = new ArrayList<>();
     Set<Item> everHandled = new HashSet<>();
     Set<Item> durable = new HashSet<>();
-    delivered.forEach(
-        (number, items) -> {
-          for (int i = 0; i < items.size(); i++) {
-            Item item = items.get(i);
-            Item earlier = before.get(item);
-            if (earlier != null
-                && !(i == 0 ? everHandled.contains(earlier) : items.get(i - 1).equals(earlier))) {
-              findings.add(
-                  "overtook: delivery "
-                      + number
-                      + " has "
-                      + item
-                      + " before "
-                      + earlier
-                      + " was handled");
-            }
-            if (durable.contains(item)) {
-              findings.add("came back: delivery " + number + " has " + item);
-            }
-          }
-          everHandled.addAll(handled.getOrDefault(number, Set.of()));
-          if (confirmed.contains(number)) {
-            durable.addAll(handled.getOrDefault(number, Set.of()));
-          }
-        });
+    delivered.forEach((number, items) -> {
+      for (int i = 0; i < items.size(); i++) {
+        Item item = items.get(i);
+        Item earlier = before.get(item);
+        if (earlier != null
+            && !(i == 0 ? everHandled.contains(earlier) : items.get(i - 1).equals(earlier))) {
+          findings.add(
+              "overtook: delivery "
+                  + number
+                  + " has "
+                  + item
+                  + " before "
+                  + earlier
+                  + " was handled");
+        }
+        if (durable.contains(item)) {
+          findings.add("came back: delivery " + number + " has " + item);
+        }
+      }
+      everHandled.addAll(handled.getOrDefault(number, Set.of()));
+      if (confirmed.contains(number)) {
+        durable.addAll(handled.getOrDefault(number, Set.of()));
+      }
+    });
 
     Map<Item, Long> committed =
         reactions.stream().collect(Collectors.groupingBy(item -> item, Collectors.counting()));

@@ -32,10 +32,9 @@ class EventuallyTest {
   @Test
   void failsAsSoonAsAConditionCeasesToHold() {
     AtomicInteger polls = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                Eventually.throughout(
-                    "peace", Duration.ofSeconds(10), () -> polls.incrementAndGet() < 3, () -> ""))
+    assertThatThrownBy(() ->
+            Eventually.throughout(
+                "peace", Duration.ofSeconds(10), () -> polls.incrementAndGet() < 3, () -> ""))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("peace");
     Eventually.throughout("peace", SHORT, () -> true, () -> "");

@@ -95,11 +95,10 @@ public final class AppendsColumn extends Column {
           List<AppendRow> before = decode(rows.key(), rows.value());
           List<AppendRow> after =
               before.stream()
-                  .map(
-                      one ->
-                          positions.hasAny(one.firstPosition(), one.lastPosition())
-                              ? one.withoutDigest()
-                              : one)
+                  .map(one ->
+                      positions.hasAny(one.firstPosition(), one.lastPosition())
+                          ? one.withoutDigest()
+                          : one)
                   .toList();
           if (!after.equals(before)) {
             putRow(batch, after);

@@ -167,10 +167,9 @@ public final class StoreRewriter implements AutoCloseable {
   }
 
   private void compact(TableRange range) {
-    Column.run(
-        () ->
-            db.compactRange(
-                store.families().get(range.family).handle(), range.first, range.last, options));
+    Column.run(() ->
+        db.compactRange(
+            store.families().get(range.family).handle(), range.first, range.last, options));
   }
 
   /** Aborts the running compaction, which then throws a {@link StoreException}. */

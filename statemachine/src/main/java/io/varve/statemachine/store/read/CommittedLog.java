@@ -125,13 +125,12 @@ public final class CommittedLog implements LogReader {
   @Override
   public ListedSource newest(String source) {
     long head = head();
-    return readingVersions(
-        versions -> {
-          long number = log.sources().number(source);
-          long version = versions.version(number, head);
-          return new ListedSource(
-              source, version, version == 0 ? 0 : versions.position(number, version));
-        });
+    return readingVersions(versions -> {
+      long number = log.sources().number(source);
+      long version = versions.version(number, head);
+      return new ListedSource(
+          source, version, version == 0 ? 0 : versions.position(number, version));
+    });
   }
 
   @Override
@@ -144,27 +143,25 @@ public final class CommittedLog implements LogReader {
   @Override
   public Optional<Long> position(String source, long version) {
     long head = head();
-    return readingVersions(
-        versions -> {
-          long number = log.sources().number(source);
-          long position = versions.find(number, version);
-          if (position == 0 && versions.gap(number, version).isPresent()) {
-            position = versions.position(number, version);
-          }
-          return position == 0 || position > head ? Optional.<Long>empty() : Optional.of(position);
-        });
+    return readingVersions(versions -> {
+      long number = log.sources().number(source);
+      long position = versions.find(number, version);
+      if (position == 0 && versions.gap(number, version).isPresent()) {
+        position = versions.position(number, version);
+      }
+      return position == 0 || position > head ? Optional.<Long>empty() : Optional.of(position);
+    });
   }
 
   @Override
   public Optional<AppendOutcome.Appended> append(UUID id) {
     long head = head();
     long after = Math.max(0, head - dedupWindow());
-    return reading(
-        () ->
-            ids.find(id.getMostSignificantBits(), id.getLeastSignificantBits(), after, head)
-                // The store may hold more than is published.
-                .filter(row -> row.firstPosition() <= head)
-                .map(row -> row.originalAnswer(log::location)));
+    return reading(() ->
+        ids.find(id.getMostSignificantBits(), id.getLeastSignificantBits(), after, head)
+            // The store may hold more than is published.
+            .filter(row -> row.firstPosition() <= head)
+            .map(row -> row.originalAnswer(log::location)));
   }
 
   @Override
@@ -201,30 +198,29 @@ public final class CommittedLog implements LogReader {
 
   /** The newest position up to a head that was recorded at or before a time; 0 = there is none. */
   public long positionAt(long recordedMicros, long head) {
-    return reading(
-        () -> {
-          // The answer is in [low, high]: recorded times never run backwards.
-          long low = 0;
-          long high = head;
-          while (low < high) {
-            long middle = low + (high - low + 1) / 2;
-            if (log.event(middle) instanceof StoredEvent event) {
-              if (event.recordedMicros() <= recordedMicros) {
-                low = middle;
-              } else {
-                high = middle - 1;
-              }
-            } else {
-              Hole hole = log.hole(middle).orElseThrow();
-              if (hole.recordedMicros() <= recordedMicros) {
-                low = Math.min(high, hole.last());
-              } else {
-                high = hole.first() - 1;
-              }
-            }
+    return reading(() -> {
+      // The answer is in [low, high]: recorded times never run backwards.
+      long low = 0;
+      long high = head;
+      while (low < high) {
+        long middle = low + (high - low + 1) / 2;
+        if (log.event(middle) instanceof StoredEvent event) {
+          if (event.recordedMicros() <= recordedMicros) {
+            low = middle;
+          } else {
+            high = middle - 1;
           }
-          return low;
-        });
+        } else {
+          Hole hole = log.hole(middle).orElseThrow();
+          if (hole.recordedMicros() <= recordedMicros) {
+            low = Math.min(high, hole.last());
+          } else {
+            high = hole.first() - 1;
+          }
+        }
+      }
+      return low;
+    });
   }
 
   @Override
@@ -235,13 +231,10 @@ public final class CommittedLog implements LogReader {
   @Override
   public boolean isGone(String clientId, String bufferId, long sequence) {
     long position =
-        reading(
-            () -> {
-              OriginsColumn.Value origin = log.origins().find(new OriginName(clientId, bufferId));
-              return sequence > origin.last()
-                  ? 0
-                  : log.byOrigin().position(origin.number(), sequence);
-            });
+        reading(() -> {
+          OriginsColumn.Value origin = log.origins().find(new OriginName(clientId, bufferId));
+          return sequence > origin.last() ? 0 : log.byOrigin().position(origin.number(), sequence);
+        });
     return position == ByOriginColumn.EXPIRED
         || (position > 0 && event(position) instanceof StoredEvent event && event.hasStub());
   }
@@ -296,12 +289,11 @@ public final class CommittedLog implements LogReader {
     if (position == now.head()) {
       return Optional.of(now.state().chainHash());
     }
-    return reading(
-        () -> {
-          try (ChainWalk chain = new ChainWalk(log)) {
-            return chain.hashAt(position);
-          }
-        });
+    return reading(() -> {
+      try (ChainWalk chain = new ChainWalk(log)) {
+        return chain.hashAt(position);
+      }
+    });
   }
 
   @Override
@@ -367,12 +359,11 @@ public final class CommittedLog implements LogReader {
 
   @Override
   public List<Stretch> stretches(List<Long> positions, long maxBytes) {
-    return reading(
-        () -> {
-          try (ChainWalk chain = new ChainWalk(log)) {
-            return chain.stretches(positions, maxBytes);
-          }
-        });
+    return reading(() -> {
+      try (ChainWalk chain = new ChainWalk(log)) {
+        return chain.stretches(positions, maxBytes);
+      }
+    });
   }
 
   @Override
@@ -416,12 +407,11 @@ public final class CommittedLog implements LogReader {
     // Before the cursor takes its snapshot, which must not be older than an unfinished merge.
     PrefixSearch search = searches.resume(query, from);
     search.startAt(from);
-    return opening(
-        () ->
-            new PrefixCursor(
-                new FilterCursor(log, head, filter, from, direction, prefixes, List.of(search)),
-                search,
-                () -> searches.suspend(query, search)));
+    return opening(() ->
+        new PrefixCursor(
+            new FilterCursor(log, head, filter, from, direction, prefixes, List.of(search)),
+            search,
+            () -> searches.suspend(query, search)));
   }
 
   private <T> T reading(Supplier<T> read) {
@@ -429,12 +419,11 @@ public final class CommittedLog implements LogReader {
   }
 
   private <T> T readingVersions(Function<VersionReads, T> read) {
-    return reading(
-        () -> {
-          try (VersionReads versions = new VersionReads(log)) {
-            return read.apply(versions);
-          }
-        });
+    return reading(() -> {
+      try (VersionReads versions = new VersionReads(log)) {
+        return read.apply(versions);
+      }
+    });
   }
 
   /**

@@ -123,11 +123,10 @@ public final class ExpiryBounds {
       return Math.min(
           bound,
           item.getTypesList().stream()
-              .mapToLong(
-                  type ->
-                      type.equals(NOTICE)
-                          ? ofNotices(item, namesBookkeeping)
-                          : marks.mark(ExpiryMark.eventType(type), reads))
+              .mapToLong(type ->
+                  type.equals(NOTICE)
+                      ? ofNotices(item, namesBookkeeping)
+                      : marks.mark(ExpiryMark.eventType(type), reads))
               .max()
               .orElseThrow());
     }

@@ -70,14 +70,12 @@ public final class RestoredLog {
   public void repairKeys(String source) {
     long number = log.sources().number(source);
     try (EventCursor events = new CommittedLog(log).source(source, 1, Direction.FORWARD)) {
-      events.forEachRemaining(
-          event -> {
-            if (!event.key().isEmpty()
-                && log.latest().find(number, event.key()) < event.position()) {
-              log.latest().put(batch, number, event.key(), event.position());
-              log.store().writeIfLarge(batch);
-            }
-          });
+      events.forEachRemaining(event -> {
+        if (!event.key().isEmpty() && log.latest().find(number, event.key()) < event.position()) {
+          log.latest().put(batch, number, event.key(), event.position());
+          log.store().writeIfLarge(batch);
+        }
+      });
     }
     log.store().writeAndClear(batch);
   }

@@ -238,9 +238,8 @@ final class Rewind {
       return;
     }
     if (TimerRecords.TYPES.stream()
-        .anyMatch(
-            type ->
-                log.gone().mark(ExpiryMark.eventType(type), log.store().listReads()) >= position)) {
+        .anyMatch(type ->
+            log.gone().mark(ExpiryMark.eventType(type), log.store().listReads()) >= position)) {
       // A timer that finished after the cut may have left no record at all.
       lackingKeys.add(TimerRecords.SOURCES);
     }
@@ -291,12 +290,11 @@ final class Rewind {
     // Origins are numbered when their first event or void commits, so all up to the last one with a
     // kept event existed at the cut.
     long[] count = {0};
-    forEachOrigin(
-        (key, kept) -> {
-          if (kept.number() > count[0] && hasEventThatStays(kept.number(), kept.last())) {
-            count[0] = kept.number();
-          }
-        });
+    forEachOrigin((key, kept) -> {
+      if (kept.number() > count[0] && hasEventThatStays(kept.number(), kept.last())) {
+        count[0] = kept.number();
+      }
+    });
     forEachOrigin((key, kept) -> shorten(key, kept, count[0]));
     log.origins().putCount(batch, count[0]);
   }

@@ -67,11 +67,10 @@ public final class EraseOperation {
     } else if (canErase(event, staged.formatLevel())) {
       tally
           .take(event)
-          .ifPresent(
-              proof -> {
-                derived.add(event);
-                doom(event, new Stub(0, derived.origin(event), event.clientSequence(), proof));
-              });
+          .ifPresent(proof -> {
+            derived.add(event);
+            doom(event, new Stub(0, derived.origin(event), event.clientSequence(), proof));
+          });
     }
   }
 
@@ -88,21 +87,20 @@ public final class EraseOperation {
       upToVersions.put(whole.getSource(), whole.getUpToVersion());
       bySource.putIfAbsent(whole.getSource(), List.of());
     }
-    bySource.forEach(
-        (source, targets) -> {
-          NewEvent notice =
-              Notice.of(
-                  source,
-                  targets.stream().map(one -> one.kept().version()).toList(),
-                  targets.stream().map(one -> one.kept().position()).toList(),
-                  upToVersions.getOrDefault(source, 0L),
-                  erase.getReason(),
-                  erase.getBy());
-          long position = staged.appendOwn(notice, encoded, erase.getStamped().getRecordedMicros());
-          for (Target one : targets) {
-            byte[] record = one.stub().withNotice(position).recordFor(one.kept());
-            log.events().put(staged.batch(), one.kept().position(), record.length).write(record);
-          }
-        });
+    bySource.forEach((source, targets) -> {
+      NewEvent notice =
+          Notice.of(
+              source,
+              targets.stream().map(one -> one.kept().version()).toList(),
+              targets.stream().map(one -> one.kept().position()).toList(),
+              upToVersions.getOrDefault(source, 0L),
+              erase.getReason(),
+              erase.getBy());
+      long position = staged.appendOwn(notice, encoded, erase.getStamped().getRecordedMicros());
+      for (Target one : targets) {
+        byte[] record = one.stub().withNotice(position).recordFor(one.kept());
+        log.events().put(staged.batch(), one.kept().position(), record.length).write(record);
+      }
+    });
   }
 }

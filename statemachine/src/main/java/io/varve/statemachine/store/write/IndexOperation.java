@@ -111,18 +111,16 @@ public final class IndexOperation {
 
   private void build(FieldIndex index) {
     long next = collect(index, index.stored().getListedAfter(), 0, Direction.BACKWARD);
-    lists.forEach(
-        (label, positions) ->
-            staged.labels().prepend(LabelKind.FIELD, label, positions, staged.batch()));
+    lists.forEach((label, positions) ->
+        staged.labels().prepend(LabelKind.FIELD, label, positions, staged.batch()));
     indexes.put(index.stored().toBuilder().setListedAfter(next));
   }
 
   private void clear(FieldIndex index, long droppedAt) {
     long next = collect(index, index.stored().getListedAfter() + 1, droppedAt, Direction.FORWARD);
     staged.listUpTo(next - 1);
-    lists.forEach(
-        (label, positions) ->
-            staged.labels().remove(new Label(LabelKind.FIELD, label), positions, staged.batch()));
+    lists.forEach((label, positions) ->
+        staged.labels().remove(new Label(LabelKind.FIELD, label), positions, staged.batch()));
     indexes.put(index.stored().toBuilder().setDroppedAt(droppedAt).setListedAfter(next - 1));
   }
 

@@ -56,17 +56,16 @@ public final class StagedShares {
       Share share = requests.get(i).getShare();
       long position = first + i;
       replace(new Id(ShareRecords.source(share.getHolder()), share.getPrefix()), position)
-          .ifPresent(
-              old ->
-                  links.add(
-                      String.format(
-                          Locale.ROOT,
-                          "[%d,%d,%d,%d,%d]",
-                          old.position(),
-                          old.recordedMicros(),
-                          position,
-                          recorded,
-                          share.getAccessValue())));
+          .ifPresent(old ->
+              links.add(
+                  String.format(
+                      Locale.ROOT,
+                      "[%d,%d,%d,%d,%d]",
+                      old.position(),
+                      old.recordedMicros(),
+                      position,
+                      recorded,
+                      share.getAccessValue())));
     }
     if (!links.isEmpty()) {
       String name = log.number() == 0 ? LogNames.DEFAULT : staged.settings().orElseThrow().log();

@@ -105,11 +105,10 @@ public final class StagedStore implements AutoCloseable {
             .catalog()
             .find(name)
             .filter(entry -> entry.isOpen() || !(entry.dropped() || entry.hasRows()));
-    found.ifPresent(
-        entry ->
-            replace(
-                entry,
-                new CatalogEntry(name, entry.number(), entry.createdMicros(), true, entry.move())));
+    found.ifPresent(entry ->
+        replace(
+            entry,
+            new CatalogEntry(name, entry.number(), entry.createdMicros(), true, entry.move())));
     return found.isPresent();
   }
 

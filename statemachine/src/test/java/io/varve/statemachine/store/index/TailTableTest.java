@@ -20,13 +20,12 @@ class TailTableTest {
     TailTable table = new TailTable();
     AtomicInteger added = new AtomicInteger();
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int position = 0; position < POSITIONS; position++) {
-                table.add(position % lists, 7, position);
-                added.incrementAndGet();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int position = 0; position < POSITIONS; position++) {
+            table.add(position % lists, 7, position);
+            added.incrementAndGet();
+          }
+        });
     SplittableRandom random = new SplittableRandom(lists);
     while (!writer.isDone()) {
       if (added.get() > 0) {
@@ -41,12 +40,11 @@ class TailTableTest {
     writer.join();
 
     List<Long> visited = new ArrayList<>();
-    table.forEach(
-        (list, tail) -> {
-          visited.add(list);
-          assertThat(tail.start()).isEqualTo(7);
-          assertThat(tail.size()).isEqualTo(POSITIONS / lists);
-        });
+    table.forEach((list, tail) -> {
+      visited.add(list);
+      assertThat(tail.start()).isEqualTo(7);
+      assertThat(tail.size()).isEqualTo(POSITIONS / lists);
+    });
     assertThat(visited).hasSize(lists).isSorted();
     assertThat(table.successor().get(0)).isNull();
   }

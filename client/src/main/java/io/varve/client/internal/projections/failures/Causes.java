@@ -60,12 +60,11 @@ public final class Causes {
   /** Whether the database was unavailable or busy, so that a retry may succeed. */
   public static boolean isTransient(Throwable failure) {
     return chain(failure)
-        .anyMatch(
-            cause ->
-                cause instanceof SQLTransientException
-                    || cause instanceof SQLRecoverableException
-                    || cause instanceof SQLNonTransientConnectionException
-                    || TRANSIENT.stream().anyMatch(state(cause)::startsWith));
+        .anyMatch(cause ->
+            cause instanceof SQLTransientException
+                || cause instanceof SQLRecoverableException
+                || cause instanceof SQLNonTransientConnectionException
+                || TRANSIENT.stream().anyMatch(state(cause)::startsWith));
   }
 
   /** Whether a statement timed out. */

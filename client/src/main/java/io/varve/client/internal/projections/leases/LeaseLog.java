@@ -111,25 +111,22 @@ public final class LeaseLog {
                 .consistency(consistency)
                 .deadline(deadline)
                 .build())
-        .thenCompose(
-            events -> {
-              if (events.isEmpty()) {
-                return CompletableFuture.completedFuture(new Newest(State.never(), 0));
-              }
-              Event last = events.get(0);
-              if (last.isMissing()) {
-                // The event has expired, but the holder may be alive: allow it time to renew.
-                return client
-                    .sourceAsync(source(partition), consistency)
-                    .thenApply(
-                        now ->
-                            new Newest(new State(now.version(), "", false, lease), now.version()));
-              }
-              return origin.get().mayShareStoreWith(RunnerOrigin.of(last))
-                  ? CompletableFuture.completedFuture(new Newest(state(last), last.version()))
-                  : readByKey(partition, consistency)
-                      .thenApply(own -> new Newest(own, last.version()));
-            });
+        .thenCompose(events -> {
+          if (events.isEmpty()) {
+            return CompletableFuture.completedFuture(new Newest(State.never(), 0));
+          }
+          Event last = events.get(0);
+          if (last.isMissing()) {
+            // The event has expired, but the holder may be alive: allow it time to renew.
+            return client
+                .sourceAsync(source(partition), consistency)
+                .thenApply(
+                    now -> new Newest(new State(now.version(), "", false, lease), now.version()));
+          }
+          return origin.get().mayShareStoreWith(RunnerOrigin.of(last))
+              ? CompletableFuture.completedFuture(new Newest(state(last), last.version()))
+              : readByKey(partition, consistency).thenApply(own -> new Newest(own, last.version()));
+        });
   }
 
   private CompletableFuture<State> readByKey(int partition, ReadConsistency consistency) {
@@ -182,17 +179,14 @@ public final class LeaseLog {
                 .condition(ExpectedVersion.exactly(source, sourceVersion))
                 .deadline(deadline)
                 .build())
-        .thenCompose(
-            result ->
-                result instanceof AppendResult.Appended appended
-                    ? CompletableFuture.completedFuture(Optional.of(appended.version(source)))
-                    : newest(partition, ReadConsistency.linearizable())
-                        .thenCompose(
-                            now ->
-                                now.state.version > version || attempt == MAX_ATTEMPTS
-                                    ? CompletableFuture.completedFuture(Optional.empty())
-                                    : append(
-                                        partition, type, version, now.sourceVersion, attempt + 1)));
+        .thenCompose(result ->
+            result instanceof AppendResult.Appended appended
+                ? CompletableFuture.completedFuture(Optional.of(appended.version(source)))
+                : newest(partition, ReadConsistency.linearizable())
+                    .thenCompose(now ->
+                        now.state.version > version || attempt == MAX_ATTEMPTS
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : append(partition, type, version, now.sourceVersion, attempt + 1)));
   }
 
   private NewEvent.Builder event(String source, String type) {

@@ -105,12 +105,11 @@ public final class Leases {
   /** Releases the leases whose workers have stopped. */
   public void close() throws InterruptedException {
     List<CompletableFuture<?>> last = new ArrayList<>();
-    held.forEach(
-        (partition, lease) -> {
-          if (!holder.runs(partition)) {
-            last.add(log.append(partition, LeaseLog.RELEASED, lease.version));
-          }
-        });
+    held.forEach((partition, lease) -> {
+      if (!holder.runs(partition)) {
+        last.add(log.append(partition, LeaseLog.RELEASED, lease.version));
+      }
+    });
     last.add(log.deleteHeartbeat(runner));
     for (CompletableFuture<?> append : last) {
       // If the release fails, the lease expires.

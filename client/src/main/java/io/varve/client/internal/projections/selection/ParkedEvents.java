@@ -63,15 +63,14 @@ public final class ParkedEvents {
         filter.anyOf().isEmpty() ? List.of(FilterItem.builder().build()) : filter.anyOf();
     return alternatives.stream()
         .filter(item -> item.source().isEmpty() || item.source().equals(source))
-        .map(
-            item ->
-                new FilterItem(
-                    source,
-                    item.sourceType(),
-                    item.streamType(),
-                    item.streamId(),
-                    item.types(),
-                    item.tags()))
+        .map(item ->
+            new FilterItem(
+                source,
+                item.sourceType(),
+                item.streamType(),
+                item.streamId(),
+                item.types(),
+                item.tags()))
         .toList();
   }
 }

@@ -38,24 +38,22 @@ final class ShopInstance {
                 .generation(generation)
                 .lease(Duration.ofSeconds(6))
                 .retry(RetryPolicy.none())
-                .handler(
-                    (event, connection) -> {
-                      if (event.type().equals(POISON)) {
-                        throw new IllegalStateException("cannot apply it");
-                      }
-                      update(
-                          connection,
-                          "INSERT INTO " + table + " VALUES (?, ?, " + event.version() + ")",
-                          log,
-                          event.source());
-                    })
-                .onErased(
-                    (notice, connection) ->
-                        update(
-                            connection,
-                            "DELETE FROM " + table + " WHERE log = ? AND source = ?",
-                            log,
-                            notice.source()))
+                .handler((event, connection) -> {
+                  if (event.type().equals(POISON)) {
+                    throw new IllegalStateException("cannot apply it");
+                  }
+                  update(
+                      connection,
+                      "INSERT INTO " + table + " VALUES (?, ?, " + event.version() + ")",
+                      log,
+                      event.source());
+                })
+                .onErased((notice, connection) ->
+                    update(
+                        connection,
+                        "DELETE FROM " + table + " WHERE log = ? AND source = ?",
+                        log,
+                        notice.source()))
                 .build(),
         4);
   }

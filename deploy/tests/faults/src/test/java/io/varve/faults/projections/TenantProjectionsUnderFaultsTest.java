@@ -100,9 +100,8 @@ class TenantProjectionsUnderFaultsTest {
     leader.start();
 
     POSTGRES.replicate();
-    poisoned.forEach(
-        log ->
-            client.log(log).erasures().erase(new Erasures.Selection.Source("customer"), "asked"));
+    poisoned.forEach(log ->
+        client.log(log).erasures().erase(new Erasures.Selection.Source("customer"), "asked"));
     createTenant("lost");
     appendSome(300);
     lines.awaitReplay(LONG);
@@ -118,12 +117,11 @@ class TenantProjectionsUnderFaultsTest {
       createTenant("meanwhile");
       rebuilt.awaitAll(LONG);
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!switched.get()) {
-                  appendSome(1);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (!switched.get()) {
+              appendSome(1);
+            }
+          });
       try {
         rebuilt.switchOver(
             LONG,

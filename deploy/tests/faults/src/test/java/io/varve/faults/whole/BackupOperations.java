@@ -233,20 +233,17 @@ final class BackupOperations {
             .filter(Event::isErased)
             .map(Event::position)
             .toList();
-    log.timers.erase(
-        change ->
-            removals.erasedTimers.contains(change)
-                || log.erased.stream()
-                    .anyMatch(
-                        fired ->
-                            fired.position() == change.position() + 1
-                                && fired.request().events().isEmpty())
-                || (stubs.contains(change.position())
-                    && change
-                        .recorded()
-                        .isBefore(
-                            removals.wholeSources.getOrDefault(
-                                log.name + "/" + change.source(), Instant.MIN))));
+    log.timers.erase(change ->
+        removals.erasedTimers.contains(change)
+            || log.erased.stream()
+                .anyMatch(fired ->
+                    fired.position() == change.position() + 1 && fired.request().events().isEmpty())
+            || (stubs.contains(change.position())
+                && change
+                    .recorded()
+                    .isBefore(
+                        removals.wholeSources.getOrDefault(
+                            log.name + "/" + change.source(), Instant.MIN))));
   }
 
   /**

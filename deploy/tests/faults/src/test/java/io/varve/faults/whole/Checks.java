@@ -56,10 +56,8 @@ final class Checks {
                         .stream()
                         .map(Written::position),
                     log.timers.changes.stream()
-                        .filter(
-                            one ->
-                                log.timers.erased.contains(one)
-                                    && !log.timers.expired.contains(one))
+                        .filter(one ->
+                            log.timers.erased.contains(one) && !log.timers.expired.contains(one))
                         .map(Change::position),
                     log.shares.changes.stream()
                         .filter(log.shares.erased::contains)
@@ -120,15 +118,14 @@ final class Checks {
         .as("names in %s", log.name)
         .containsExactlyElementsOf(
             log.live().stream()
-                .map(
-                    one -> {
-                      String written = one.event().metadata().toUtf8() + one.event().tags();
-                      return log.redacted.contains(one)
-                          ? written
-                              .replace('"' + one.name() + '"', "null")
-                              .replaceAll("email:" + one.name() + "(, )?", "")
-                          : written;
-                    })
+                .map(one -> {
+                  String written = one.event().metadata().toUtf8() + one.event().tags();
+                  return log.redacted.contains(one)
+                      ? written
+                          .replace('"' + one.name() + '"', "null")
+                          .replaceAll("email:" + one.name() + "(, )?", "")
+                      : written;
+                })
                 .toList());
   }
 

@@ -108,28 +108,26 @@ class ClientsFollowMovesTest {
     }
     AtomicBoolean writing = new AtomicBoolean(true);
     CompletableFuture<Long> writer =
-        CompletableFuture.supplyAsync(
-            () -> {
-              long version = 0;
-              while (writing.get()) {
-                log.append(
-                        NewEvent.builder("orders", "Placed").build(),
-                        ExpectedVersion.exactly("orders", version++))
-                    .orThrow();
-                assertThat(log.version("orders")).isEqualTo(version);
-              }
-              return version;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          long version = 0;
+          while (writing.get()) {
+            log.append(
+                    NewEvent.builder("orders", "Placed").build(),
+                    ExpectedVersion.exactly("orders", version++))
+                .orThrow();
+            assertThat(log.version("orders")).isEqualTo(version);
+          }
+          return version;
+        });
     Runnable awaitProgress =
         () -> {
           long goal = log.version("orders") + 5;
           long head = log.head().position();
-          Eventually.holds(
-              () ->
-                  writer.isDone()
-                      || (log.version("invoices") > goal
-                          && log.version("receipts") > goal
-                          && projectedByPrefix.size() > head));
+          Eventually.holds(() ->
+              writer.isDone()
+                  || (log.version("invoices") > goal
+                      && log.version("receipts") > goal
+                      && projectedByPrefix.size() > head));
         };
 
     awaitProgress.run();
@@ -318,12 +316,11 @@ class ClientsFollowMovesTest {
 
   private static GroupConsumer.Builder reacting(VarveClient client, String group) {
     return GroupConsumer.builder(client, group)
-        .otherwise(
-            delivered -> {
-              if (delivered.event().source().equals("orders")) {
-                delivered.append(NewEvent.builder(group, "Sent").build());
-              }
-            });
+        .otherwise(delivered -> {
+          if (delivered.event().source().equals("orders")) {
+            delivered.append(NewEvent.builder(group, "Sent").build());
+          }
+        });
   }
 
   private static NewEvent note(String key) {

@@ -147,21 +147,20 @@ final class CommandOperations implements AutoCloseable {
     EventSourceId source = EventSourceId.of(subject.source);
     List<List<String>> states = new ArrayList<>();
     Decide command =
-        new Decide(
-            decision -> {
-              List<String> state =
-                  subject.byTag
-                      ? decision.load(MARKERS, Filter.tags(subject.tag))
-                      : decision.load(MARKERS, source);
-              states.add(state);
-              if (rejects.test(state)) {
-                return Effect.reject("not on this state");
-              }
-              if (overtake.getAndSet(false)) {
-                new WriteOperations(world).append(log, rival);
-              }
-              return Effect.append(source, event);
-            });
+        new Decide(decision -> {
+          List<String> state =
+              subject.byTag
+                  ? decision.load(MARKERS, Filter.tags(subject.tag))
+                  : decision.load(MARKERS, source);
+          states.add(state);
+          if (rejects.test(state)) {
+            return Effect.reject("not on this state");
+          }
+          if (overtake.getAndSet(false)) {
+            new WriteOperations(world).append(log, rival);
+          }
+          return Effect.append(source, event);
+        });
 
     AppendId id = commands.client().newAppendId();
     CommandResult result = commands.execute(command, id);

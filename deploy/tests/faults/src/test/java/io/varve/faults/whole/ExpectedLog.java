@@ -124,14 +124,12 @@ final class ExpectedLog {
   List<Written> erasedWith(Predicate<Written> selected) {
     List<Written> newest =
         where(event -> selected.test(event) && isLive(event) && !isSuperseded(event));
-    return where(
-        event ->
-            !erased.contains(event)
-                && (selected.test(event)
-                    || newest.stream()
-                        .anyMatch(
-                            other ->
-                                other.position > event.position && other.hasSameKeyAs(event))));
+    return where(event ->
+        !erased.contains(event)
+            && (selected.test(event)
+                || newest.stream()
+                    .anyMatch(
+                        other -> other.position > event.position && other.hasSameKeyAs(event))));
   }
 
   /** Whether an append has retained events on both sides of a position. */

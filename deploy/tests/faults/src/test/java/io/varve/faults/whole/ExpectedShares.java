@@ -31,10 +31,9 @@ final class ExpectedShares {
   Change add(long position, Instant recorded, Share share) {
     Optional<Change> previous =
         changes.stream()
-            .filter(
-                one ->
-                    one.share.holder().equals(share.holder())
-                        && one.share.prefix().equals(share.prefix()))
+            .filter(one ->
+                one.share.holder().equals(share.holder())
+                    && one.share.prefix().equals(share.prefix()))
             .reduce((older, newer) -> newer);
     Change change = new Change(position, recorded, share, previous);
     changes.add(change);
@@ -52,10 +51,9 @@ final class ExpectedShares {
   List<Change> erase(Predicate<Change> selected) {
     List<Change> covered =
         changes.stream()
-            .filter(
-                one ->
-                    !erased.contains(one)
-                        && changes.stream().filter(selected).anyMatch(one::isOrPrecedes))
+            .filter(one ->
+                !erased.contains(one)
+                    && changes.stream().filter(selected).anyMatch(one::isOrPrecedes))
             .toList();
     erased.addAll(covered);
     return covered;

@@ -57,13 +57,12 @@ final class ExpectedTimers {
     List<Change> newest =
         changes.stream()
             .filter(selected.and(this::isLive))
-            .map(
-                one ->
-                    changes.stream()
-                        .filter(one::isOrPrecedes)
-                        .skip(1)
-                        .takeWhile(later -> later.event.isEmpty())
-                        .reduce(one, (earlier, later) -> later))
+            .map(one ->
+                changes.stream()
+                    .filter(one::isOrPrecedes)
+                    .skip(1)
+                    .takeWhile(later -> later.event.isEmpty())
+                    .reduce(one, (earlier, later) -> later))
             .toList();
     List<Change> covered =
         changes.stream()

@@ -60,13 +60,12 @@ final class IndexOperations {
 
   /** Lets the leader finish all builds and drops. */
   void finish(ExpectedLog log) {
-    world.nodes.withIndexJob(
-        () ->
-            Eventually.holds(
-                "the indexes to be ready",
-                () ->
-                    world.client(log).indexes().list().stream()
-                        .allMatch(index -> index.state() == IndexStatus.State.READY)));
+    world.nodes.withIndexJob(() ->
+        Eventually.holds(
+            "the indexes to be ready",
+            () ->
+                world.client(log).indexes().list().stream()
+                    .allMatch(index -> index.state() == IndexStatus.State.READY)));
   }
 
   /**
@@ -93,10 +92,9 @@ final class IndexOperations {
           .as("the count of %s in %s", index, log.name)
           .isEqualTo(
               log.live().stream()
-                  .filter(
-                      one ->
-                          one.position() > status.remainingPositions()
-                              && index.valueIn(one.event()).isPresent())
+                  .filter(one ->
+                      one.position() > status.remainingPositions()
+                          && index.valueIn(one.event()).isPresent())
                   .count());
     }
   }

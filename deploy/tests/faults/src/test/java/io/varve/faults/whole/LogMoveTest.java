@@ -101,12 +101,11 @@ class LogMoveTest {
                 if (request instanceof AdvanceMoveRequest || done.size() == 8) {
                   Stream.of(source, target)
                       .parallel()
-                      .forEach(
-                          world -> {
-                            world.nodes.stop();
-                            Checks.stoppedStores(world);
-                            world.nodes.start();
-                          });
+                      .forEach(world -> {
+                        world.nodes.stop();
+                        Checks.stoppedStores(world);
+                        world.nodes.start();
+                      });
                 }
                 throw new InterceptedCalls.Killed();
               }
@@ -147,11 +146,10 @@ class LogMoveTest {
     try (VarveClient once =
         World.connect(source.nodes.target()).retry(RetryPolicy.none()).log(log.name).build()) {
       assertThat(changes)
-          .allSatisfy(
-              change ->
-                  assertThatThrownBy(() -> change.accept(once))
-                      .isInstanceOf(OverloadedException.class)
-                      .hasMessageContaining("being moved"));
+          .allSatisfy(change ->
+              assertThatThrownBy(() -> change.accept(once))
+                  .isInstanceOf(OverloadedException.class)
+                  .hasMessageContaining("being moved"));
     }
     Checks.reads(source.client(log), log);
     assertThat(target.client.logs().list("tenant-")).isEmpty();
@@ -163,10 +161,9 @@ class LogMoveTest {
     move("--finish", "--force").done();
 
     assertThat(changes)
-        .allSatisfy(
-            change ->
-                assertThatThrownBy(() -> change.accept(source.client(log)))
-                    .hasMessageContaining("has moved"));
+        .allSatisfy(change ->
+            assertThatThrownBy(() -> change.accept(source.client(log)))
+                .hasMessageContaining("has moved"));
     assertThatThrownBy(() -> source.client.logs().create(log.name))
         .hasMessageContaining("has moved");
     MoveOperations.check(source, target, log);
@@ -349,16 +346,15 @@ class LogMoveTest {
   private void billIntoSource(World cluster) {
     GroupConsumer.builder(cluster.client, "billing")
         .among(cluster.client.groups().ofPrefix("tenant-"))
-        .otherwise(
-            delivered -> {
-              if (World.isOfApplication(delivered.event())) {
-                delivered.append(
-                    source.client,
-                    AppendRequest.builder()
-                        .event(NewEvent.builder("invoices", "Sent").build())
-                        .build());
-              }
-            })
+        .otherwise(delivered -> {
+          if (World.isOfApplication(delivered.event())) {
+            delivered.append(
+                source.client,
+                AppendRequest.builder()
+                    .event(NewEvent.builder("invoices", "Sent").build())
+                    .build());
+          }
+        })
         .untilIdle()
         .start()
         .done()
@@ -373,12 +369,11 @@ class LogMoveTest {
         () ->
             GroupConsumer.builder(source.client, "billing")
                 .among(tenants)
-                .otherwise(
-                    delivered -> {
-                      if (World.isOfApplication(delivered.event())) {
-                        delivered.append(NewEvent.builder("invoices", "Sent").build());
-                      }
-                    })
+                .otherwise(delivered -> {
+                  if (World.isOfApplication(delivered.event())) {
+                    delivered.append(NewEvent.builder("invoices", "Sent").build());
+                  }
+                })
                 .untilIdle()
                 .start()
                 .done()
@@ -421,24 +416,22 @@ class LogMoveTest {
   @Test
   void corruptChunksAreRejectedAndMoveCanResume() {
     for (int section : List.of(0, META, BY_SOURCE)) {
-      assertThatThrownBy(
-              () ->
-                  mover(
-                          log,
-                          InterceptedCalls.tampering(
-                              section, rows -> rows.substring(0, rows.size() - 1)))
-                      .move(events -> {}))
+      assertThatThrownBy(() ->
+              mover(
+                      log,
+                      InterceptedCalls.tampering(
+                          section, rows -> rows.substring(0, rows.size() - 1)))
+                  .move(events -> {}))
           .hasMessageContaining("is damaged");
     }
     // The first key's list number reaches into the next log.
-    assertThatThrownBy(
-            () ->
-                mover(
-                        log,
-                        InterceptedCalls.tampering(
-                            BY_SOURCE,
-                            rows -> ByteString.fromHex("10000001").concat(rows.substring(4))))
-                    .move(events -> {}))
+    assertThatThrownBy(() ->
+            mover(
+                    log,
+                    InterceptedCalls.tampering(
+                        BY_SOURCE,
+                        rows -> ByteString.fromHex("10000001").concat(rows.substring(4))))
+                .move(events -> {}))
         .hasMessageContaining("is damaged");
     move("--yes").done();
     MoveOperations.check(source, target, log);
@@ -628,10 +621,9 @@ class LogMoveTest {
     source.client.log("tenant-b").append(NewEvent.builder("order", "Ordered").build()).orThrow();
     GroupConsumer.builder(source.client, "billing")
         .among(tenants)
-        .otherwise(
-            delivered -> {
-              throw new Refusal("down");
-            })
+        .otherwise(delivered -> {
+          throw new Refusal("down");
+        })
         .untilIdle()
         .start()
         .done()

@@ -113,10 +113,9 @@ final class MarkerTable implements AutoCloseable {
   void check(ExpectedLog log, Predicate<Written> destroyed) throws SQLException {
     // A skipped gap may hide events and notices. Only some erasures reach an expired event's row.
     List<Written> open =
-        log.where(
-            one ->
-                log.expired.contains(one)
-                    && (skipsExpired || (destroyed.test(one) && !log.erased.contains(one))));
+        log.where(one ->
+            log.expired.contains(one)
+                && (skipsExpired || (destroyed.test(one) && !log.erased.contains(one))));
     List<String> rows = rows();
     assertThat(rows)
         .as("rows of the read model of %s", log.name)

@@ -139,10 +139,8 @@ final class MoveOperations {
     var before = from.client(log).head();
     CompletableFuture<?> second =
         twice
-            ? CompletableFuture.runAsync(
-                () ->
-                    moveDespiteLinks(
-                        InterceptedCalls.mover(from, to, log.name, InterceptedCalls.NONE)))
+            ? CompletableFuture.runAsync(() ->
+                moveDespiteLinks(InterceptedCalls.mover(from, to, log.name, InterceptedCalls.NONE)))
             : CompletableFuture.completedFuture(null);
     LogMover first = faulty(from, to, log);
     InterceptedCalls.repeatWhileKilled(() -> moveDespiteLinks(first));

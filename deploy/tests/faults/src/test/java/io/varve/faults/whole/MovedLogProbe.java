@@ -58,11 +58,10 @@ public final class MovedLogProbe {
                   () -> client.append(event),
                   () -> client.read(ReadOptions.wholeLog()).head(),
                   () -> client.logs().create(name)))
-          .allSatisfy(
-              call ->
-                  assertThatThrownBy(call::run)
-                      .isInstanceOf(FailedPreconditionException.class)
-                      .hasMessageContaining("has moved"));
+          .allSatisfy(call ->
+              assertThatThrownBy(call::run)
+                  .isInstanceOf(FailedPreconditionException.class)
+                  .hasMessageContaining("has moved"));
       String later = name + "-later";
       client.logs().create(later);
       LogWatch.Changes changes;

@@ -415,11 +415,10 @@ class RemovalAndRestoreTest {
           .isEqualTo(Erasures.Expired.NOT_COVERED);
       assertThat(client.version("a")).isOne();
       client.groups().create("g", GroupSettings.defaults());
-      assertThatThrownBy(
-              () ->
-                  client
-                      .groups()
-                      .update("g", GroupUpdate.none().withRetryParked(Duration.ofMinutes(1))))
+      assertThatThrownBy(() ->
+              client
+                  .groups()
+                  .update("g", GroupUpdate.none().withRetryParked(Duration.ofMinutes(1))))
           .hasMessageContaining("format level 5");
 
       cluster.stop();

@@ -100,10 +100,9 @@ final class RemovalOperations {
         events::contains,
         timer ->
             events.stream()
-                .anyMatch(
-                    event ->
-                        event.position() == timer.position() + 1
-                            && event.request().events().isEmpty()));
+                .anyMatch(event ->
+                    event.position() == timer.position() + 1
+                        && event.request().events().isEmpty()));
   }
 
   private List<Written> erase(
@@ -153,11 +152,8 @@ final class RemovalOperations {
   /** Erases the name in some events, which may have lost it before. */
   void eraseNames(ExpectedLog log) {
     List<Written> events =
-        log.where(
-            one ->
-                log.isLive(one)
-                    && one.event().type().equals("Noted")
-                    && world.random.nextInt(3) == 0);
+        log.where(one ->
+            log.isLive(one) && one.event().type().equals("Noted") && world.random.nextInt(3) == 0);
     List<Written> changed = events.stream().filter(one -> !log.redacted.contains(one)).toList();
     Erasures.Selection selection =
         new Erasures.Selection.Positions(events.stream().map(Written::position).toList());
@@ -198,12 +194,9 @@ final class RemovalOperations {
     Rule rule = byKey ? Rule.under(source).withNewestPerKey() : Rule.under(source).withMaxCount(1);
     long newest = client.source(source).lastPosition();
     List<Written> due =
-        log.where(
-            one ->
-                one.event().source().equals(source)
-                    && (byKey
-                        ? log.isLive(one) && log.isSuperseded(one)
-                        : one.position() < newest));
+        log.where(one ->
+            one.event().source().equals(source)
+                && (byKey ? log.isLive(one) && log.isSuperseded(one) : one.position() < newest));
     client.rules().set(rule);
     Eventually.holds("the rule to be applied", () -> client.rules().preview(rule) == 0);
     client.rules().remove(source);

@@ -89,14 +89,13 @@ final class ShareOperations {
           .filter(later -> log.shares.reduces(later, restored))
           .map(Change::share)
           .min(Comparator.comparing(Share::access))
-          .ifPresent(
-              least -> {
-                Event record = newestRecord(log, least);
-                assertThat(record.position())
-                    .as("the replay of %s", least)
-                    .isGreaterThan(restored.position());
-                log.shares.add(record.position(), record.recorded(), least);
-              });
+          .ifPresent(least -> {
+            Event record = newestRecord(log, least);
+            assertThat(record.position())
+                .as("the replay of %s", least)
+                .isGreaterThan(restored.position());
+            log.shares.add(record.position(), record.recorded(), least);
+          });
     }
   }
 

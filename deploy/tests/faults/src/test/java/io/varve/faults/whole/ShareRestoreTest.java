@@ -299,10 +299,9 @@ class ShareRestoreTest {
             nodes.dataDirectories().get(0).resolve("store/1"), StoreOptions.defaults())) {
       Instant later = Instant.now().plusSeconds(3_600);
       assertThat(rules)
-          .map(
-              rule ->
-                  new ExpiryPass(store.reader(), List.of(rule), later, () -> {})
-                      .count(rule.getPrefix()))
+          .map(rule ->
+              new ExpiryPass(store.reader(), List.of(rule), later, () -> {})
+                  .count(rule.getPrefix()))
           .containsExactly(2L, 0L);
     }
   }

@@ -259,11 +259,10 @@ class SharesThroughGatewaysTest {
   }
 
   private void move() throws Exception {
-    withdrawFromStreamsAfter(
-        () ->
-            changeDuring(
-                "move",
-                () -> home.run("log", "move", LOG, "--to=" + away.nodes.target(), "--yes").done()));
+    withdrawFromStreamsAfter(() ->
+        changeDuring(
+            "move",
+            () -> home.run("log", "move", LOG, "--to=" + away.nodes.target(), "--yes").done()));
   }
 
   /** Streams that stay open during a step deliver events until a withdrawal, and no later one. */

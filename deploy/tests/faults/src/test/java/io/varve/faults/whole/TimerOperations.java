@@ -69,9 +69,8 @@ final class TimerOperations {
     rule.getMaxAgeBuilder().setSeconds(age.toSeconds());
     if (world.nodes.expireAt(old.plus(age), log.name, rule.build())) {
       log.timers.changes.stream()
-          .filter(
-              change ->
-                  log.timers.endOf(change).filter(end -> !end.recorded().isAfter(old)).isPresent())
+          .filter(change ->
+              log.timers.endOf(change).filter(end -> !end.recorded().isAfter(old)).isPresent())
           .forEach(log.timers.expired::add);
       world.note("  expired", log.timers.expired.stream().map(Change::position).sorted().toList());
     }

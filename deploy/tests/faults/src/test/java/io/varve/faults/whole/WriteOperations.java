@@ -106,11 +106,10 @@ final class WriteOperations {
   }
 
   private static List<Written> repeatable(ExpectedLog log) {
-    return log.where(
-        event ->
-            !log.cut.contains(event.request())
-                && log.where(other -> other.request().equals(event.request())).size()
-                    == event.request().events().size());
+    return log.where(event ->
+        !log.cut.contains(event.request())
+            && log.where(other -> other.request().equals(event.request())).size()
+                == event.request().events().size());
   }
 
   private void resend(ExpectedLog log, AppendRequest request) {
@@ -157,12 +156,11 @@ final class WriteOperations {
     VarveClient client = world.client(log);
     client.groups().create("group", GROUP);
     GroupConsumer.builder(client, "group")
-        .otherwise(
-            delivered -> {
-              if (World.isOfApplication(delivered.event())) {
-                throw new Refusal("down");
-              }
-            })
+        .otherwise(delivered -> {
+          if (World.isOfApplication(delivered.event())) {
+            throw new Refusal("down");
+          }
+        })
         .untilIdle()
         .start()
         .done()
@@ -178,10 +176,8 @@ final class WriteOperations {
         client.groups().skip("group", parked.source(), parked.version() + 2);
         log.skipped.addAll(
             World.read(client, ReadOptions.builder().source(parked.source())).stream()
-                .filter(
-                    event ->
-                        event.version() >= parked.version()
-                            && event.version() <= parked.version() + 2)
+                .filter(event ->
+                    event.version() >= parked.version() && event.version() <= parked.version() + 2)
                 .map(Event::position)
                 .toList());
       }
@@ -226,11 +222,10 @@ final class WriteOperations {
         .doesNotHaveDuplicates()
         .containsAll(
             log.live().stream()
-                .filter(
-                    one ->
-                        one.position() > log.rewoundTo
-                            && !log.skipped.contains(one.position())
-                            && one.event().tags().contains("user:1"))
+                .filter(one ->
+                    one.position() > log.rewoundTo
+                        && !log.skipped.contains(one.position())
+                        && one.event().tags().contains("user:1"))
                 .map(Written::position)
                 .toList());
   }

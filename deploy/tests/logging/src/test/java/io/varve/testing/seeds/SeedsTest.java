@@ -48,12 +48,10 @@ class SeedsTest {
     assertThatThrownBy(() -> seeds.forEach(seed -> assertThat(seed).as("head").isLessThan(7)))
         .hasMessageStartingWith("-Dvarve.simulation.seed=7 fails")
         .hasMessageContaining("head");
-    assertThatThrownBy(
-            () ->
-                seeds.forEach(
-                    seed -> {
-                      throw new IOException();
-                    }))
+    assertThatThrownBy(() ->
+            seeds.forEach(seed -> {
+              throw new IOException();
+            }))
         .hasMessageStartingWith("-Dvarve.simulation.seed=0 fails")
         .hasCauseInstanceOf(IOException.class);
   }

@@ -40,12 +40,11 @@ public final class ReleasedSales {
   /** Takes a client's program, as a function from the variant to the lines that it reports. */
   public static void assertResumes(Function<String, List<String>> program) {
     // The refusals come first, because a successful start would record the selection itself.
-    REFUSALS.forEach(
-        (variant, reason) -> {
-          List<String> lines = program.apply(variant);
-          assertThat(lines).as(variant).first().asString().startsWith("refused: ").contains(reason);
-          assertThat(lines.subList(1, lines.size())).as(variant).isEqualTo(RELEASED);
-        });
+    REFUSALS.forEach((variant, reason) -> {
+      List<String> lines = program.apply(variant);
+      assertThat(lines).as(variant).first().asString().startsWith("refused: ").contains(reason);
+      assertThat(lines.subList(1, lines.size())).as(variant).isEqualTo(RELEASED);
+    });
 
     assertThat(program.apply("unchanged"))
         .isEqualTo(concat(List.of("parked customer/bob"), RELEASED, LATER));

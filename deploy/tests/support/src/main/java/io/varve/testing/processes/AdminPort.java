@@ -34,15 +34,14 @@ public final class AdminPort {
     exposition
         .lines()
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-        .forEach(
-            line -> {
-              int end = line.lastIndexOf(' ');
-              try {
-                samples.put(line.substring(0, end), Double.parseDouble(line.substring(end + 1)));
-              } catch (NumberFormatException e) {
-                // Skip Prometheus's +Inf, which no test needs.
-              }
-            });
+        .forEach(line -> {
+          int end = line.lastIndexOf(' ');
+          try {
+            samples.put(line.substring(0, end), Double.parseDouble(line.substring(end + 1)));
+          } catch (NumberFormatException e) {
+            // Skip Prometheus's +Inf, which no test needs.
+          }
+        });
     return samples;
   }
 

@@ -144,16 +144,15 @@ public final class FaultyDisk {
     int at = rules++ % MAX_RULES * RULE_BYTES;
     int bits = Arrays.stream(operations).mapToInt(operation -> operation.bit).sum();
     ByteBuffer rule = ints(0, error, millis, times);
-    rulesFile(
-        file -> {
-          if (read(file, at, Integer.BYTES).getInt() != 0) {
-            throw new IllegalStateException("too many faults at a time");
-          }
-          write(file, at, ByteBuffer.allocate(RULE_BYTES));
-          write(file, at + PATH_AT, ByteBuffer.wrap(path.getBytes(StandardCharsets.UTF_8)));
-          write(file, at, rule);
-          return write(file, at, ints(bits)); // Written last, because it enables the rule.
-        });
+    rulesFile(file -> {
+      if (read(file, at, Integer.BYTES).getInt() != 0) {
+        throw new IllegalStateException("too many faults at a time");
+      }
+      write(file, at, ByteBuffer.allocate(RULE_BYTES));
+      write(file, at + PATH_AT, ByteBuffer.wrap(path.getBytes(StandardCharsets.UTF_8)));
+      write(file, at, rule);
+      return write(file, at, ints(bits)); // Written last, because it enables the rule.
+    });
     return new Fault(at);
   }
 

@@ -54,18 +54,17 @@ public final class NodeYaml {
     text.append("dataDirectory: ").append(dataDirectory).append('\n');
     members.stream()
         .filter(member -> member.id().equals(nodeId))
-        .forEach(
-            self -> {
-              String host = listenOnAllAddresses ? "0.0.0.0" : self.host();
-              text.append("adminListen: %s:%d%n".formatted(host, self.adminPort()));
-              if (listenOnAllAddresses) {
-                text.append("listen: %s:%d%n".formatted(host, self.clientPort()));
-              }
-              // Only if needed: the first release does not know this key.
-              if (listenOnAllAddresses || self.peerListenPort() != self.peerPort()) {
-                text.append("peerListen: %s:%d%n".formatted(host, self.peerListenPort()));
-              }
-            });
+        .forEach(self -> {
+          String host = listenOnAllAddresses ? "0.0.0.0" : self.host();
+          text.append("adminListen: %s:%d%n".formatted(host, self.adminPort()));
+          if (listenOnAllAddresses) {
+            text.append("listen: %s:%d%n".formatted(host, self.clientPort()));
+          }
+          // Only if needed: the first release does not know this key.
+          if (listenOnAllAddresses || self.peerListenPort() != self.peerPort()) {
+            text.append("peerListen: %s:%d%n".formatted(host, self.peerListenPort()));
+          }
+        });
     text.append("members:\n");
     for (Member member : members) {
       text.append("  - id: ").append(member.id()).append('\n');

@@ -416,10 +416,9 @@ public final class ProcessCluster implements AutoCloseable {
 
   private boolean votes(NodeProcess node) {
     return self(node)
-        .filter(
-            member ->
-                member.getRole() == MemberRole.MEMBER_ROLE_LEADER
-                    || member.getRole() == MemberRole.MEMBER_ROLE_FOLLOWER)
+        .filter(member ->
+            member.getRole() == MemberRole.MEMBER_ROLE_LEADER
+                || member.getRole() == MemberRole.MEMBER_ROLE_FOLLOWER)
         .isPresent();
   }
 
@@ -442,19 +441,15 @@ public final class ProcessCluster implements AutoCloseable {
   /** Returns each node's process state, role, head and applied index, on one line. */
   public String summary() {
     return nodes.stream()
-        .map(
-            node ->
-                node
-                    + (node.alive() ? " " + node.state().map(String::valueOf).orElse("?") : " dead")
-                    + self(node)
-                        .map(
-                            member ->
-                                " %s head %d index %d"
-                                    .formatted(
-                                        member.getRole(),
-                                        member.getHead(),
-                                        member.getAppliedIndex()))
-                        .orElse(" no answer"))
+        .map(node ->
+            node
+                + (node.alive() ? " " + node.state().map(String::valueOf).orElse("?") : " dead")
+                + self(node)
+                    .map(member ->
+                        " %s head %d index %d"
+                            .formatted(
+                                member.getRole(), member.getHead(), member.getAppliedIndex()))
+                    .orElse(" no answer"))
         .collect(Collectors.joining("; "));
   }
 

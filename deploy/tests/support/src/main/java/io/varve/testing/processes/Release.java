@@ -42,16 +42,12 @@ public record Release(String name, Optional<Path> distribution, Optional<NodeBug
 
   private List<String> command(List<String> own) {
     List<String> command = new ArrayList<>(own);
-    distribution.ifPresent(
-        there ->
-            command.set(
-                command.indexOf("-cp") + 1,
-                // Add only NodeMain and its dependency to the release's class path.
-                String.join(
-                    ":",
-                    there.resolve("lib") + "/*",
-                    home(NodeMain.class),
-                    home(ByteBuddy.class))));
+    distribution.ifPresent(there ->
+        command.set(
+            command.indexOf("-cp") + 1,
+            // Add only NodeMain and its dependency to the release's class path.
+            String.join(
+                ":", there.resolve("lib") + "/*", home(NodeMain.class), home(ByteBuddy.class))));
     difference.ifPresent(bug -> command.add(1, bug.jvmArg()));
     return command;
   }

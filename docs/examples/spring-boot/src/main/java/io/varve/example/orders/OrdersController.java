@@ -86,16 +86,11 @@ class OrdersController {
   private Optional<OrderView> find(String order) {
     try (EventStream events = varve.read(ReadOptions.ofSource(OrderId.named(order).value()))) {
       return events.stream()
-          .flatMap(
-              event ->
-                  codec.decodeOrThrow(event).as(OrderPlaced.class).stream()
-                      .map(
-                          placed ->
-                              new OrderView(
-                                  order,
-                                  placed.product().name(),
-                                  placed.quantity(),
-                                  event.position())))
+          .flatMap(event ->
+              codec.decodeOrThrow(event).as(OrderPlaced.class).stream()
+                  .map(placed ->
+                      new OrderView(
+                          order, placed.product().name(), placed.quantity(), event.position())))
           .findFirst();
     }
   }

@@ -230,13 +230,12 @@ class ServiceLifeTest {
     ProjectionRunner<?> invoices =
         instances.getLast().getBean(ReadModels.class).runner(InvoiceTable.class);
     assertThat(invoices.await(log.head().position(), Eventually.TIMEOUT).parked()).isEmpty();
-    monthsOwed.forEach(
-        (id, months) ->
-            assertThat(api().invoices(id))
-                .as("%s at %s", id, node.clock().instant())
-                .isEqualTo(
-                    IntStream.rangeClosed(1, months).mapToObj(n -> new Invoiced(n, CENTS)).toList())
-                .isEqualTo(replay(id)));
+    monthsOwed.forEach((id, months) ->
+        assertThat(api().invoices(id))
+            .as("%s at %s", id, node.clock().instant())
+            .isEqualTo(
+                IntStream.rangeClosed(1, months).mapToObj(n -> new Invoiced(n, CENTS)).toList())
+            .isEqualTo(replay(id)));
   }
 
   private List<Invoiced> replay(String id) {
@@ -276,10 +275,9 @@ class ServiceLifeTest {
         new SpringApplicationBuilder(OrdersApplication.class)
             .sources(additions)
             .web(WebApplicationType.NONE)
-            .initializers(
-                (GenericApplicationContext context) ->
-                    context.registerBean(
-                        "testClock", Clock.class, node::clock, bean -> bean.setPrimary(true)))
+            .initializers((GenericApplicationContext context) ->
+                context.registerBean(
+                    "testClock", Clock.class, node::clock, bean -> bean.setPrimary(true)))
             .properties(properties)
             .run(
                 "--varve.target=" + node.target(),
