@@ -11,6 +11,8 @@ export default [
     rules: {
       // The compiler finds uses that come too early; those in closures are sound.
       'no-use-before-define': 'off',
+      // Its fix would make public signatures depend on their default values.
+      '@typescript-eslint/no-unnecessary-type-annotations': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
       // The package still implements and tests its older calls.
@@ -24,6 +26,8 @@ export default [
       ],
     },
   },
+  // Tests pass bad input `as never`.
+  { files: ['test/**'], rules: { '@typescript-eslint/no-unsafe-never': 'off' } },
   {
     files: ['src/**/*.ts'],
     rules: {

@@ -75,3 +75,8 @@ export function atMostOne<T extends object>(options: T, ...fields: (keyof T & st
   const [first, second] = fields.filter((field) => options[field] !== undefined);
   if (first !== undefined && second !== undefined) throw invalid(second, `must not be set together with ${first}`);
 }
+
+/** Like `in`, but also for primitives, `null` and `undefined`. */
+export function hasProperty(value: unknown, name: string): boolean {
+  return name in (Object(value) as object);
+}

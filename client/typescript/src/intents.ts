@@ -239,7 +239,8 @@ class Verdicts {
     if (!event) throw invalid('decider', `returned ${String(event)}; return [] to accept without events`);
     if (!isEvent(event)) return event;
     // Validate first: the added tag would hide a misspelled or malformed `tags`.
-    const { tags } = toNewEvent(`append.events[${index}]`, { ...event, tags: event.tags ?? undefined });
+    const given = event.tags as typeof event.tags | null;
+    const { tags } = toNewEvent(`append.events[${index}]`, { ...event, tags: given ?? undefined });
     return { ...event, tags: [...tags, `_varve/intent:${this.event.id}`] };
   }
 

@@ -5,9 +5,9 @@ import { recognizeCopies } from './package-copies.js';
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 
 /** What TypeScript does not declare yet. */
-declare const JSON: typeof globalThis.JSON & {
+declare const JSON: Pick<typeof globalThis.JSON, 'stringify'> & {
   rawJSON(text: string): unknown;
-  parse(text: string, reviver: (key: string, value: unknown, context: { source: string }) => unknown): unknown;
+  parse(text: string, reviver?: (key: string, value: unknown, context: { source: string }) => unknown): unknown;
 };
 
 /** A number in an event's `json` that is written digit for digit, as Java writes a `BigDecimal`. */
@@ -106,7 +106,5 @@ function significantDigits(number: string): string {
 /** @internal */
 export function parseExactly(json: string, { parseNumber }: JsonOptions): unknown {
   if (typeof parseNumber !== 'function') throw invalid('parseNumber', 'must be a function');
-  return JSON.parse(json, (key: string, value: unknown, { source }: { source: string }) =>
-    typeof value === 'number' ? parseNumber(source, key) : value,
-  );
+  return JSON.parse(json, (key, value, { source }) => (typeof value === 'number' ? parseNumber(source, key) : value));
 }

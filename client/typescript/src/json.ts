@@ -1,6 +1,6 @@
 // Writes payloads and recorded events as JSON without losing data.
 import { types } from 'node:util';
-import { invalid } from './checks.js';
+import { hasProperty, invalid } from './checks.js';
 import { stringifyExactly } from './json-numbers.js';
 
 /** The kinds of object whose content JSON.stringify drops. */
@@ -42,7 +42,7 @@ function resultToJson(this: object): object {
   // An application that has defined BigInt.prototype.toJSON keeps its format.
   const convert = (value: unknown): unknown => {
     if (value instanceof Map) return resultToJson.call(Object.fromEntries(value) as object);
-    return typeof value === 'bigint' && !('toJSON' in Object(value)) ? integerToJson(value) : value;
+    return typeof value === 'bigint' && !hasProperty(value, 'toJSON') ? integerToJson(value) : value;
   };
   return Object.fromEntries(Object.entries(this).map(([name, value]) => [name, convert(value)]));
 }

@@ -8,7 +8,9 @@ export function recognizeCopies(type: { prototype: object }, name: string): void
   Object.defineProperty(type, Symbol.hasInstance, {
     value(this: unknown, value: unknown): boolean {
       // An application's subclass inherits this method.
-      return this === type ? brand in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
+      return this === type
+        ? brand in (Object(value) as object)
+        : Function.prototype[Symbol.hasInstance].call(this, value);
     },
   });
 }

@@ -1,5 +1,5 @@
 // Refuses properties that a call would ignore although the caller relies on them. Other extra properties are accepted.
-import { invalid, isRecord } from './checks.js';
+import { hasProperty, invalid, isRecord } from './checks.js';
 
 /** The properties of one kind of argument. */
 export interface Shape {
@@ -276,7 +276,7 @@ function isBorrowed(given: object): boolean {
 }
 
 function wrongType(name: string, value: unknown): string | undefined {
-  if (name === 'signal' && !('aborted' in Object(value))) return 'must be an AbortSignal';
+  if (name === 'signal' && !hasProperty(value, 'aborted')) return 'must be an AbortSignal';
   // An empty string, or the 0 of `list.length && list`, would pass for an absent restriction.
   if (name === 'filter' && !value) return 'must be an object';
   if ((name === 'sourcePrefixes' || name === 'exceptTypes') && !value && value !== false) return 'must be an array';

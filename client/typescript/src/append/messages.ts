@@ -1,5 +1,5 @@
 // Converts appends and their answers to and from the wire.
-import { atMostOne, invalid, list, position, text, uuid } from '../checks.js';
+import { atMostOne, hasProperty, invalid, list, position, text, uuid } from '../checks.js';
 import { ConflictError, VarveError } from '../errors.js';
 import { type NewEvent, toNewEvent } from '../events.js';
 import { toFilter } from '../filter-messages.js';
@@ -37,7 +37,7 @@ export function toAppendId({ id, knownPosition }: AppendId): pb.AppendId {
 }
 
 function toCondition(field: string, condition: Condition): WireCondition {
-  checkShape(field, condition, 'filter' in Object(condition) ? SHAPES.scopeCondition : SHAPES.versionCondition);
+  checkShape(field, condition, hasProperty(condition, 'filter') ? SHAPES.scopeCondition : SHAPES.versionCondition);
   atMostOne(condition as Record<string, unknown>, 'version', 'exists', 'filter');
   if ('filter' in condition) {
     const filter = toFilter(`${field}.filter`, condition.filter);

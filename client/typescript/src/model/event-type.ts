@@ -1,5 +1,5 @@
 import { withCauses } from '../causes.js';
-import { integer, invalid, isRecord, list, record, required, text } from '../checks.js';
+import { hasProperty, integer, invalid, isRecord, list, record, required, text } from '../checks.js';
 import { NewerEventError, VarveError } from '../errors.js';
 import type { EventFields, NewEvent, RecordedEvent } from '../events.js';
 import { MAX_GENERATION, readData, readGeneration } from '../event-json.js';
@@ -146,7 +146,7 @@ function declare<Name extends string, Input, Data, Tags extends TagDeclarations<
   { tags = {} as Tags, personal, formerly = [] }: EventTypeOptions<Data, Tags>,
   older?: { type: ReadableEventType; upcast: (old: never) => unknown },
 ): EventType<Name, Input, Data, Tags> {
-  if (!('~standard' in Object(schema))) throw invalid('schema', 'must be a Standard Schema, or typeOnly()');
+  if (!hasProperty(schema, '~standard')) throw invalid('schema', 'must be a Standard Schema, or typeOnly()');
   const names = [
     ...new Set([required('name', type), ...list('formerly', formerly, required), ...(older?.type.names ?? [])]),
   ];

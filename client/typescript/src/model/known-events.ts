@@ -1,4 +1,4 @@
-import { invalid, list, required } from '../checks.js';
+import { hasProperty, invalid, list, required } from '../checks.js';
 import type { RecordedEvent } from '../events.js';
 import type { Filter, FilterItem } from '../filters.js';
 import { newerEvent, type ReadableEventType } from './event-type.js';
@@ -82,6 +82,6 @@ export function generationsOf(type: ReadableEventType): ReadableEventType[] {
 }
 
 function checkDeclared(field: string, type: ReadableEventType): ReadableEventType {
-  if (!('decode' in Object(type))) throw invalid(field, 'must be a result of eventType()');
+  if (!hasProperty(type, 'decode')) throw invalid(field, 'must be a result of eventType()');
   return type;
 }

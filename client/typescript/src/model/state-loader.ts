@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { atMostOne, invalid, record, required } from '../checks.js';
+import { atMostOne, hasProperty, invalid, record, required } from '../checks.js';
 import { Rejection, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
 import { copyFilter, unsetRestriction } from '../filter-messages.js';
@@ -69,7 +69,7 @@ export async function loadState<S>(
   purpose: Purpose = 'query',
   earlier?: readonly Loaded<unknown>[],
 ): Promise<Loaded<S>> {
-  if (!('known' in Object(aggregate))) throw invalid('aggregate', 'must be a result of aggregate()');
+  if (!hasProperty(aggregate, 'known')) throw invalid('aggregate', 'must be a result of aggregate()');
   const selected = select(aggregate, what);
   const { cluster, call } = log;
   if (selected.filter)

@@ -1,4 +1,4 @@
-import { invalid } from '../checks.js';
+import { hasProperty, invalid } from '../checks.js';
 import { clock } from '../clock.js';
 import type { VarveError } from '../errors.js';
 import { driverOf } from './pg-transaction.js';
@@ -142,7 +142,7 @@ export class Transactions<T> {
         ended.throwIfAborted();
         const rows = await (this.options.query ?? queryLikePg)(connection, sql);
         ended.throwIfAborted();
-        if (!('map' in Object(rows))) throw invalid('query', "must return a statement's rows as an array");
+        if (!hasProperty(rows, 'map')) throw invalid('query', "must return a statement's rows as an array");
         return rows.map((row) => Object.values(row).map(String));
       },
     };
