@@ -1030,6 +1030,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
+                <!-- It would inline templates of whole files. -->
+                <arg>-Xep:InlineFormatString:OFF</arg>
                 <arg>-XepDisableWarningsInGeneratedCode</arg>
                 <arg>-XepExcludedPaths:.*/target/lint/generated-.*</arg>
               </compilerArgs>

@@ -14,13 +14,6 @@
   <name>Varve: state machine</name>
   <description>The deterministic core: conditions, dedup, storage, snapshots; the Ratis adapter on top.</description>
 
-  <properties>
-    <!-- With a release, javac always warns of ExtendedOpenOption.DIRECT, which has no standard equivalent. -->
-    <maven.compiler.release/>
-    <maven.compiler.source>25</maven.compiler.source>
-    <maven.compiler.target>25</maven.compiler.target>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.varve</groupId>
@@ -90,12 +83,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <arg>-XDignore.symbol.file</arg>
-            <arg>-Xlint:-options</arg>
-          </compilerArgs>
-        </configuration>
         <executions>
           <execution>
             <id>default-compile</id>

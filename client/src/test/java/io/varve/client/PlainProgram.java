@@ -201,7 +201,7 @@ final class PlainProgram {
               new WithSharedState(EventSourceId.random()),
               new WithSharedState(EventSourceId.random()),
               new WithoutRegistration(EventSourceId.of("a")))) {
-        var unused = Commands.of(client).execute(command);
+        var _ = Commands.of(client).execute(command);
       }
       Commands decoding = Commands.builder(client).eventTypes(EventTypes.of(Moved.class)).build();
       decoding.execute(new WithSoundFolds(EventSourceId.of("b"))).orThrow();

@@ -73,7 +73,7 @@ final class ScenarioModel {
             Added.class,
             (added, delivered) -> {
               if (delivered.event().source().equals("order")) {
-                var unused = delivered.execute(commands, new Spend(added.amount()));
+                var _ = delivered.execute(commands, new Spend(added.amount()));
               } else {
                 report.accept("added " + added.amount());
               }

@@ -89,7 +89,7 @@ final class ScenarioWorker implements AutoCloseable {
   private void start(GroupConsumer.Builder builder) {
     GroupConsumer consumer = builder.start();
     consumers.add(consumer);
-    var unused =
+    var _ =
         consumer
             .done()
             .handle((none, failure) ->
@@ -115,7 +115,7 @@ final class ScenarioWorker implements AutoCloseable {
       case "failing" -> throw failure();
       case "refusing" -> throw new Refusal("not now");
       case "reacting" -> {
-        var unused = delivered.append(NewEvent.builder("out", "Reacted").build());
+        var _ = delivered.append(NewEvent.builder("out", "Reacted").build());
       }
       default -> {}
     }

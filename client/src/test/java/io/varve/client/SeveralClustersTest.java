@@ -183,7 +183,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
     client.append(event("s", "a"));
     move();
     client.append(event("s", "b"));
-    var unused =
+    var _ =
         ClusterServiceGrpc.newBlockingStub(
                 NodeCalls.channel(client.clusters().get(1), second.address()))
             .describe(DescribeRequest.getDefaultInstance());

@@ -108,7 +108,7 @@ class SmallReadsTest extends ScriptedClusterTest {
     List<CompletableFuture<SourceState>> others = new ArrayList<>();
 
     for (int i = 0; i < 20; i++) {
-      var unused = client.readAsync(hurried);
+      var _ = client.readAsync(hurried);
       others.add(client.sourceAsync("four", ReadConsistency.linearizable()));
     }
 

@@ -76,7 +76,7 @@ class TracingTest {
   @Command
   record Act(@Key String source, Runnable meanwhile) {
     Happened handle(Decision decision) {
-      var unused = decision.events(EventSourceId.of(source));
+      var _ = decision.events(EventSourceId.of(source));
       meanwhile.run();
       return new Happened();
     }

@@ -50,7 +50,7 @@ public final class GatewayConfigFile {
   /** Returns all keys, in the order they are read. */
   public static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();
-    GatewayConfig unused =
+    GatewayConfig _ =
         read(ConfigSection.recorded(MINIMAL, keys::add), MemoryBudget.ofGateway(1L << 30));
     return keys;
   }
@@ -143,7 +143,7 @@ public final class GatewayConfigFile {
   private static List<String> targets(ConfigSection section) {
     List<String> targets = section.texts("targets");
     for (String target : targets) {
-      HostAndPort unused = section.taken("targets", () -> HostAndPort.parse(target));
+      HostAndPort _ = section.taken("targets", () -> HostAndPort.parse(target));
     }
     return targets;
   }

@@ -59,7 +59,7 @@ final class NodeConfigFile {
   /** Returns all keys in parsing order, except those inside a member entry. */
   static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();
-    NodeConfig unused = read(ConfigSection.recorded(MINIMAL, keys::add), MemoryBudget.embedded());
+    NodeConfig _ = read(ConfigSection.recorded(MINIMAL, keys::add), MemoryBudget.embedded());
     return keys;
   }
 
@@ -243,7 +243,7 @@ final class NodeConfigFile {
 
   private static void requireAddress(ConfigSection section, String key, String text) {
     try {
-      HostAndPort unused = HostAndPort.parse(text);
+      var _ = HostAndPort.parse(text);
     } catch (IllegalArgumentException e) {
       throw section.refused(key, e.getMessage());
     }

@@ -118,7 +118,7 @@ class BackupApiTest {
   private static Error refusal(BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call) {
     return errorOf(() -> {
       try {
-        var unused = call.read();
+        var _ = call.read();
       } catch (StatusException e) {
         throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
       } catch (InterruptedException e) {
@@ -223,7 +223,7 @@ class BackupApiTest {
   private Error note(String node, String token, NoteBackupRequest.Builder request) {
     return errorOf(() -> {
       try {
-        var unused = stub(node, token).noteBackup(request.build());
+        var _ = stub(node, token).noteBackup(request.build());
       } catch (StatusException e) {
         throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
       }

@@ -147,7 +147,7 @@ class MembershipApiTest {
         remove(leader).addAllExpectedMembers(List.of("node-1", "node-2", "node-3")).build();
 
     for (int time = 1; time <= 2; time++) {
-      var unused = stub(asked).removeMember(request);
+      var _ = stub(asked).removeMember(request);
     }
 
     DescribeResponse without = stub(asked).describe(DescribeRequest.getDefaultInstance());
@@ -157,7 +157,7 @@ class MembershipApiTest {
         .doesNotContain(leader);
     assertThat(without.getRemovedMembersList()).containsExactly(leader);
 
-    var unused = stub(asked).addMember(AddMemberRequest.newBuilder().setId(leader).build());
+    var _ = stub(asked).addMember(AddMemberRequest.newBuilder().setId(leader).build());
 
     cluster.cluster().awaitReady();
     DescribeResponse with = stub(asked).describe(DescribeRequest.getDefaultInstance());

@@ -99,7 +99,7 @@ class NodeClusterTest {
 
   private Metadata probe(String node) {
     AtomicReference<Metadata> headers = new AtomicReference<>();
-    var unused =
+    var _ =
         cluster
             .stub(node)
             .withInterceptors(

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reflection is confined to the two classes that verify library internals at start-up. */
+/** Reflection is confined to the few classes that resolve internals once, when they load. */
 @Tag("integration")
 class ReflectionTest {
   /** A VarHandle on a byte array or on an accessible field does not count as reflection. */
@@ -32,7 +32,9 @@ class ReflectionTest {
             .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
             .toList();
 
-    assertThat(users).contains("RatisInternals").isSubsetOf("RatisInternals", "RocksDbInternals");
+    assertThat(users)
+        .contains("RatisInternals")
+        .isSubsetOf("RatisInternals", "RocksDbInternals", "DirectIo");
   }
 
   /** JDK 26 warns of reflective writes to final fields, and a later JDK will refuse them. */

@@ -139,7 +139,7 @@ final class LogReaders implements AutoCloseable {
   private Thread newThread(Runnable work) {
     Thread thread = new Thread(work, "varve-connect-" + config.connectSetting(Settings.NAME));
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((unused, cause) -> readAhead.fail(cause));
+    thread.setUncaughtExceptionHandler((_, cause) -> readAhead.fail(cause));
     return thread;
   }
 

@@ -36,7 +36,7 @@ final class SendWatchdog implements AutoCloseable {
           thread.setDaemon(true);
           return thread;
         });
-    var unused = timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
   }
 
   /** The worker polls again only after it has passed the previous batch to its producer. */

@@ -198,7 +198,7 @@ final class Validation {
       SubscribeOptions options =
           SubscribeOptions.builder().filter(config.filter()).afterHead().build();
       try (SubscriptionStream probe = client.log(open.get()).follow(options)) {
-        var unused = probe.poll(TIMEOUT);
+        var _ = probe.poll(TIMEOUT);
       }
     }
   }
@@ -214,7 +214,7 @@ final class Validation {
   /** A worker lists the messages without their settings, so each names its own. */
   private void reject(String name, String problem) {
     values
-        .computeIfAbsent(name, unused -> new ConfigValue(name, null, List.of(), new ArrayList<>()))
+        .computeIfAbsent(name, _ -> new ConfigValue(name, null, List.of(), new ArrayList<>()))
         .addErrorMessage(name + ": " + problem);
   }
 }

@@ -163,7 +163,7 @@ final class Store {
     CompletableFuture<Void> signal = new CompletableFuture<>();
     CompletableFuture<Void> earlier = awaited.put(persistenceId, signal);
     if (earlier != null) {
-      var unused = signal.thenAccept(earlier::complete);
+      var _ = signal.thenAccept(earlier::complete);
     }
     return pending
         .write(persistenceId, () -> deletions.run(deletion, signal))

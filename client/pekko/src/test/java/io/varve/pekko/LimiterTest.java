@@ -16,8 +16,7 @@ class LimiterTest {
     Map<Integer, CompletableFuture<Void>> started = new LinkedHashMap<>();
     for (int i = 0; i < 4; i++) {
       int call = i;
-      var unused =
-          limiter.run(() -> started.computeIfAbsent(call, key -> new CompletableFuture<>()));
+      var _ = limiter.run(() -> started.computeIfAbsent(call, key -> new CompletableFuture<>()));
     }
     assertThat(started.keySet()).containsExactly(0, 1);
 
@@ -35,7 +34,7 @@ class LimiterTest {
         Stream.generate(CompletableFuture<Void>::new).limit(4).toList();
     for (int i = 0; i < 4; i++) {
       int call = i;
-      var unused =
+      var _ =
           limiter.run(
               () -> started.computeIfAbsent(call, key -> new CompletableFuture<>()),
               awaited.get(i));

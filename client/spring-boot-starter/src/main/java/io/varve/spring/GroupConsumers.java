@@ -196,7 +196,7 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
       TypedHandlers.Builder<Delivered> typed = TypedHandlers.builder(codec);
       some.forEach(method ->
           method.eventClass().ifPresent(type -> typed.on(type, (event, delivered) -> {})));
-      var unused = typed.build();
+      var _ = typed.build();
     }
     return new Consume(group, options, groups, settings, builder);
   }

@@ -77,7 +77,7 @@ record GroupProperties(
   void createIfAtHead(Groups groups, String name, GroupSettings settings) {
     try {
       if (groupStart().equals(GroupStart.parse("head")) && existing(groups, name).isEmpty()) {
-        boolean unused = groups.create(name, settings, groupStart());
+        var _ = groups.create(name, settings, groupStart());
       }
     } catch (FailedPreconditionException | LogNotFoundException | PermissionDeniedException e) {
       // The consumer tries again, and reports what lasts.

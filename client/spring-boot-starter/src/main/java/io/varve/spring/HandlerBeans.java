@@ -177,7 +177,7 @@ final class HandlerBeans implements BeanPostProcessor, PriorityOrdered {
           if (declared.isAssignableFrom(handler)
               && HandlerMethod.declaredBy(declared).isEmpty()
               && !hasWebScope(beans, name)) {
-            Object unused = beans.getBean(name);
+            var _ = beans.getBean(name);
           }
         }
       }

@@ -52,7 +52,7 @@ final class HealthCheck {
       details.put("logIdentity", head.logIdentity().toString());
     } catch (PermissionDeniedException onlyOtherLogs) {
       // This needs a majority too, and is open to every valid token.
-      var unused = await(client.logs().describeAsync(client.logName()));
+      var _ = await(client.logs().describeAsync(client.logName()));
     }
     Map<String, Throwable> ended = new TreeMap<>(ProjectionRunner.failures(client));
     ended.putAll(ofReadModels(ReadModelRunner::failure));

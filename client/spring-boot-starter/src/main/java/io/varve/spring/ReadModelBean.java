@@ -197,11 +197,11 @@ final class ReadModelBean {
       } else {
         addMethods(builder);
       }
-      onReset.ifPresent(method -> builder.onReset(unused -> method.call()));
+      onReset.ifPresent(method -> builder.onReset(_ -> method.call()));
       switchOver()
           .ifPresent(own ->
               builder
-                  .onSwitchOver(own.generation(), unused -> onSwitchOver.orElseThrow().call())
+                  .onSwitchOver(own.generation(), _ -> onSwitchOver.orElseThrow().call())
                   .resetBeforeSwitchOver(own.reset()));
       Optional.ofNullable(options.rebuildForLog()).ifPresent(builder::rebuildForLog);
       return new ReadModelRunner(
@@ -213,28 +213,27 @@ final class ReadModelBean {
 
   private void addMethods(io.varve.client.readmodels.ReadModel.Builder builder) {
     for (BeanMethod handler : handlers) {
-      builder.on(
-          handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
+      builder.on(handler.firstParameter(), (event, recorded, _) -> handler.call(event, recorded));
     }
     for (BeanMethod handler : onFieldsErased) {
       builder.onFieldsErased(
-          handler.firstParameter(), (event, recorded, unused) -> handler.call(event, recorded));
+          handler.firstParameter(), (event, recorded, _) -> handler.call(event, recorded));
     }
-    builder.onErased((notice, unused) -> erase(notice, ""));
+    builder.onErased((notice, _) -> erase(notice, ""));
   }
 
   private void addMethodsOfLogs(io.varve.client.readmodels.ReadModel.Builder builder) {
     for (BeanMethod handler : handlers) {
       builder.on(
           handler.firstParameter(),
-          (event, recorded, log, unused) -> call(handler, event, recorded, log));
+          (event, recorded, log, _) -> call(handler, event, recorded, log));
     }
     for (BeanMethod handler : onFieldsErased) {
       builder.onFieldsErased(
           handler.firstParameter(),
-          (event, recorded, log, unused) -> call(handler, event, recorded, log));
+          (event, recorded, log, _) -> call(handler, event, recorded, log));
     }
-    builder.onErased((notice, log, unused) -> erase(notice, log));
+    builder.onErased((notice, log, _) -> erase(notice, log));
   }
 
   private void call(BeanMethod handler, Object event, Event recorded, String log) throws Exception {

@@ -44,7 +44,7 @@ final class VarveWarmUp implements SmartLifecycle {
     } catch (TimeoutException late) {
       unavailable("no response within varve.warm-up.timeout, " + timeout, late);
       // The client reports the cause at its own deadline.
-      var unused =
+      var _ =
           connected.whenComplete((done, failure) -> {
             if (failure != null && running) {
               LOG.warn("The Varve cluster is still not available: {}", failure.getMessage());

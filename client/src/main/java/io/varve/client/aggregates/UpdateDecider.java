@@ -154,7 +154,7 @@ final class UpdateDecider<S> {
 
   private boolean isEventType(Class<?> type) {
     try {
-      var unused = codec.types().idOf(type);
+      var _ = codec.types().idOf(type);
       return true;
     } catch (IllegalArgumentException neitherAnnotatedNorRegistered) {
       return false;

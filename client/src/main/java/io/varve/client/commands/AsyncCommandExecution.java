@@ -99,7 +99,7 @@ final class AsyncCommandExecution {
     }
     CompletableFuture<AppendResult> response =
         CompletableFuture.completedFuture(request)
-            .thenCompose(unused -> it.context.call(() -> client.appendAsync(request)));
+            .thenCompose(_ -> it.context.call(() -> client.appendAsync(request)));
     return response
         .handle((result, failure) ->
             failure == null ? it.attempts.after(result) : it.attempts.afterFailure(unwrap(failure)))
@@ -112,7 +112,7 @@ final class AsyncCommandExecution {
   private CompletableFuture<CommandResult> repeat(
       Execution it, Attempts.Next next, AppendRequest request) {
     // Not on the thread of the command before it, which a direct executor would hold up.
-    return it.attempts.pause(next, request).thenComposeAsync(unused -> attempt(it), TIMER);
+    return it.attempts.pause(next, request).thenComposeAsync(_ -> attempt(it), TIMER);
   }
 
   private CompletableFuture<CommandResult> committedOr(
@@ -128,7 +128,7 @@ final class AsyncCommandExecution {
   /** Returns a future that fails with the cause instead of a {@link CompletionException}. */
   private static CompletableFuture<CommandResult> unwrapped(CompletableFuture<CommandResult> from) {
     CompletableFuture<CommandResult> result = new CompletableFuture<>();
-    CompletableFuture<CommandResult> unused =
+    CompletableFuture<CommandResult> _ =
         from.whenComplete((done, failure) -> {
           if (failure == null) {
             result.complete(done);

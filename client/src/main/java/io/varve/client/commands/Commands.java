@@ -308,7 +308,7 @@ public final class Commands {
       CommandModel model = model(command);
       CompletableFuture<CommandResult> future =
           span(model).callAsync(() -> async.execute(model, command, appendId));
-      var unused = future.thenAccept(result -> warnOfConflict(model, result));
+      var _ = future.thenAccept(result -> warnOfConflict(model, result));
       return future;
     } catch (Throwable failure) {
       return CompletableFuture.failedFuture(failure);

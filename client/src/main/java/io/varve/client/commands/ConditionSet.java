@@ -53,6 +53,6 @@ final class ConditionSet {
     scopes.forEach((filter, after) -> conditions.add(new ConcurrencyScope(filter, after)));
     versions.forEach((source, version) -> conditions.add(ExpectedVersion.exactly(source, version)));
     conditions.addAll(existences.values());
-    return conditions;
+    return List.copyOf(conditions);
   }
 }

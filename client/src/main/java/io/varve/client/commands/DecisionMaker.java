@@ -118,6 +118,7 @@ final class DecisionMaker {
    * @param ownAppendId whether the caller supplied an append id, which a nested command may not
    *     have
    */
+  @SuppressWarnings("ReferenceEquality")
   Optional<CommandResult> join(CommandModel model, Object command, boolean ownAppendId) {
     Optional<UnitOfWork> outer = LogDecision.activeUnit();
     if (outer.isPresent() && outer.get().client() != client) {

@@ -79,6 +79,7 @@ final class FoldCheck {
    * @param decision identifies the decision, which may fold several sources into one object
    * @param fold reads the events, and applies a step to each
    */
+  @SuppressWarnings("ReferenceEquality")
   <S> S fold(
       Object decision,
       S initial,
@@ -127,6 +128,7 @@ final class FoldCheck {
     return result;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static synchronized Initial remember(
       Object state, StateContents contents, Object decision) {
     Initial first =

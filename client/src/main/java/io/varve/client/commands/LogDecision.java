@@ -186,7 +186,7 @@ final class LogDecision extends ActiveDecision implements Decision {
   @Override
   public <S> S join(StateLoader<S> states, Filter requested) {
     requireActive();
-    boolean unused = unit.startLoad();
+    var _ = unit.startLoad();
     FilterLoader<S> loader = new FilterLoader<>(states, requested);
     Filter filter = loader.filter();
     noteRead(filter);
@@ -420,7 +420,7 @@ final class LogDecision extends ActiveDecision implements Decision {
   }
 
   private void noteRead(Filter filter) {
-    ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
+    var _ = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
     filter.anyOf().stream()
         .map(FilterItem::source)
         .filter(source -> !source.isEmpty())

@@ -207,7 +207,7 @@ public final class GroupConsumer implements AutoCloseable {
     inbox.close();
     if (!(Thread.currentThread() instanceof HandlerThread handler && handler.serves(inbox))
         && !reader.equals(Thread.currentThread())) {
-      var unused = done.exceptionally(logged -> null).join();
+      var _ = done.exceptionally(logged -> null).join();
     }
   }
 
@@ -286,7 +286,7 @@ public final class GroupConsumer implements AutoCloseable {
   }
 
   private void create(GroupSettings settings) {
-    boolean unused = groups.create(group, settings, start);
+    var _ = groups.create(group, settings, start);
     toCreate = Optional.empty();
   }
 

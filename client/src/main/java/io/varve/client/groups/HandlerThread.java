@@ -56,7 +56,7 @@ final class HandlerThread extends Thread {
           Answer answer = handle(held.get());
           hasSlot = inbox.finished(held.get(), answer, System.nanoTime() - began);
           // A late cancellation must not reach the next handler.
-          boolean unused = Thread.interrupted();
+          var _ = Thread.interrupted();
         }
       } catch (InterruptedException leftByAHandler) {
         // Only closing the inbox ends the wait.
@@ -105,7 +105,7 @@ final class HandlerThread extends Thread {
         }
         return Answer.refuse(delivery.number(), i, withCauses(failure));
       } finally {
-        boolean unused = Thread.interrupted();
+        var _ = Thread.interrupted();
       }
     }
     return Answer.acknowledge(delivery.number());

@@ -2,7 +2,6 @@ package io.varve.client.intents;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.AppendRequest;
-import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
@@ -59,7 +58,7 @@ final class Verdicts {
 
   /** Appends a refusal without conditions. */
   void refuse(String reason) {
-    AppendResult unused =
+    var _ =
         log.append(
             AppendRequest.of(conclude(List.of(), Optional.of(Rejection.because(reason))), List.of())
                 .reactingTo(reaction()));

@@ -55,7 +55,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
 
   @Override
   public void addMember(String id, String peerAddress, String clientAddress) {
-    Void unused = waiter.await(() -> addMemberAsync(id, peerAddress, clientAddress));
+    Void _ = waiter.await(() -> addMemberAsync(id, peerAddress, clientAddress));
   }
 
   @Override
@@ -66,7 +66,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
 
   @Override
   public void addListener(String id, String peerAddress, String clientAddress) {
-    Void unused = waiter.await(() -> addListenerAsync(id, peerAddress, clientAddress));
+    Void _ = waiter.await(() -> addListenerAsync(id, peerAddress, clientAddress));
   }
 
   @Override
@@ -81,7 +81,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
     if (!Capability.STANDBYS.isIn(level)) {
       throw new FailedPreconditionException(Capability.STANDBYS.inactiveMessage(level));
     }
-    Void unused =
+    Void _ =
         waiter.await(
             () -> add(member(id, peerAddress, clientAddress).setListener(true).setStandby(true)));
   }
@@ -108,7 +108,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
 
   @Override
   public void promoteMember(String id) {
-    Void unused = waiter.await(() -> promoteMemberAsync(id));
+    Void _ = waiter.await(() -> promoteMemberAsync(id));
   }
 
   @Override
@@ -118,7 +118,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
 
   @Override
   public void removeMember(String id) {
-    Void unused = waiter.await(() -> removeMemberAsync(id));
+    Void _ = waiter.await(() -> removeMemberAsync(id));
   }
 
   @Override
@@ -128,7 +128,7 @@ final class DefaultClusterAdmin implements ClusterAdmin {
 
   @Override
   public void removeMemberEvenWithoutMajority(String id) {
-    Void unused = waiter.await(() -> removeMemberEvenWithoutMajorityAsync(id));
+    Void _ = waiter.await(() -> removeMemberEvenWithoutMajorityAsync(id));
   }
 
   private CompletableFuture<Void> remove(String id, boolean evenWithoutMajority) {

@@ -112,7 +112,7 @@ final class DefaultGroups implements Groups {
   /** An older leader would store the setting and ignore it. */
   private void requireRetryParked() {
     // Listing waits until the node has caught up. Describe alone could report a stale level.
-    var unused = list();
+    var _ = list();
     int level =
         calls
             .call(ClusterServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance())
@@ -179,7 +179,7 @@ final class DefaultGroups implements Groups {
 
   @Override
   public void rewind(String name, GroupStart start) {
-    var unused =
+    var _ =
         calls.call(
             GroupServiceGrpc.getRewindGroupMethod(),
             RewindGroupRequest.newBuilder()
@@ -290,7 +290,7 @@ final class DefaultGroups implements Groups {
                 .build();
     // Each attempt gets a third of the deadline, which must cover one poll.
     Duration deadline = shared.settings.deadline().plus(LONGEST_POLL.multipliedBy(3));
-    var unused =
+    var _ =
         calls
             .unary()
             .call(

@@ -10,7 +10,6 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DropLogRequest;
-import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -87,7 +86,7 @@ final class DefaultLogs implements Logs {
 
   @Override
   public void drop(String name) {
-    DropLogResponse unused =
+    var _ =
         call(
             ClusterServiceGrpc.getDropLogMethod(),
             DropLogRequest.newBuilder().setName(name).build());
@@ -104,7 +103,7 @@ final class DefaultLogs implements Logs {
   }
 
   private void setTimersPaused(String name, boolean paused) {
-    var unused =
+    var _ =
         new BlockingCalls(shared, shared.newRoute(name), waiter)
             .call(
                 ClusterServiceGrpc.getSetTimersPausedMethod(),

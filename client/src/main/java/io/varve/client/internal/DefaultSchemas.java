@@ -58,7 +58,7 @@ final class DefaultSchemas implements Schemas {
   }
 
   private void setMode(io.varve.proto.v1.SchemaMode mode) {
-    var unused =
+    var _ =
         calls.call(
             SchemaServiceGrpc.getSetSchemaModeMethod(),
             SetSchemaModeRequest.newBuilder().setScope(scope).setMode(mode).build());

@@ -240,7 +240,7 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   public CompletableFuture<Void> connectAsync() {
     CompletableFuture<Void> connected = new CompletableFuture<>();
     long start = System.nanoTime();
-    CompletableFuture<Head> unused =
+    CompletableFuture<Head> _ =
         headAsync(ReadConsistency.linearizable())
             .whenComplete((head, failure) -> {
               if (failure == null) {
@@ -352,7 +352,7 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   @Override
   public CompletableFuture<Long> recentHeadAsync() {
     CompletableFuture<Long> recent = new CompletableFuture<>();
-    CompletableFuture<Head> unused =
+    CompletableFuture<Head> _ =
         headReads
             .join()
             .whenComplete((head, failure) -> {

@@ -34,8 +34,7 @@ final class ErasureSteps implements ErasureSink {
 
   @Override
   public void check(List<Long> positions) {
-    EraseResponse unused =
-        call.apply(template.toBuilder().setDryRun(true).addAllPositions(positions));
+    var _ = call.apply(template.toBuilder().setDryRun(true).addAllPositions(positions));
   }
 
   @Override

@@ -55,24 +55,26 @@ final class ErasureTargets {
 
   /** Makes one pass over the selection. Timers come first, so that they fire no further events. */
   void scan(Selection selection) {
-    if (selection instanceof Selection.Source source) {
-      if (source.name().getBytes(StandardCharsets.UTF_8).length <= TimerRecords.MAX_OWNER_BYTES) {
-        scanSource(TimerRecords.SOURCES + source.name());
+    switch (selection) {
+      case Selection.Source source -> {
+        if (source.name().getBytes(StandardCharsets.UTF_8).length <= TimerRecords.MAX_OWNER_BYTES) {
+          scanSource(TimerRecords.SOURCES + source.name());
+        }
+        scanSource(source.name());
       }
-      scanSource(source.name());
-    } else if (selection instanceof Selection.Prefix prefix) {
-      if (prefix.prefix().isEmpty()) {
-        throw new InvalidArgumentException(
-            "prefix is empty, and would erase the whole log", "prefix");
+      case Selection.Prefix prefix -> {
+        if (prefix.prefix().isEmpty()) {
+          throw new InvalidArgumentException(
+              "prefix is empty, and would erase the whole log", "prefix");
+        }
+        if (prefix.prefix().getBytes(StandardCharsets.UTF_8).length
+            <= TimerRecords.MAX_OWNER_BYTES) {
+          scanPrefix(TimerRecords.SOURCES + prefix.prefix());
+        }
+        scanPrefix(prefix.prefix());
       }
-      if (prefix.prefix().getBytes(StandardCharsets.UTF_8).length <= TimerRecords.MAX_OWNER_BYTES) {
-        scanPrefix(TimerRecords.SOURCES + prefix.prefix());
-      }
-      scanPrefix(prefix.prefix());
-    } else if (selection instanceof Selection.Matching matching) {
-      scanMatching(matching.filter());
-    } else {
-      scanPositions(new TreeSet<>(((Selection.Positions) selection).positions()));
+      case Selection.Matching matching -> scanMatching(matching.filter());
+      case Selection.Positions positions -> scanPositions(new TreeSet<>(positions.positions()));
     }
     steps.flush();
   }

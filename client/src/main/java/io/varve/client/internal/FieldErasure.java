@@ -90,8 +90,7 @@ final class FieldErasure {
 
     @Override
     public void check(List<Long> positions) {
-      EraseFieldsResponse unused =
-          call.apply(request.toBuilder().setDryRun(true).addAllPositions(positions));
+      var _ = call.apply(request.toBuilder().setDryRun(true).addAllPositions(positions));
     }
 
     @Override

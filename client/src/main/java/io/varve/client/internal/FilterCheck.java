@@ -45,7 +45,7 @@ public final class FilterCheck {
 
   /** A failed read ends the check: the token may not read that much, or events have expired. */
   private void check(CompletableFuture<?> done, int retrySeconds) {
-    var unused =
+    var _ =
         first(Filter.anyOf(FilterItem.builder().types(types).build()))
             .thenAccept(events -> {
               if (!events.isEmpty()) {
@@ -58,7 +58,7 @@ public final class FilterCheck {
   }
 
   private void compare(Event event) {
-    var unused =
+    var _ =
         first(filter)
             .thenAccept(matching -> {
               if (matching.isEmpty()) {

@@ -70,7 +70,7 @@ final class RoutedLogs implements Logs {
 
   @Override
   public void drop(String name) {
-    var unused =
+    var _ =
         new BlockingCalls(shared, shared.newRoute(name), waiter)
             .call(
                 ClusterServiceGrpc.getDropLogMethod(),

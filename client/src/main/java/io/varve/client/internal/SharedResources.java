@@ -195,7 +195,7 @@ final class SharedResources {
 
   private void restLater() {
     // A closed client drops the task.
-    TaskThread.Timer unused =
+    TaskThread.Timer _ =
         transport
             .appendThread()
             .schedule(

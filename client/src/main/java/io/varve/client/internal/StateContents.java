@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Date;
@@ -179,6 +180,7 @@ public final class StateContents {
   }
 
   /** A concurrent map is usually a cache. */
+  @SuppressWarnings("ReferenceEquality")
   private boolean isOwnCollection(Object object) {
     return hasElements(object.getClass())
         && !(object instanceof ConcurrentMap)
@@ -202,6 +204,7 @@ public final class StateContents {
   /**
    * Boxes and map entries may be new at each reading. An application's equals may compare only ids.
    */
+  @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(@Nullable Object before, @Nullable Object now) {
     return before == now
         || ((before instanceof Map.Entry
@@ -223,7 +226,7 @@ public final class StateContents {
       if (value instanceof Map<?, ?> map) {
         List<@Nullable Object> parts = new ArrayList<>(map.keySet());
         parts.addAll(map.values());
-        return parts;
+        return Collections.unmodifiableList(parts);
       }
     } catch (ConcurrentModificationException changing) {
       // Equals no other reading.

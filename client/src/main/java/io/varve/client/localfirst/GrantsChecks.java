@@ -89,7 +89,7 @@ final class GrantsChecks {
 
   private boolean isDenied(String source) throws GatewayException, InterruptedException {
     try {
-      String unused = sync.gateways().get("/v1/source" + new Query().add("source", source));
+      var _ = sync.gateways().get("/v1/source" + new Query().add("source", source));
       return false;
     } catch (GatewayException e) {
       if (!e.code().equals("PERMISSION_DENIED")) {

@@ -294,7 +294,7 @@ public final class LocalBuffer implements AutoCloseable {
     CompletableFuture<Void> landed = new CompletableFuture<>();
     commitWaiters.add(landed);
     // Trigger the check, queued behind earlier appends.
-    var unused =
+    var _ =
         storeThread
             .submit(false, () -> true)
             .exceptionally(error -> {
@@ -326,7 +326,7 @@ public final class LocalBuffer implements AutoCloseable {
   }
 
   private LocalIntent intend(StoredIntent intent, NewEvent optimistic) {
-    String unused = checked(optimistic);
+    var _ = checked(optimistic);
     OpenSources open = ledger.sources();
     NewEvent event = open.intents().event(intent);
     LocalIntent snapshot = intent.snapshot();

@@ -76,7 +76,7 @@ final class Outbox {
 
   /** Queues an intent's event. */
   void append(NewEvent intent) {
-    long unused = append(intent, EventJson.writeExactly(intent));
+    var _ = append(intent, EventJson.writeExactly(intent));
   }
 
   /**
@@ -87,7 +87,7 @@ final class Outbox {
     if (store.cutPosition().isPresent()) {
       refuse(intent, Resending.CUT);
     } else {
-      long unused = enqueue(intent, EventJson.writeExactly(intent));
+      var _ = enqueue(intent, EventJson.writeExactly(intent));
     }
   }
 
@@ -185,7 +185,7 @@ final class Outbox {
     Optional<NewEvent> intent = queuedEvent(number).filter(event -> Intents.areIn(event.source()));
     if (intent.isPresent()) {
       // The rejection is the intent's verdict, so it need not block later events.
-      var unused = makeVoid(number);
+      var _ = makeVoid(number);
       refuse(intent.get(), problem);
     } else if (problem.rule().isPresent()) {
       // Schema violation: push a void instead, so that later events are not blocked.
@@ -266,7 +266,7 @@ final class Outbox {
     }
     rejected.remove(number);
     store.clearProblem(number);
-    var unused = makeVoid(number);
+    var _ = makeVoid(number);
   }
 
   /** Voids a sequence number, removes its event from the overlay and returns that event. */

@@ -184,7 +184,7 @@ final class PulledStream {
     for (Map.Entry<String, PullCursor> entry : open.entrySet()) {
       if (entry.getValue().isTooFarBehind(head)) {
         over = true;
-        boolean unused = pages.latest(entry.getKey());
+        var _ = pages.latest(entry.getKey());
       }
     }
   }

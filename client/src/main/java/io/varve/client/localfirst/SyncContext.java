@@ -74,7 +74,7 @@ final class SyncContext {
 
   /** Applies a change asynchronously. */
   void changeLater(Consumer<BufferState> what) {
-    var unused =
+    var _ =
         storeThread.submit(
             false,
             () -> {

@@ -73,7 +73,7 @@ final class EventSelection {
    */
   static Set<String> recordSkip(Projection<?> projection, Event event, Set<String> candidates) {
     Set<String> allowed = new HashSet<>(candidates);
-    boolean unused =
+    boolean _ =
         projection
             .store()
             .updateSelection(

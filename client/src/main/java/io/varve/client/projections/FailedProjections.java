@@ -152,6 +152,7 @@ final class FailedProjections {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static synchronized List<Failure> all(VarveClient client) {
     List<Failure> all = new ArrayList<>();
     FAILURES.forEach((other, failures) -> {

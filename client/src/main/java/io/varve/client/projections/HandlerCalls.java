@@ -140,7 +140,7 @@ final class HandlerCalls<T> {
     caller = null;
     if (!stop.isRequested()) {
       // An interrupt that the handler leaves behind would fail the commit.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
     return overdue;
   }

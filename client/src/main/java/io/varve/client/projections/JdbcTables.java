@@ -235,7 +235,7 @@ final class JdbcTables {
   /** Runs a statement, and returns the error if the database refuses it. */
   private Optional<String> refusalOf(JdbcTransactions.Transaction<?> statement) {
     try {
-      Object unused = transactions.run(statement);
+      var _ = transactions.run(statement);
       return Optional.empty();
     } catch (CheckpointStoreException e) {
       if (!Causes.isRefusal(e) || Causes.isTimeout(e)) {

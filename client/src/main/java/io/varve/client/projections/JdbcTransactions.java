@@ -122,7 +122,7 @@ final class JdbcTransactions {
     if (!connection.getMetaData().dataDefinitionCausesTransactionCommit()) {
       return lend(connection, flushed);
     }
-    lend(connection, unused -> runOnSecondConnection(flushed));
+    lend(connection, _ -> runOnSecondConnection(flushed));
     return false;
   }
 

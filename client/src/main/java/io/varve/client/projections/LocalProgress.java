@@ -53,6 +53,7 @@ final class LocalProgress {
   }
 
   /** Updates a partition's state, unless another worker has taken it over. */
+  @SuppressWarnings("ReferenceEquality")
   void at(int partition, Object owner, Local local) {
     synchronized (this) {
       if (owners.get(partition) != owner) {
@@ -64,6 +65,7 @@ final class LocalProgress {
   }
 
   /** Removes a partition, unless another worker has taken it over. */
+  @SuppressWarnings("ReferenceEquality")
   synchronized void end(int partition, Object owner) {
     if (owners.get(partition) == owner) {
       owners.remove(partition);

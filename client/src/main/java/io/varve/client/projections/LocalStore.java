@@ -65,7 +65,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
       return;
     }
     // A forgotten generation of this number may have left one.
-    boolean unused = updateSelection(projection, generation, stale -> "");
+    boolean _ = updateSelection(projection, generation, stale -> "");
     change(
         projection,
         copy -> {
@@ -151,7 +151,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
       checkpoints.add(
           checkpoint(new ProjectionPartition(projection, generation, i), known.partitions.get(i)));
     }
-    return checkpoints;
+    return List.copyOf(checkpoints);
   }
 
   @Override

@@ -168,7 +168,7 @@ final class LogWorkers<T> {
         scheduler.endTurn(turn.get().log());
       }
       // An interrupt that was meant for a handler must not end the runner.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

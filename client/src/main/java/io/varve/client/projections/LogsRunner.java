@@ -120,7 +120,7 @@ public final class LogsRunner<T> implements AutoCloseable {
    * @throws ProjectionException if that log's projection or this runner has ended
    */
   public void await(String log, long position, Duration deadline) throws InterruptedException {
-    Applied unused =
+    Applied _ =
         Waiters.get(
             clock,
             await(log, position),

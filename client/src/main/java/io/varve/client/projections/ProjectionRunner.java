@@ -561,7 +561,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private void refreshHead() {
-    var unused =
+    var _ =
         client
             .headAsync(ReadConsistency.local())
             .thenAccept(head -> progress.head(head.position()));

@@ -25,7 +25,7 @@ record LogProjector(VarveClient client, ProjectionRunner<Connection> runner, Reb
 
   @Override
   public boolean catchUp() throws ExecutionException, InterruptedException {
-    var unused = runner.await(client.head().position()).get();
+    var _ = runner.await(client.head().position()).get();
     return true;
   }
 

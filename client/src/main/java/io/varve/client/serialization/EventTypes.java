@@ -71,7 +71,7 @@ public final class EventTypes implements MarkedTypes {
           if (renamed.containsKey(id.name())) {
             throw stillInUse(id.name());
           }
-          boolean unused = DeclaredMarks.check(type);
+          var _ = DeclaredMarks.check(type);
           return id;
         }
       };

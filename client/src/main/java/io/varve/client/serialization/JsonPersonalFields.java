@@ -146,7 +146,7 @@ final class JsonPersonalFields implements PersonalFields {
         ids.add(id.isTextual() ? id.textValue() : digits(id.decimalValue()));
       }
     }
-    return ids;
+    return List.copyOf(ids);
   }
 
   /** As in a field index, 7 and 7.0 are "7". Other numbers give "", which is no subject. */

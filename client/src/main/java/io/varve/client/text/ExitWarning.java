@@ -15,7 +15,7 @@ public final class ExitWarning {
   public static void until(CompletableFuture<?> done, String what) {
     Thread hook = new Thread(() -> warn(done, what), "varve-exit-warning");
     unlessExiting(() -> Runtime.getRuntime().addShutdownHook(hook));
-    var unused =
+    var _ =
         done.whenComplete((result, failure) ->
             unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(hook)));
   }

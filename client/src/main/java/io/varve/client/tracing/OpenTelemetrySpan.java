@@ -3,7 +3,6 @@ package io.varve.client.tracing;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.StatusCode;
-import io.opentelemetry.context.Scope;
 import io.varve.client.AppendResult;
 import io.varve.client.Tracing;
 import io.varve.client.VarveException;
@@ -25,7 +24,7 @@ final class OpenTelemetrySpan implements Tracing.Span {
 
   @Override
   public <E extends Exception> void run(Tracing.Work<E> work) throws E {
-    try (Scope unused = span.makeCurrent()) {
+    try (var _ = span.makeCurrent()) {
       work.run();
     } catch (Throwable failure) {
       fail(failure);
@@ -44,7 +43,7 @@ final class OpenTelemetrySpan implements Tracing.Span {
   @Override
   public <T> CompletableFuture<T> callAsync(Supplier<CompletableFuture<T>> work) {
     CompletableFuture<T> future = enter(work);
-    var unused =
+    var _ =
         future.whenComplete((result, failure) -> {
           if (failure == null) {
             succeed(result);
@@ -56,7 +55,7 @@ final class OpenTelemetrySpan implements Tracing.Span {
   }
 
   private <T> T enter(Supplier<T> work) {
-    try (Scope unused = span.makeCurrent()) {
+    try (var _ = span.makeCurrent()) {
       return work.get();
     } catch (Throwable failure) {
       fail(failure);

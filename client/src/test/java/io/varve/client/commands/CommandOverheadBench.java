@@ -205,7 +205,7 @@ class CommandOverheadBench {
       return;
     }
     long started = System.nanoTime();
-    CompletableFuture<Boolean> unused =
+    CompletableFuture<Boolean> _ =
         work.apply(slot)
             .whenComplete((appended, failure) -> {
               if (failure != null || !appended) {

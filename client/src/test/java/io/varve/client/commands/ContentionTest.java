@@ -93,7 +93,7 @@ class ContentionTest extends CommandTest {
   void rushOnOneStateCommitsWithAboutTwoRunsEach(String way) {
     Aggregates<Long> counters = Aggregates.of(client, EventTypes.of(Counted.class), count);
     EventSourceId other = id("counter");
-    var unused =
+    var _ =
         all(i ->
             switch (way) {
               case "async" -> commands.executeAsync(increment()).thenApply(one -> one.orThrow());

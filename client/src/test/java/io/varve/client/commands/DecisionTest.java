@@ -29,7 +29,7 @@ class DecisionTest extends CommandTest {
   @Command
   record Decide(EventSourceId target, Function<Decision, Object> read, Runnable rival) {
     Decided handle(Decision d) {
-      Object unused = read.apply(d);
+      var _ = read.apply(d);
       rival.run();
       return new Decided();
     }
@@ -143,7 +143,7 @@ class DecisionTest extends CommandTest {
               new Decide(
                   id("target"),
                   d -> {
-                    Object unused = read.apply(d);
+                    var _ = read.apply(d);
                     write(source);
                     return List.of(read.apply(d), d.version(source));
                   },

@@ -379,7 +379,7 @@ final class FakeGateway implements AutoCloseable {
       threads.execute(() -> {
         try {
           Thread.sleep(late);
-          var unused = log.push(clientId, bufferId, run);
+          var _ = log.push(clientId, bufferId, run);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }

@@ -84,7 +84,7 @@ class FieldEraserTest {
       NewEvent logged = event.equals(ADA) ? ERASED : event;
       log.push("client", store.bufferId(), List.of(new FakeLog.Element(log.head() + 1, logged)));
     }
-    long unused = state.outbox().sending(state.outbox().nextRun(10, 1 << 20));
+    var _ = state.outbox().sending(state.outbox().nextRun(10, 1 << 20));
   }
 
   private <S> LocalSourceState<S> open(Fold<S> fold) {
@@ -108,7 +108,7 @@ class FieldEraserTest {
   private void restoreEmptyLog() {
     log.restore(0);
     RestoredBuffer empty = new RestoredBuffer(0, 0, 0, Optional.empty(), Set.of());
-    var unused = state.moving().changeLog(log.identity(), Map.of(store.bufferId(), empty));
+    var _ = state.moving().changeLog(log.identity(), Map.of(store.bufferId(), empty));
   }
 
   @Test
@@ -125,7 +125,7 @@ class FieldEraserTest {
 
   /** Pulls an own event that has left the queue, and then these of another writer. */
   private void pullOwnEvent(NewEvent... others) {
-    var unused = open(new ReduceFold<>(0, (count, event) -> count + 1));
+    var _ = open(new ReduceFold<>(0, (count, event) -> count + 1));
     log.push("client", store.bufferId(), List.of(new FakeLog.Element(1, ADA)));
     List.of(others).forEach(log::append);
     log.events().forEach(event -> pull(recorded(event)));

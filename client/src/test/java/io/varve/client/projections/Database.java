@@ -32,7 +32,7 @@ final class Database implements AutoCloseable {
   private Database(DataSource dataSource, Closing closing) {
     this.dataSource = dataSource;
     this.closing = closing;
-    JdbcCheckpointStore unused = JdbcCheckpointStore.of(dataSource).createTables();
+    var _ = JdbcCheckpointStore.of(dataSource).createTables();
   }
 
   /** A fresh H2 in this process's memory. */

@@ -111,7 +111,7 @@ class LeasesPerStoreTest extends ProjectionTestBase {
       RunnerOrigin holder = holders.get(partition);
       LeaseLog log = new LeaseLog(client, prefix, projection.lease(), () -> holder, 0);
       assertThat(log.append(partition, LeaseLog.TAKEN, 0).get()).isPresent();
-      var unused = log.appendHeartbeat().get();
+      var _ = log.appendHeartbeat().get();
     }
 
     LeaseLog before = new LeaseLog(client, prefix, projection.lease(), () -> here, 0);

@@ -69,7 +69,7 @@ class LogsRunnerTest extends ProjectionTestBase {
     var last = runner.await(tenants.prefix + "f", 1);
     gate.countDown();
 
-    var unused = last.get();
+    var _ = last.get();
     assertThat(turns.indexOf(tenants.prefix + "f")).isBetween(1, 2);
   }
 

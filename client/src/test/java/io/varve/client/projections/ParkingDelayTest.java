@@ -59,7 +59,7 @@ class ParkingDelayTest {
     } else {
       var runner = LogsRunner.start(process.client, "log-", projections, 8, process.clock);
       // The only awaited log would go first.
-      var unused = logs.stream().map(log -> runner.await(log.name, log.position())).toList();
+      var _ = logs.stream().map(log -> runner.await(log.name, log.position())).toList();
       applied = runner.await(last.name, last.position());
       close = runner::close;
     }

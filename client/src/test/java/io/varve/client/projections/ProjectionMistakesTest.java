@@ -103,7 +103,7 @@ class ProjectionMistakesTest extends ProjectionTestBase {
           .containsExactly(1, 2);
       assertThat(logged.lines()).isEmpty();
 
-      var unused = first.toBuilder().generation(2).build();
+      var _ = first.toBuilder().generation(2).build();
       assertThat(logged.lines()).singleElement().asString().contains("copied from generation 1");
     }
   }

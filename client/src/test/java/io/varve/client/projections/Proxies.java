@@ -16,6 +16,7 @@ final class Proxies {
   /**
    * Returns a proxy that equals only itself. The handler may delegate with {@link Method#invoke}.
    */
+  @SuppressWarnings("ReferenceEquality")
   static <T> T of(Class<T> type, Handler handler) {
     return type.cast(
         Proxy.newProxyInstance(

@@ -130,7 +130,7 @@ class PrefixReadModelTest extends ReadModelTestBase {
 
     var other = CompletableFuture.supplyAsync(() -> start(model(2)));
     ReadModelRunner next = start(model(2));
-    var unused = other.join();
+    var _ = other.join();
     assertThat(total()).isEqualTo(75);
     assertThat(resets).hasValue(2);
 

@@ -152,7 +152,7 @@ final class Exchange implements AutoCloseable {
         written.add(new Written("", String.valueOf(refused.getMessage())));
       }
     }
-    return written;
+    return List.copyOf(written);
   }
 
   /** Reads a payload per declaration. Returns how each differs from its value; empty = equal. */
@@ -166,7 +166,7 @@ final class Exchange implements AutoCloseable {
     for (int i = 0; i < payloads.size(); i++) {
       differences.add(readInJava(javaValue(i), payloads.get(i)));
     }
-    return differences;
+    return List.copyOf(differences);
   }
 
   private static String readInJava(Object expected, String payload) {

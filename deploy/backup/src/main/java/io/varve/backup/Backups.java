@@ -97,7 +97,7 @@ public final class Backups {
   /** Tells a renamed manifest, whose chunks a prune must keep, from another program's JSON. */
   private boolean isManifest(String name, boolean ifInaccessible) throws IOException {
     try {
-      Backup unused = read(name);
+      var _ = read(name);
       return true;
     } catch (BrokenBackupException.Inaccessible e) {
       return ifInaccessible;

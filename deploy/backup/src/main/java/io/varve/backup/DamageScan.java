@@ -39,12 +39,12 @@ public final class DamageScan {
     for (BackupFile file : backups.files(backup.name())) {
       for (String sha256 : file.chunks()) {
         try {
-          byte[] unused = backups.chunk(backup, file, sha256);
+          var _ = backups.chunk(backup, file, sha256);
         } catch (BrokenBackupException e) {
           problems.add(e.getMessage());
         }
       }
     }
-    return problems;
+    return List.copyOf(problems);
   }
 }

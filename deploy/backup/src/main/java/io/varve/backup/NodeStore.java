@@ -57,7 +57,7 @@ public final class NodeStore implements CopiedStore {
   private void send(CopyStoreRequest request) {
     try {
       // False means that the call has ended; the next read reports why.
-      boolean unused = call.write(request);
+      var _ = call.write(request);
     } catch (StatusException e) {
       throw NodeCalls.exception(e);
     } catch (InterruptedException e) {

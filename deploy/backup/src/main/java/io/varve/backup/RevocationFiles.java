@@ -115,7 +115,7 @@ final class RevocationFiles {
       }
       position = Math.max(position, part.last);
       try {
-        byte[] unused = content(part);
+        var _ = content(part);
       } catch (BrokenBackupException e) {
         problems.add(e.getMessage());
       }

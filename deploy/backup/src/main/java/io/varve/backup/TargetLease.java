@@ -45,7 +45,7 @@ public final class TargetLease implements AutoCloseable {
     this.name = kind + UUID.randomUUID();
     this.renewed = clock.instant();
     target.write(name, new byte[0]);
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
   }

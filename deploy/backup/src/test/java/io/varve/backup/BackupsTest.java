@@ -275,7 +275,9 @@ class BackupsTest {
     Backup backup = backUp(FIRST).backup();
     Path directory = materialise(backup);
     BackupFile cut =
-        backups.files(backup.name()).stream().max(Comparator.comparing(BackupFile::bytes)).get();
+        backups.files(backup.name()).stream()
+            .max(Comparator.comparingLong(BackupFile::bytes))
+            .get();
     Files.write(directory.resolve(cut.name()), new byte[7]);
     Files.writeString(directory.resolve("stray"), "of another backup");
     target.delete(

@@ -268,7 +268,7 @@ class EncryptionTest {
         storage.write("encrypted-" + name, bad);
         assertThatThrownBy(
                 () -> {
-                  var unused = new Revocations(open(keys)).lackedBy(backup);
+                  var _ = new Revocations(open(keys)).lackedBy(backup);
                   restore(target, backup);
                   TargetEncryption.claim(target);
                 })

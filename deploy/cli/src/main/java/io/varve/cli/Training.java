@@ -62,7 +62,7 @@ public final class Training {
       if (args[0].equals("commands")) {
         COMMANDS.forEach(new Training(args[1])::run);
         // Loads the classes of encrypted backups.
-        var unused = BackupKeys.generate();
+        var _ = BackupKeys.generate();
       } else {
         servers(Path.of(args[1]), args[2], List.of(args).subList(3, args.length));
       }

@@ -34,7 +34,7 @@ class DevServerTest {
   @Test
   @SuppressWarnings("try")
   void commandsWorkWithoutAnAdvertisedAddress() throws Exception {
-    try (DevServer unused = start(ports)) {
+    try (var _ = start(ports)) {
       succeeds("append", "--source", "account/1", "--type", "Opened");
 
       assertThat(succeeds("cluster", "describe", "--json")).contains("\"clientAddress\":\"\"");

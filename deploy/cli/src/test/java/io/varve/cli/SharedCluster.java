@@ -43,14 +43,14 @@ public final class SharedCluster implements ParameterResolver {
         context
             .getRoot()
             .getStore(NAMESPACE)
-            .getOrComputeIfAbsent(Pool.class, key -> new Pool(), Pool.class);
+            .computeIfAbsent(Pool.class, key -> new Pool(), Pool.class);
     ExtensionContext ofClass = context;
     while (ofClass.getTestMethod().isPresent()) {
       ofClass = ofClass.getParent().orElseThrow();
     }
     return ofClass
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(Loan.class, key -> new Loan(pool), Loan.class);
+        .computeIfAbsent(Loan.class, key -> new Loan(pool), Loan.class);
   }
 
   /** The idle clusters. Closed by JUnit after the last test. */

@@ -59,7 +59,7 @@ final class Importer {
     while (history.hasNext() && failure.get() == null) {
       List<NewEvent> together = history.next();
       List<byte[]> digests = AcknowledgedDigests.digests(together);
-      var unused =
+      var _ =
           appends
               .append(conditional(together))
               .thenAccept(result -> ledger.committed(committed(result), digests))

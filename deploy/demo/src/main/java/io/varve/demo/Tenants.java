@@ -2,7 +2,6 @@ package io.varve.demo;
 
 import static io.varve.demo.StepFailedException.check;
 
-import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ExpectedVersion;
@@ -48,8 +47,7 @@ public final class Tenants {
         continue;
       }
       there.add(name);
-      AppendResult unused =
-          client.log(name).append(invoice(name), ExpectedVersion.notExists(INVOICE));
+      var _ = client.log(name).append(invoice(name), ExpectedVersion.notExists(INVOICE));
     }
     return there;
   }

@@ -92,7 +92,7 @@ public final class Outcome {
    */
   public Outcome thenTimers(Timer... expected) {
     List<Timer> wanted = List.of(expected);
-    CommandResult.Appended unused = expect(CommandResult.Appended.class, "timers", wanted);
+    var _ = expect(CommandResult.Appended.class, "timers", wanted);
     EventCodec codec = classes.with(wanted).codec();
     List<Timer> found = new ArrayList<>();
     for (Timer timer : request.timers()) {
@@ -126,7 +126,7 @@ public final class Outcome {
    */
   public Outcome thenShares(Share... expected) {
     List<Share> wanted = List.of(expected);
-    CommandResult.Appended unused = expect(CommandResult.Appended.class, "shares", wanted);
+    var _ = expect(CommandResult.Appended.class, "shares", wanted);
     if (!request.shares().equals(wanted)) {
       throw failed("the shares", wanted, request.shares());
     }

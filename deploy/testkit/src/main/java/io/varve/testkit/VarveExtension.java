@@ -32,6 +32,7 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
  * <p>Enable it with {@link VarveTest}, or with {@code @ExtendWith} for one node per class. Requires
  * JUnit Jupiter 5.12 or newer.
  */
+@SuppressWarnings("deprecation") // JUnit 5 lacks the successor of getOrComputeIfAbsent.
 public final class VarveExtension implements ParameterResolver {
 
   private static final ExtensionContext.Namespace NAMESPACE =

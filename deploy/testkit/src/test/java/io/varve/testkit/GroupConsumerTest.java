@@ -113,7 +113,7 @@ class GroupConsumerTest {
   void deserializationOrHandlerErrorParksSourceWithCause(VarveClient varve) {
     varve.append(NewEvent.builder("broken", "Counted").data("{\"n\":\"many\"}").build());
     count(varve, 1, 1);
-    try (GroupConsumer unused =
+    try (GroupConsumer _ =
         consumer(varve, ONE_ATTEMPT)
             .on(
                 Counted.class,
@@ -152,7 +152,7 @@ class GroupConsumerTest {
   void secondReactionOrConflictParksTheSource(VarveClient varve) {
     count(varve, 2, 1);
     NewEvent reaction = NewEvent.builder("r", "Reacted").build();
-    try (GroupConsumer unused =
+    try (GroupConsumer _ =
         consumer(varve, ONE_ATTEMPT)
             .on(
                 Counted.class,
@@ -201,7 +201,7 @@ class GroupConsumerTest {
     Semaphore release = new Semaphore(0);
     List<Delivered> hung = new CopyOnWriteArrayList<>();
     Set<String> started = ConcurrentHashMap.newKeySet();
-    try (GroupConsumer unused =
+    try (GroupConsumer _ =
         consumer(
                 varve,
                 ONE_ATTEMPT
@@ -283,7 +283,7 @@ class GroupConsumerTest {
     varve.logs().create("shop-early");
     count(varve.log("shop-early"), 1, 1);
     tenants.create("g", ONE_ATTEMPT, GroupStart.head());
-    try (GroupConsumer unused =
+    try (GroupConsumer _ =
         consumer(varve, ONE_ATTEMPT)
             .among(tenants)
             .on(

@@ -143,7 +143,7 @@ class TenantsProjectionTest {
         Projection.builder(log, store)
             .handler((event, none) -> {
               if (!claimed.getAndSet(true)) {
-                var unused = store.claim(new ProjectionPartition(log, 1, 0), 2);
+                var _ = store.claim(new ProjectionPartition(log, 1, 0), 2);
               }
             })
             .build();

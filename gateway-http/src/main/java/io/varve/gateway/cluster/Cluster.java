@@ -132,6 +132,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Reports the failure of a call that bypassed {@link #call}, such as a subscription. */
+  @SuppressWarnings("ReferenceEquality")
   public void noticed(VarveClient used, @Nullable Throwable failure) {
     if (failure == null
         || !(Problems.unwrap(failure) instanceof LogIdentityMismatchException mismatch)) {

@@ -233,7 +233,7 @@ final class AppendEndpoint implements Endpoint {
   private static <T> CompletableFuture<T> unlessAbandoned(
       Exchange exchange, CompletableFuture<T> step) {
     long began = exchange.context().log().partial().requestStartTimeNanos();
-    var unused =
+    var _ =
         exchange
             .context()
             .whenRequestCancelling()

@@ -27,7 +27,7 @@ final class CachedCall<T> {
       current = question.get();
       answer = current;
       // If the future is already done, this runs inline and re-enters the lock.
-      var unused = current.whenComplete((result, failure) -> answered());
+      var _ = current.whenComplete((result, failure) -> answered());
     }
     return current.copy();
   }

@@ -68,7 +68,7 @@ final class DeliveriesEndpoint {
                   "too many waiting fetch requests (limit " + maxWaiting + ")")
               .retryAfter(Duration.ofSeconds(1)));
     }
-    var unused = exchange.context().log().whenComplete().thenRun(waiting::release);
+    var _ = exchange.context().log().whenComplete().thenRun(waiting::release);
     return call(
         exchange,
         groups -> {
@@ -96,7 +96,7 @@ final class DeliveriesEndpoint {
     CompletableFuture<List<Delivery>> fetch = start.get();
     Runnable release = () -> fetch.complete(List.of());
     releases.add(release);
-    var unused = fetch.whenComplete((deliveries, failure) -> releases.remove(release));
+    var _ = fetch.whenComplete((deliveries, failure) -> releases.remove(release));
     if (released) {
       release.run();
     }
@@ -150,7 +150,7 @@ final class DeliveriesEndpoint {
             call.apply(groups)
                 .thenCompose(fields -> working.run(() -> HttpResponses.object(identity, fields)))
                 .thenApply(body -> {
-                  var unused =
+                  var _ =
                       exchange.context().log().whenComplete().thenRun(pages.take(body.length()));
                   return body;
                 }));

@@ -73,7 +73,7 @@ final class LongPolls implements AutoCloseable {
         timer.schedule(waiter::giveUp, wait.toMillis(), TimeUnit.MILLISECONDS);
     CompletableFuture<Outcome> outcome = waiter.outcome;
     // Clean up after any outcome: a match, a timeout or cancellation.
-    var unused =
+    var _ =
         outcome.whenComplete((result, failure) -> {
           timeout.cancel(false);
           waiter.cancel();

@@ -39,7 +39,7 @@ final class PageResponses {
   CompletableFuture<HttpResponse> of(
       Exchange exchange, UUID identity, long bytes, Supplier<byte[]> json) {
     Runnable release = memory.take(bytes);
-    var unused = exchange.context().log().whenComplete().thenRun(release);
+    var _ = exchange.context().log().whenComplete().thenRun(release);
     Supplier<HttpResponse> response = () -> encode(exchange, identity.toString(), json.get());
     return bytes <= SMALL_BYTES
         ? CompletableFuture.completedFuture(response.get())

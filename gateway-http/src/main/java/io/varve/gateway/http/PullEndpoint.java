@@ -134,7 +134,7 @@ final class PullEndpoint implements Endpoint {
             query.follow(empty.next()),
             wait,
             exchange.context().eventLoop().withoutContext());
-    var unused = exchange.context().whenRequestCancelling().thenRun(() -> outcome.cancel(false));
+    var _ = exchange.context().whenRequestCancelling().thenRun(() -> outcome.cancel(false));
     return outcome.thenCompose(waited ->
         waited.matched()
             ? reauthenticateAndRead(

@@ -105,7 +105,7 @@ final class SharesEndpoint {
   }
 
   CompletableFuture<HttpResponse> change(Exchange exchange) {
-    String unused = Access.administratorId(exchange.caller(), administrators, "change shares");
+    var _ = Access.administratorId(exchange.caller(), administrators, "change shares");
     Query query = exchange.query();
     Share share =
         new Share(

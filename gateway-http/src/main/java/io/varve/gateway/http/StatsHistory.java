@@ -26,7 +26,7 @@ final class StatsHistory implements AutoCloseable {
         CommonPools.blockingTaskExecutor()
             .scheduleAtFixedRate(
                 () -> {
-                  var unused = stats.get().thenAccept(this::keep);
+                  var _ = stats.get().thenAccept(this::keep);
                 },
                 EVERY_SECONDS,
                 EVERY_SECONDS,

@@ -63,7 +63,7 @@ final class ClientAdministration {
     if (exchange.query().has("clientId")) {
       throw ProblemException.invalid("user", "'clientId' and 'user' are mutually exclusive");
     }
-    String unused = valid("user", () -> IdentityRecords.userKey(user));
+    String _ = valid("user", () -> IdentityRecords.userKey(user));
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     return cluster
         .call(

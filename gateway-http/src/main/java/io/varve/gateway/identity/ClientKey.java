@@ -134,7 +134,7 @@ public final class ClientKey {
 
   @Override
   public int hashCode() {
-    return Objects.hash(clientId);
+    return Objects.hashCode(clientId);
   }
 
   /** The client's id. */

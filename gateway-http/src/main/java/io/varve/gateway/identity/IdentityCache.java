@@ -88,7 +88,7 @@ final class IdentityCache implements AutoCloseable {
     if (running != null) {
       return running;
     }
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         cluster
             .call(client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
             .handle((page, failure) -> {
@@ -183,7 +183,7 @@ final class IdentityCache implements AutoCloseable {
       last.close();
     }
     VarveClient client = cluster.client();
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         client
             .headAsync(ReadConsistency.local())
             .handle((head, failure) -> {
@@ -231,7 +231,7 @@ final class IdentityCache implements AutoCloseable {
     LOG.info("the subscription to identity records failed, retrying: {}", failure.toString());
     cluster.noticed(client, failure);
     try {
-      var unused =
+      var _ =
           timer.schedule(
               () -> {
                 if (isCurrent(mine)) {

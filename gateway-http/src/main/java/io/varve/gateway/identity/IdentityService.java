@@ -127,7 +127,7 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   }
 
   private void every(long time, TimeUnit unit, Runnable task) {
-    var unused = timer.scheduleWithFixedDelay(task, 0, time, unit);
+    var _ = timer.scheduleWithFixedDelay(task, 0, time, unit);
   }
 
   private static void warn() {

@@ -266,7 +266,7 @@ final class ClientStream {
     }
     if (!gathering) {
       gathering = true;
-      var unused = loop.schedule(this::gathered, left, TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(this::gathered, left, TimeUnit.NANOSECONDS);
     }
     return true;
   }
@@ -410,7 +410,7 @@ final class ClientStream {
 
   /** Ends the stream unless this caller may read it, and reports changed grants. */
   void reauthorize(Caller reauthenticated) {
-    var unused =
+    var _ =
         access
             .reauthorize(reauthenticated)
             .whenComplete((grants, failure) -> {
@@ -538,7 +538,7 @@ final class ClientStream {
       return;
     }
     CompletableFuture<Void> check = access.confirm();
-    var unused =
+    var _ =
         check.whenCompleteAsync(
             (allowed, failure) -> {
               if (failure != null) {
@@ -559,7 +559,7 @@ final class ClientStream {
       // The response is closed; its completion callback cleans up.
       return;
     }
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         out.whenConsumed()
             .handle((consumed, failure) -> {
               consumed();

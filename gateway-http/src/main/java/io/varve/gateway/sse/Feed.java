@@ -166,7 +166,7 @@ final class Feed {
     if (closed) {
       return;
     }
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         history
             .client
             .headAsync(ReadConsistency.local())

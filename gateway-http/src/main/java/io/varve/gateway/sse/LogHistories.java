@@ -47,6 +47,7 @@ final class LogHistories {
     look(); // Another thread may have replaced the client but not yet run the callbacks.
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void look() {
     LogHistory old;
     synchronized (this) {

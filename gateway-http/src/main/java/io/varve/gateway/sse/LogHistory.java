@@ -74,7 +74,7 @@ final class LogHistory {
     }
     if (!over && isConfirming.compareAndSet(false, true)) {
       // A failure only leaves the streams unconfirmed; their feeds report lasting ones.
-      var unused = confirmHead().whenComplete((head, failure) -> isConfirming.set(false));
+      var _ = confirmHead().whenComplete((head, failure) -> isConfirming.set(false));
     }
     return null;
   }

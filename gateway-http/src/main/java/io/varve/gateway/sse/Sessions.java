@@ -74,7 +74,7 @@ final class Sessions {
     } catch (RuntimeException failure) {
       asked = CompletableFuture.failedFuture(failure);
     }
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         asked.handle((caller, failure) -> {
           streams
               .thread()

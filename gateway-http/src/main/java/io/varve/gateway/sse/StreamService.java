@@ -197,7 +197,7 @@ public final class StreamService implements Endpoint {
         first,
         start.reset().isPresent());
     // Registered last, so that Streams sees begin() before ended().
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         out.whenComplete()
             .handle((ended, failure) -> {
               place.run();

@@ -2,7 +2,6 @@ package io.varve.gateway.sse;
 
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -44,8 +43,7 @@ final class StreamThread {
   /** Schedules a task. Does nothing after {@link #close}. */
   void later(Runnable task, Duration wait) {
     try {
-      ScheduledFuture<?> unused =
-          thread.schedule(guarded(task), wait.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = thread.schedule(guarded(task), wait.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       LOG.debug("the streams are closed");
     }
@@ -53,7 +51,7 @@ final class StreamThread {
 
   /** Runs a task periodically until {@link #close}. */
   void every(Duration pause, Runnable task) {
-    ScheduledFuture<?> unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             guarded(task), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
   }

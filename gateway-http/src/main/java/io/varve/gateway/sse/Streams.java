@@ -233,7 +233,7 @@ final class Streams {
   /** Ends the streams of a replaced log with a reset frame. */
   private void reset(Cluster log, List<ClientStream> ended) {
     ended.forEach(ClientStream::halt);
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         log.identity()
             .orTimeout(IDENTITY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
             .handle((identity, failure) -> {

@@ -164,7 +164,7 @@ public final class Exchange {
     }
     // Reserved until the request completes, since the parsed form is about as large as the body.
     Runnable release = bodies.take(declared >= 0 ? declared : max);
-    var unused = context.log().whenComplete().thenRun(release);
+    var _ = context.log().whenComplete().thenRun(release);
     return SlowLinks.whileReceiving(context, request)
         .aggregate()
         .handle((AggregatedHttpRequest whole, Throwable failure) -> {

@@ -46,7 +46,7 @@ public final class RapidResetGuard {
     if (!context.sessionProtocol().isMultiplex()) {
       return;
     }
-    var unused =
+    var _ =
         context
             .log()
             .whenComplete()
@@ -76,7 +76,7 @@ public final class RapidResetGuard {
           MAX_RAPID_RESETS,
           WINDOW_SECONDS);
       // Bypass the HTTP/2 handler, which would wait for the remaining streams.
-      var unused = connection.pipeline().firstContext().close();
+      var _ = connection.pipeline().firstContext().close();
     }
   }
 }

@@ -37,7 +37,7 @@ public final class RequestMetrics {
 
   /** Records a request when its response completes, or when its stream starts. */
   void count(RequestLogAccess log, Operation operation) {
-    var unused =
+    var _ =
         operation.streams()
             ? log.whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
                 .thenAccept(begun ->

@@ -48,7 +48,7 @@ final class SlowLinks {
 
   /** Extends the timeout in proportion to the response size. The kernel drops a stalled peer. */
   static void whileSending(ServiceRequestContext context) {
-    var unused =
+    var _ =
         context
             .log()
             .whenAvailable(RequestLogProperty.RESPONSE_HEADERS)

@@ -72,7 +72,7 @@ class PushBatcherTest {
     PushBatcher neverTimedOut = new PushBatcher(wait -> begun.incrementAndGet());
     IntConsumer push =
         i -> {
-          var unused = neverTimedOut.send(CompletableFuture::new);
+          var _ = neverTimedOut.send(CompletableFuture::new);
         };
     IntStream.range(0, PushBatcher.MANY).forEach(push);
 

@@ -115,6 +115,7 @@ class SharesGatewayTest {
         new Caller(Optional.of(id), grants, Optional.empty(), Optional.of(id), "", false));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private VarveClient failingOnRequest(VarveClient client) {
     return (VarveClient)
         Proxy.newProxyInstance(

@@ -95,7 +95,7 @@ class ListsAndIntentsBrowserTest {
       assertThat(browser.run("return text()")).isEqualTo("1:A=SeatWanted 2:B=SeatWanted");
 
       reload.accept("online");
-      try (GroupConsumer unused = boxOffice(site.log())) {
+      try (var _ = boxOffice(site.log())) {
         await(browser, "text()", "1:A=Appended 2:B=SeatTaken");
       }
       assertThat(browser.run("return [...shown].every((state) => / 2:B=\\w+$/.test(state))"))
@@ -127,7 +127,7 @@ class ListsAndIntentsBrowserTest {
           Intents.VERDICT_SOURCES
               + browser.run(
                   "await want('canvas/t-hall/2', 'D'); await varve.drained(); await varve.close(); return varve.clientId;");
-      try (GroupConsumer unused = boxOffice(site.log())) {
+      try (var _ = boxOffice(site.log())) {
         Eventually.holds(() -> site.log().version(verdictSource) == 3);
       }
       site.log().rules().trim(verdictSource, 3);

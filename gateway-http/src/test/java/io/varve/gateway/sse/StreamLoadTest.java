@@ -172,7 +172,7 @@ class StreamLoadTest {
         if ((i / sources) % 2 == 0) {
           http1.add(port, query, follower);
         } else {
-          Http2Sse unused = Http2Sse.to(follower, factories.get(i % factories.size()), port, query);
+          var _ = Http2Sse.to(follower, factories.get(i % factories.size()), port, query);
         }
       }
       Eventually.holds(

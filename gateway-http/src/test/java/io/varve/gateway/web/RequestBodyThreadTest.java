@@ -32,7 +32,7 @@ class RequestBodyThreadTest {
       assertThat(read).isEqualTo("event");
       assertThat(onEventLoop).containsExactly(true);
     } finally {
-      var unused = group.shutdownGracefully();
+      var _ = group.shutdownGracefully();
     }
   }
 }

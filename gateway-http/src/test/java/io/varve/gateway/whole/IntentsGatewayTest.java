@@ -150,7 +150,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
         IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
             .on(SeatWanted.class, (wanted, intent) -> new HoldSeat(wanted.hall()))
             .build();
-    try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
+    try (var _ = handlers.consumer(log, "box-office").start();
         LocalBuffer buffer = open("holder")) {
       assertThat(verdict(buffer, buffer.intend(request(hall, "1A"))).positions())
           .containsExactly(log.source(hall).lastPosition());
@@ -170,7 +170,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   @Test
   void verdictGivesAShareThatItsDeviceUsesAtOnce() {
     String box = fresh("box/");
-    try (GroupConsumer unused = rent(box);
+    try (var _ = rent(box);
         LocalBuffer buffer = open("tenant")) {
       LocalSource<?> denied = buffer.source(box);
       Eventually.holds(() -> denied.problem().isPresent());
@@ -196,7 +196,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
       buffer.simulateOffline(false);
       Eventually.holds(() -> buffer.status().toString().contains("waits for its verdict"));
 
-      try (GroupConsumer unused = rent(box)) {
+      try (var _ = rent(box)) {
         Eventually.holds(() -> !buffer.rejected().isEmpty());
       }
       assertThat(buffer.rejected()).map(one -> one.event().source()).containsExactly("box/other");
@@ -222,7 +222,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
         IntentHandlers.builder(EventTypes.of(AnySeatWanted.class, SeatTaken.class))
             .on(AnySeatWanted.class, (wanted, intent) -> new TakeSeat(hall, "1A", intent.client()))
             .build();
-    try (GroupConsumer unused = handlers.consumer(log, "box-office").start();
+    try (var _ = handlers.consumer(log, "box-office").start();
         LocalBuffer buffer = open("modest")) {
       LocalIntent intent = buffer.intend(NewEvent.builder(hall, "AnySeatWanted").build());
       assertThat(verdict(buffer, intent).state()).isEqualTo(LocalIntent.State.ACCEPTED);
@@ -239,7 +239,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
       grace.intend(request(hall, "12B"), late);
       assertThat(grace.source(hall).state()).containsOnlyKeys("12A", "12B");
     }
-    try (GroupConsumer unused = boxOffice()) {
+    try (var _ = boxOffice()) {
       try (LocalBuffer buffer = open("ada")) {
         List<List<String>> shown = new CopyOnWriteArrayList<>();
         LocalSource<List<String>> types =
@@ -284,7 +284,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
     String hall = fresh("hall/");
     try (LocalBuffer odd = open("odd");
         LocalBuffer other = open("other");
-        GroupConsumer unused = boxOffice()) {
+        var _ = boxOffice()) {
       LocalIntent unknown = odd.intend(NewEvent.builder(hall, "EncoreWanted").data("{}").build());
       LocalIntent unreadable = odd.intend(NewEvent.builder(hall, "SeatWanted").data("[7]").build());
       String source = Intents.SOURCES + odd.clientId();
@@ -319,7 +319,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
     }
     long position = log.source(Intents.SOURCES + client).lastPosition();
     log.erasures().erase(new Erasures.Selection.Positions(List.of(position)), "asked");
-    try (GroupConsumer unused = boxOffice()) {
+    try (var _ = boxOffice()) {
       AwaitGroup.done(log, "box-office");
       log.groups().rewind("box-office", GroupStart.first());
       AwaitGroup.done(log, "box-office");
@@ -399,7 +399,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
     assertThat(withOtherRights.post("/v1/push", intent).json().at("/positions/0/position").asLong())
         .as("a retry")
         .isEqualTo(position);
-    try (GroupConsumer unused = boxOffice()) {
+    try (var _ = boxOffice()) {
       AwaitGroup.idle(log.groups(), "box-office", Eventually.TIMEOUT);
       log.groups().skip("box-office", own, 1);
     }
@@ -439,7 +439,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
                 SeatWanted.class,
                 (wanted, intent) -> new TakeSeat(wanted.hall(), wanted.seat(), intent.client()))
             .build();
-    try (GroupConsumer unused = handlers.consumer(log, "box-office").deferUnknownTypes().start();
+    try (var _ = handlers.consumer(log, "box-office").deferUnknownTypes().start();
         LocalBuffer buffer = open("deferring")) {
       LocalIntent intent = buffer.intend(request(hall, "1A"));
       assertThat(buffer.verdict(intent.id())).succeedsWithin(Eventually.TIMEOUT);

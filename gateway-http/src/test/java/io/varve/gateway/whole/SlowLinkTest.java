@@ -58,7 +58,7 @@ class SlowLinkTest extends WholeGatewayTest {
     try (ServerSocket link = new ServerSocket()) {
       link.setReceiveBufferSize(16 << 10);
       link.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      var unused =
+      var _ =
           CompletableFuture.runAsync(() -> {
             try {
               while (true) {

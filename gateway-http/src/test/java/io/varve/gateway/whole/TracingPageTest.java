@@ -225,15 +225,14 @@ class TracingPageTest extends WholeGatewayTest {
                 .toList());
 
     List<Bytes> nearlyFourMib = Collections.nCopies(4_096, Bytes.utf8("{" + " ".repeat(990) + "}"));
-    var unused = appendAndRetryFromNode("large", nearlyFourMib);
+    var _ = appendAndRetryFromNode("large", nearlyFourMib);
     assertThat(metadataOf("large")).isEqualTo(nearlyFourMib);
   }
 
   /** Returns the append's traceparent. */
   private String appendAndRetryFromNode(String source, List<Bytes> metadata) throws Exception {
     try (VarveClient client = connect(varve.target());
-        var unused =
-            openTelemetry.getTracer("test").spanBuilder("request").startSpan().makeCurrent()) {
+        var _ = openTelemetry.getTracer("test").spanBuilder("request").startSpan().makeCurrent()) {
       // snippet: id
       AppendId id = client.newAppendId().withTraceparent(client.tracing().traceparent());
       // end

@@ -112,7 +112,7 @@ final class AuthenticatedCall<Q, A> extends RefusableCall<Q, A> {
   /** Closes the call if its token is no longer valid. */
   void review() {
     try {
-      Grant unused = grant.get();
+      var _ = grant.get();
     } catch (StatusRuntimeException e) {
       refuse(e);
     }

@@ -125,7 +125,7 @@ final class Dispatcher implements AutoCloseable {
   /** Ends the calls of clients, so that their audit records can be written before appends stop. */
   void drain(Duration timeout) {
     direct.shutdown();
-    boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(direct, timeout);
+    var _ = Uninterruptibles.awaitTerminationUninterruptibly(direct, timeout);
   }
 
   private boolean isDraining() {

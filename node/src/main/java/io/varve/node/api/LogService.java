@@ -291,7 +291,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
       StreamObserver<T> responses) {
     long deadline = CallDeadline.ofCurrentCall();
     ObserverSink<T> sink = new ObserverSink<>((ServerCallStreamObserver<T>) responses);
-    var unused =
+    var _ =
         known(log, deadline)
             .thenRun(() ->
                 gates
@@ -332,7 +332,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   /** Sends a future's result; cancels the future if the caller cancels. */
   private static <T> void answer(CompletableFuture<T> answer, StreamObserver<T> responses) {
     ((ServerCallStreamObserver<T>) responses).setOnCancelHandler(() -> answer.cancel(false));
-    CompletableFuture<T> unused =
+    CompletableFuture<T> _ =
         answer.whenComplete((response, failure) -> {
           if (answer.isCancelled()) {
             return; // the caller has cancelled

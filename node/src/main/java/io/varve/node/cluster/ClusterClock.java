@@ -84,7 +84,7 @@ public final class ClusterClock implements InstantSource {
 
   /** Explains why this node ignores its wall clock; empty if it does not. */
   synchronized Optional<String> distrust() {
-    var unused = instant();
+    var _ = instant();
     return distrust;
   }
 

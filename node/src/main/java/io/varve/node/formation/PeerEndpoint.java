@@ -74,7 +74,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
   @Override
   public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> observer) {
-    var unused =
+    var _ =
         requests
             .readIndex(request)
             .whenComplete((index, e) ->

@@ -234,7 +234,7 @@ public final class GroupManager implements AutoCloseable {
 
   /** Removes all group state of a log whose rows were deleted. */
   public void forget(String log) {
-    var unused =
+    var _ =
         await(() -> {
           changes.forget(log);
           return log;

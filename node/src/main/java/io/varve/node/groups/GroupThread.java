@@ -126,7 +126,7 @@ final class GroupThread implements AutoCloseable {
     try {
       return coordinator.round();
     } catch (RuntimeException e) {
-      Error unused = reset(e);
+      var _ = reset(e);
       return Coordinator.LONGEST_REST_NANOS;
     }
   }

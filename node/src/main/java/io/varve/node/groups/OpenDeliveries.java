@@ -8,7 +8,6 @@ import io.varve.proto.v1.Group;
 import io.varve.proto.v1.Verdict;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -353,7 +352,7 @@ final class OpenDeliveries {
   /** Truncates at a character boundary. */
   private static String shortened(String error) {
     CharBuffer text = CharBuffer.wrap(error);
-    CoderResult unused =
+    var _ =
         StandardCharsets.UTF_8
             .newEncoder()
             .encode(text, ByteBuffer.allocate(GroupRequests.ERROR_BYTES), true);

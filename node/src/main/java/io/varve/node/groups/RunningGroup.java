@@ -5,7 +5,6 @@ import io.varve.node.wire.Events;
 import io.varve.node.wire.Fields;
 import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ConsumeRequest;
-import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.Delivery;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
@@ -284,7 +283,7 @@ final class RunningGroup {
           || (worker.fetchesUntil.getAsLong() - nowNanos <= 0
               && !lanes.hasWork(worker.reach::includes))) {
         worker.leaves = true;
-        ConsumeResponse.Builder unused = worker.nextResponse();
+        var _ = worker.nextResponse();
       }
     } else if (worker.open > 0 || !lanes.areIdleFor(worker)) {
       worker.idleReported = false;

@@ -375,7 +375,7 @@ public final class Membership implements MembershipChanges {
       change(now, left);
     }
     if (members.belonging(nodeId).equals(Optional.of(Belonging.BELONGING_REMOVED))) {
-      String unused = transfer("", nodeId);
+      var _ = transfer("", nodeId);
     }
   }
 
@@ -428,7 +428,7 @@ public final class Membership implements MembershipChanges {
       done = raft.change(from, to, members);
     }
     try {
-      Void unused = await(done, "change the configuration");
+      var _ = await(done, "change the configuration");
     } catch (StatusRuntimeException e) {
       if (!(e.getCause() instanceof TimeoutException)) {
         throw e;

@@ -105,8 +105,7 @@ public final class AdminServer implements AutoCloseable {
                                 () -> drop(connection),
                                 options.requestTimeout().toMillis(),
                                 TimeUnit.MILLISECONDS);
-                    var unused =
-                        connection.closeFuture().addListener(closed -> timeout.cancel(false));
+                    var _ = connection.closeFuture().addListener(closed -> timeout.cancel(false));
                     encryption.ifPresent(
                         context -> connection.pipeline().addLast(new OptionalSslHandler(context)));
                     connection
@@ -149,13 +148,13 @@ public final class AdminServer implements AutoCloseable {
   /** Stops listening and drops every connection. */
   @Override
   public void close() {
-    var unused = listener.close().syncUninterruptibly();
+    var _ = listener.close().syncUninterruptibly();
     connections.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
     stop(group, renderer);
   }
 
   private static void drop(Channel connection) {
-    var unused = connection.close();
+    var _ = connection.close();
   }
 
   private static void stop(EventLoopGroup group, ThreadPoolExecutor renderer) {

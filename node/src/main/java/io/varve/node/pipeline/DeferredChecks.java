@@ -97,7 +97,7 @@ final class DeferredChecks {
     boolean backlogged = !turn.isDone();
     long startBy = time.nanoTime() + MAX_WAIT_NANOS;
     return turn.thenComposeAsync(
-        unused -> {
+        _ -> {
           if (backlogged && time.nanoTime() - startBy > 0) {
             append.screened(revision, OVERLOADED);
             return DONE;

@@ -52,7 +52,7 @@ final class PendingRejections {
           CompletableFuture.allOf(newestEntry, replicator.readBarrier());
       rounds.add(new Round(gathered, certain));
       gathered = new ArrayList<>();
-      var unused = certain.whenComplete((nothing, failure) -> whenCertain.run());
+      var _ = certain.whenComplete((nothing, failure) -> whenCertain.run());
     }
   }
 

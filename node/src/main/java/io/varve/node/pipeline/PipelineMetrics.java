@@ -127,15 +127,14 @@ final class PipelineMetrics {
 
   /** Counts an answer. The latency is recorded for decided appends only. */
   void answered(PipelineAnswer answer, long nanos) {
-    if (answer instanceof Decided decided) {
-      appendTime.update(nanos);
-      decided(decided.outcome());
-    } else if (answer instanceof NotAppended not) {
-      notAppended.get(not.reason()).inc();
-    } else if (answer instanceof Unknown) {
-      unknown.inc();
-    } else {
-      schema.inc();
+    switch (answer) {
+      case Decided decided -> {
+        appendTime.update(nanos);
+        decided(decided.outcome());
+      }
+      case NotAppended not -> notAppended.get(not.reason()).inc();
+      case Unknown _ -> unknown.inc();
+      case PipelineAnswer.Refused _ -> schema.inc();
     }
   }
 

@@ -114,7 +114,7 @@ final class AppendOrder {
         written = CompletableFuture.failedFuture(e);
       }
       CompletableFuture<AppendEntriesReplyProto> reply = turn.reply;
-      var unused =
+      var _ =
           written.whenComplete((answer, e) -> {
             if (e == null) {
               reply.complete(answer);

@@ -38,7 +38,7 @@ final class DelayGauge {
     next = null;
     running = operation;
     if (operation != null) {
-      var unused = operation.done().whenComplete((result, failure) -> finish());
+      var _ = operation.done().whenComplete((result, failure) -> finish());
     }
   }
 

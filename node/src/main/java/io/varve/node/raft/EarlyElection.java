@@ -220,7 +220,7 @@ public final class EarlyElection implements AutoCloseable {
   private void stand(RaftPeerId leader) throws IOException {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     RaftGroupMemberId from = RaftGroupMemberId.valueOf(leader, division.getMemberId().getGroupId());
-    var unused =
+    var _ =
         division
             .getRaftServer()
             .startLeaderElection(

@@ -27,7 +27,7 @@ final class LeadershipTransfers {
 
   /** Tries a transfer. The member remains the leader if it fails. */
   void transfer(String successor) {
-    var unused = request(RaftPeerId.valueOf(successor));
+    var _ = request(RaftPeerId.valueOf(successor));
   }
 
   /**
@@ -37,7 +37,7 @@ final class LeadershipTransfers {
   void transferOrStepDown(Optional<String> successor) {
     DivisionInfo member = division.getInfo();
     long term = member.getCurrentTerm();
-    var unused =
+    var _ =
         successor
             .map(id -> request(RaftPeerId.valueOf(id)))
             .orElse(CompletableFuture.completedFuture(null))

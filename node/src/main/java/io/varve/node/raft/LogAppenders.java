@@ -90,7 +90,7 @@ final class LogAppenders {
     }
     confirmation.check();
     if (!later.isEmpty()) {
-      var unused =
+      var _ =
           confirmation
               .future
               .copy()
@@ -101,7 +101,7 @@ final class LogAppenders {
               });
     }
     // Last, because a timeout wakes the timer thread, unless a single voter has confirmed itself.
-    var unused =
+    var _ =
         confirmation
             .future
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)

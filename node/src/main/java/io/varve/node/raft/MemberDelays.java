@@ -51,7 +51,7 @@ public final class MemberDelays {
 
   void onProposal(CompletableFuture<?> applied, int bytes) {
     peakBytesInFlight.accumulateAndGet(bytesInFlight.addAndGet(bytes), Math::max);
-    var unused = applied.whenComplete((result, failure) -> bytesInFlight.addAndGet(-bytes));
+    var _ = applied.whenComplete((result, failure) -> bytesInFlight.addAndGet(-bytes));
     proposals.track(applied);
   }
 

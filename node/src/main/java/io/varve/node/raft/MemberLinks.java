@@ -86,7 +86,7 @@ final class MemberLinks {
     if (sender == null) {
       return;
     }
-    boolean unused = sender.markIfMember();
+    var _ = sender.markIfMember();
     if (sender.isAbandoned()) {
       // Ratis steps down under this lock.
       synchronized (leader) {

@@ -164,7 +164,7 @@ final class PeerKeepAlive implements AutoCloseable {
     try {
       server.getServerRpc().handleException(peer, new IOException("no answer"), true);
     } finally {
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

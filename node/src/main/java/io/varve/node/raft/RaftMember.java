@@ -252,7 +252,7 @@ public final class RaftMember implements LocalRaftServer {
    * @return the segments that still exist, since deletion is asynchronous
    */
   public List<Path> deleteLogUpTo(long index) {
-    var unused = division.getRaftLog().purge(index);
+    var _ = division.getRaftLog().purge(index);
     return FileTrees.children(division.getRaftStorage().getStorageDir().getCurrentDir().toPath())
         .stream()
         .filter(file -> RaftLogFiles.beginsBy(file, index))
@@ -418,7 +418,7 @@ public final class RaftMember implements LocalRaftServer {
     if (entry.isLogged()) {
       delays.onLogged(flushIndex);
     }
-    var unused =
+    var _ =
         reply.whenComplete((answer, e) -> {
           Throwable cause = e != null ? e : answer.getException();
           if (cause == null && !entry.future().isDone()) {

@@ -154,7 +154,7 @@ public final class Salvage {
     if (confirmedHeads.isEmpty() && entry.getIndex() > committed) {
       confirmedHeads = heads(core);
     }
-    var unused =
+    var _ =
         core.apply(
             entry.getTerm(),
             entry.getIndex(),

@@ -86,7 +86,7 @@ final class SharedRounds<T> {
     } catch (RuntimeException e) {
       attempt = CompletableFuture.failedFuture(e);
     }
-    var unused =
+    var _ =
         attempt
             .orTimeout(roundMillis, TimeUnit.MILLISECONDS)
             .whenComplete((result, e) -> {
@@ -120,7 +120,7 @@ final class SharedRounds<T> {
       }
     }
     try {
-      var unused = timer.schedule(this::runRound, delayMillis, TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(this::runRound, delayMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       close();
     }

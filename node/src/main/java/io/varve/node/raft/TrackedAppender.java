@@ -367,7 +367,7 @@ final class TrackedAppender extends GrpcLogAppender {
           follower.getId());
     }
     // Reading the count resets it, so that earlier errors do not abort this installation.
-    var unused = follower.getErrorState().getErrorCountToDelay();
+    var _ = follower.getErrorState().getErrorCountToDelay();
     return () -> {
       Refill begun =
           new Refill(

@@ -87,7 +87,7 @@ final class BatchReads {
     }
     ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
     for (int i = 0; i < found.size(); i++) {
-      int unused = read(batch.getReads(i), found.get(i), response.addAnswersBuilder());
+      var _ = read(batch.getReads(i), found.get(i), response.addAnswersBuilder());
     }
     return Optional.of(response.build());
   }

@@ -89,7 +89,7 @@ final class Freshness {
               return next;
             },
             workers);
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         result.whenComplete((done, failure) -> underWay.get().cancel(false));
     return result;
   }
@@ -97,7 +97,7 @@ final class Freshness {
   /** Cancels {@code awaited} when {@code result} completes in any way. */
   private static CompletableFuture<Void> alongWith(
       CompletableFuture<Void> result, CompletableFuture<Void> awaited) {
-    CompletableFuture<Void> unused = result.whenComplete((done, failure) -> awaited.cancel(false));
+    CompletableFuture<Void> _ = result.whenComplete((done, failure) -> awaited.cancel(false));
     return result;
   }
 
@@ -105,7 +105,7 @@ final class Freshness {
     if (result.isDone()) {
       return; // the caller has stopped waiting
     }
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         within(deadlineNanos, replicator.readBarrier().copy())
             .whenComplete((done, failure) -> {
               if (failure == null) {

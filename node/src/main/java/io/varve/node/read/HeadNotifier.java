@@ -66,7 +66,7 @@ final class HeadNotifier {
     if (!reached.isDone()) {
       waiting.incrementAndGet();
       Runnable forget = follow(log, check);
-      var unused =
+      var _ =
           reached.whenComplete((done, failure) -> {
             forget.run();
             waiting.decrementAndGet();

@@ -501,7 +501,7 @@ public final class LogReads implements AutoCloseable {
     calls.forEach(call -> call.answer.completeExceptionally(new ErrorException(error)));
     workers.shutdown();
     try {
-      boolean unused = workers.awaitTermination(5, TimeUnit.SECONDS);
+      var _ = workers.awaitTermination(5, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -628,7 +628,7 @@ public final class LogReads implements AutoCloseable {
       StreamEnd end) {
     CompletableFuture<Void> awaited = checked(wait);
     end.ends(awaited);
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         awaited
             .thenRunAsync(start, awaited.isDone() ? Runnable::run : workers)
             .exceptionally(failure -> {
@@ -681,7 +681,7 @@ public final class LogReads implements AutoCloseable {
     CompletableFuture<T> answer = awaited.thenApplyAsync(done -> read.apply(log), workers);
     OpenCall call = new OpenCall(answer);
     calls.add(call);
-    CompletableFuture<T> unused =
+    CompletableFuture<T> _ =
         answer.whenComplete((response, failure) -> {
           calls.remove(call);
           awaited.cancel(false);

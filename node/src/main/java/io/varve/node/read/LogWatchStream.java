@@ -66,7 +66,7 @@ final class LogWatchStream extends ServerStream<WatchLogsResponse> {
    * stream.
    */
   void sendHeartbeat(CompletableFuture<Void> inTouch) {
-    var unused =
+    var _ =
         inTouch.whenComplete((done, failure) -> {
           if (failure == null) {
             owesHeartbeat.set(true);

@@ -155,7 +155,7 @@ abstract class ServerStream<T> extends SerialTask {
 
   /** Throws if the log was dropped, which a cursor would not notice. */
   private void requireLog() {
-    long unused = reader.head();
+    var _ = reader.head();
   }
 
   /** An open cursor would still return events erased since it was opened. */

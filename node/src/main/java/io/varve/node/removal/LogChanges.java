@@ -16,7 +16,6 @@ import io.varve.proto.v1.SetTimersPausedResponse;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogCatalog;
-import io.varve.statemachine.LogReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -128,7 +127,7 @@ public final class LogChanges {
 
   public SetTimersPausedResponse setTimersPaused(SetTimersPausedRequest request) {
     leader.requireLead();
-    LogReader unused = leader.log(request.getLog());
+    var _ = leader.log(request.getLog());
     leader.replicate(
         CommandFactory.pauseTimers(request.getLog(), request.getPaused()),
         Capability.PAUSED_TIMERS);

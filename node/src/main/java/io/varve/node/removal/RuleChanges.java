@@ -93,7 +93,7 @@ public final class RuleChanges {
   /** Lists a log's rules, on any node. */
   public ListRulesResponse list(ListRulesRequest request) {
     leader.catchUp();
-    LogReader unused = leader.log(request.getLog());
+    var _ = leader.log(request.getLog());
     return ListRulesResponse.newBuilder()
         .addAllRules(RuleRecords.of(request.getLog(), leader.defaultLog()))
         .build();
@@ -120,7 +120,7 @@ public final class RuleChanges {
       return dryRun(request);
     }
     leader.requireLead();
-    LogReader unused = leader.log(request.getLog());
+    var _ = leader.log(request.getLog());
 
     writing.lock();
     try {

@@ -76,8 +76,7 @@ public final class RestoreWait {
         .filter(leader -> voting(leader) > members.voters() / 2)
         .ifPresent(leader -> {
           LOG.info("a majority of the members has the restored log: accepting appends");
-          var unused =
-              leader.replicate(RestoreRecords.completed(reader, leader.now()).toByteString());
+          var _ = leader.replicate(RestoreRecords.completed(reader, leader.now()).toByteString());
         });
   }
 }

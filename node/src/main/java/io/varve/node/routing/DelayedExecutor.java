@@ -12,7 +12,7 @@ public interface DelayedExecutor {
   static DelayedExecutor on(ScheduledExecutorService timer) {
     return (delay, task) -> {
       try {
-        var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         // The node is stopping, and its server ends every call.
       }

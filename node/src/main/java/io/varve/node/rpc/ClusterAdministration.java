@@ -133,7 +133,7 @@ public final class ClusterAdministration {
   private static void checkAddress(String field, String text) {
     try {
       if (!text.isEmpty()) {
-        HostAndPort unused = HostAndPort.parse(text);
+        var _ = HostAndPort.parse(text);
       }
     } catch (IllegalArgumentException e) {
       throw Fields.invalid(field, "is invalid: " + e.getMessage());

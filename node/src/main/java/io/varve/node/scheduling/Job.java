@@ -82,7 +82,7 @@ public final class Job implements AutoCloseable {
     long deadline = nanoTime() + duration.toNanos();
     while (!stopped && deadline - nanoTime() > 0) {
       // Only close() interrupts, after it has stopped the job; a stray flag would make this spin.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
       time.parkUntil(deadline);
     }
     if (stopped) {

@@ -39,7 +39,7 @@ public final class ThreadPools {
   /** Interrupts a pool's threads, and waits up to 10 s for them. */
   public static void close(ExecutorService pool) {
     pool.shutdownNow();
-    boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(pool, Duration.ofSeconds(10));
+    var _ = Uninterruptibles.awaitTerminationUninterruptibly(pool, Duration.ofSeconds(10));
   }
 
   private static ThreadFactory factory(String name) {

@@ -46,7 +46,7 @@ final class CountedExecution extends ExecutionContext {
   @Override
   public void addError(Error error) {
     // Let the next keyword abort: the validator would log an exception thrown here.
-    var unused = steps.afford(STEPS_OF_AN_ERROR);
+    var _ = steps.afford(STEPS_OF_AN_ERROR);
     super.addError(error);
   }
 }

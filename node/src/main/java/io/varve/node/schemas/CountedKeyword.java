@@ -62,22 +62,18 @@ final class CountedKeyword implements KeywordValidator {
 
   private static ToLongFunction<JsonNode> cost(String keyword, JsonNode argument) {
     long members = argument.size();
-    switch (keyword) {
+    return switch (keyword) {
       case "const", "enum", "dependencies", "dependentRequired" -> {
         long own = keyword.equals("enum") ? lookup(argument) : deepSize(argument);
-        return value -> own + deepSize(value) + squaredDigits(value);
+        yield value -> own + deepSize(value) + squaredDigits(value);
       }
       case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf" -> {
         long own = squaredDigits(argument);
-        return value -> own + squaredDigits(value);
+        yield value -> own + squaredDigits(value);
       }
-      case "uniqueItems" -> {
-        return CountedKeyword::comparisons;
-      }
-      default -> {
-        return value -> 2 * (members + size(value));
-      }
-    }
+      case "uniqueItems" -> CountedKeyword::comparisons;
+      default -> value -> 2 * (members + size(value));
+    };
   }
 
   /** An enum is a hash set, so a value is only compared with the members of one hash. */

@@ -40,7 +40,7 @@ public final class SchemaChanges {
       return AddSchemaResponse.getDefaultInstance(); // It keeps its dialect.
     }
     SchemaDialect dialect = SchemaRequests.dialect(leader);
-    var unused = SchemaRequests.compile(schema, dialect);
+    var _ = SchemaRequests.compile(schema, dialect);
     return AddSchemaResponse.newBuilder().setAdded(add(scope, schema, dialect)).build();
   }
 

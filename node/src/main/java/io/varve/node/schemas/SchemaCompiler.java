@@ -189,7 +189,7 @@ final class SchemaCompiler {
       String name = getValue();
       if (name.equals("pattern")) {
         // Compile it first: the validator would log an invalid pattern as a node error.
-        var unused = pattern(argument.asText());
+        var _ = pattern(argument.asText());
       }
       KeywordValidator validator = Keywords.create(standard, location, argument, parent);
       if (validator instanceof UnionKeyword union) {
@@ -208,7 +208,7 @@ final class SchemaCompiler {
         throw new IllegalArgumentException(
             "has the $ref " + argument + ", which cannot be resolved");
       }
-      var unused = reference.getSchemaRef().getSchema().getValidators();
+      var _ = reference.getSchemaRef().getSchema().getValidators();
     }
   }
 }

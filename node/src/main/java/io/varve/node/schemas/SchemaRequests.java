@@ -36,7 +36,7 @@ public final class SchemaRequests {
     if (!request.hasSchema()) {
       throw Fields.invalid("schema", "is required");
     }
-    var unused = read(request.getSchema());
+    var _ = read(request.getSchema());
   }
 
   /** Refuses a malformed request. */
@@ -110,7 +110,7 @@ public final class SchemaRequests {
       if (dialect == SchemaDialect.ECMASCRIPT) {
         throw Fields.invalid(DEFINITION, reason(e));
       }
-      var unused = compile(schema, SchemaDialect.ECMASCRIPT);
+      var _ = compile(schema, SchemaDialect.ECMASCRIPT);
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           DEFINITION
@@ -135,7 +135,7 @@ public final class SchemaRequests {
   /** The scope that a request names, as {@link SchemaRecords} writes it. A log must exist. */
   static String scope(LeaderContext node, SchemaScope scope) {
     if (scope.getLogPrefix().isEmpty()) {
-      LogReader unused = log(node, "scope.log", scope.getLog());
+      var _ = log(node, "scope.log", scope.getLog());
     }
     return SchemaRecords.scope(scope);
   }

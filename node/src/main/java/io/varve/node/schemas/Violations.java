@@ -65,7 +65,7 @@ final class Violations {
   static String cut(String text) {
     CharBuffer rest = CharBuffer.wrap(text);
     ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
-    var unused =
+    var _ =
         UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE).encode(rest, bytes, true);
     return new String(bytes.array(), 0, bytes.position(), UTF_8) + (rest.hasRemaining() ? "…" : "");
   }

@@ -134,7 +134,7 @@ public final class AccessTokens {
     read();
     if (confirming.compareAndSet(false, true)) {
       long asked = time.nanoTime();
-      var unused =
+      var _ =
           readBarrier
               .get()
               .whenComplete((done, failure) -> {

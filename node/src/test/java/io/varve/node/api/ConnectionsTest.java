@@ -170,7 +170,7 @@ class ConnectionsTest {
     try (Socket socket = connect(node)) {
       sendPreface(socket.getOutputStream());
       // Read everything, and never respond.
-      Optional<Integer> unused = untilGoaway(socket);
+      var _ = untilGoaway(socket);
       await(node, "varve_grpc_connections_open", 0);
     }
   }

@@ -956,7 +956,7 @@ class FieldLimitsTest {
   void unmodifiedRequestTemplatesAreAccepted() throws Exception {
     try (LocalNode node = new LocalNode(directory)) {
       node.raft.activate();
-      var unused =
+      var _ =
           ClusterServiceGrpc.newBlockingStub(node.channel())
               .createLogs(CreateLogsRequest.newBuilder().addNames("leaving").build());
       for (MethodDescriptor<?, ?> method : Rpcs.all()) {

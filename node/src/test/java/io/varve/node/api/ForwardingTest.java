@@ -102,7 +102,7 @@ class ForwardingTest {
   @Test
   void laterSchemaViolationsAreForwardedOnStreamsButStayOutOfTrailers() throws Exception {
     leader.raft.activate();
-    var unused =
+    var _ =
         SchemaServiceGrpc.newBlockingStub(leader.channel())
             .setSchemaMode(
                 SetSchemaModeRequest.newBuilder().setMode(SchemaMode.SCHEMA_MODE_CLOSED).build());

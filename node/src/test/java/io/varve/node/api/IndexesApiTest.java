@@ -53,7 +53,7 @@ class IndexesApiTest {
     indexes = IndexServiceGrpc.newBlockingStub(node.channel());
     assertRefused(() -> create("c", "/a"), "format level 7");
     node.raft.activate();
-    var unused =
+    var _ =
         ClusterServiceGrpc.newBlockingStub(node.channel())
             .createLogs(CreateLogsRequest.newBuilder().addNames(LOG).build());
   }

@@ -94,7 +94,7 @@ class ReadApiTest {
       largest =
           files
               .filter(file -> file.toString().endsWith(".sst"))
-              .max(Comparator.comparing(file -> file.toFile().length()))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
               .orElseThrow();
     }
     byte[] bytes = Files.readAllBytes(largest);

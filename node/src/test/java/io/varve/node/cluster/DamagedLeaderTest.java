@@ -113,7 +113,7 @@ class DamagedLeaderTest extends WithOwnCluster {
     Path snapshots = raftFiles(leader).current().resolveSibling("sm");
     Path newest =
         FileTrees.children(snapshots).stream()
-            .max(Comparator.comparing(path -> path.toFile().lastModified()))
+            .max(Comparator.comparingLong(path -> path.toFile().lastModified()))
             .orElseThrow();
     for (Path file : FileTrees.children(newest)) {
       if (file.getFileName().toString().startsWith("MANIFEST")) {

@@ -56,7 +56,7 @@ class LeaderWatchdogTest extends WithOwnCluster {
     String leader = start();
     hangApplyThread(leader);
 
-    var unused = cluster.submit(leader, "never-applied-here");
+    var _ = cluster.submit(leader, "never-applied-here");
 
     awaitLeaderOtherThan(leader);
   }

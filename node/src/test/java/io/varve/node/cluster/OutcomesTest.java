@@ -126,7 +126,7 @@ class OutcomesTest extends WithOwnCluster {
       CompletableFuture<List<AppendOutcome>> answer =
           cluster.node(leader).replicate(TestCluster.command(append("fate-" + i)));
       answers.add(answer);
-      var unused = catchThrowable(() -> answer.get(60, TimeUnit.SECONDS));
+      var _ = catchThrowable(() -> answer.get(60, TimeUnit.SECONDS));
       refused =
           answer.isCompletedExceptionally() && failure(answer) instanceof NotAppendedException;
     }

@@ -80,7 +80,7 @@ class ScrubRepairTest extends WithOwnCluster {
       Path largest =
           node.reader().files().stream()
               .map(FileChecksum.class::cast)
-              .max(Comparator.comparing(FileChecksum::bytes))
+              .max(Comparator.comparingLong(FileChecksum::bytes))
               .orElseThrow()
               .path();
       damage(largest);

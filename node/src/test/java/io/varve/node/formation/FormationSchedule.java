@@ -96,7 +96,7 @@ final class FormationSchedule {
         .group()
         .leader()
         .ifPresent(leader -> {
-          var unused = leader.replicate(EVENT);
+          var _ = leader.replicate(EVENT);
         });
     time.in(millis(400), this::appendNow);
   }
@@ -305,7 +305,7 @@ final class FormationSchedule {
         found.add(belonging(id) + ": " + process.get() + leader.get());
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private Belonging belonging(String id) {

@@ -108,7 +108,7 @@ final class SimulatedPeerCalls implements PeerCalls {
   @Override
   public void found(String id, FoundRequest request, Duration deadline) throws PeerException {
     try {
-      boolean unused =
+      boolean _ =
           call(
               id,
               deadline,
@@ -133,7 +133,7 @@ final class SimulatedPeerCalls implements PeerCalls {
 
   @Override
   public void promote(String id, PromoteRequest request, Duration deadline) throws PeerException {
-    boolean unused =
+    boolean _ =
         call(
             id,
             deadline,

@@ -77,7 +77,7 @@ final class SimulatedProcess {
     if (!dead) {
       members.refresh();
       for (String other : peers.others()) {
-        var unused = peers.ask(other).thenAccept(answer -> members.learn(List.of(answer)));
+        var _ = peers.ask(other).thenAccept(answer -> members.learn(List.of(answer)));
       }
       time().in(WATCH_NANOS, this::watch);
     }

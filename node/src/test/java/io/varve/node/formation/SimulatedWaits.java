@@ -139,7 +139,7 @@ final class SimulatedWaits implements Waits {
       throws InterruptedException, ExecutionException, TimeoutException {
     if (!result.isDone()) {
       Waiting waiting = new Waiting();
-      var unused = result.whenComplete((answer, failure) -> time.in(0, waiting::end));
+      var _ = result.whenComplete((answer, failure) -> time.in(0, waiting::end));
       suspend(waiting, timeout.toNanos());
     }
     if (!result.isDone()) {

@@ -120,7 +120,7 @@ class RetriesTest {
     Sent(String log, Append.Builder append) {
       super(append.build(), nanoTime.get() + TimeUnit.MINUTES.toNanos(1));
       this.log = log;
-      var unused = batcher.submit(this);
+      var _ = batcher.submit(this);
     }
 
     @Override
@@ -156,7 +156,7 @@ class RetriesTest {
         Command.newBuilder().setActivation(Activation.getDefaultInstance());
     for (Command.Builder command :
         List.of(activation, CommandFactory.create(List.of(TENANT), Instant.now()))) {
-      var unused = raft.replicate(command.setFormat(Capability.NEWEST_LEVEL).build()).join();
+      var _ = raft.replicate(command.setFormat(Capability.NEWEST_LEVEL).build()).join();
     }
     PipelineOptions options = PipelineOptions.builder().maxInFlight(3).build();
     batcher =

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistoryCacheModelTest extends WithHistoryCache {
   private static final int DISK_BYTES = 192 << 10;
 
-  private enum Bug {
+  enum Bug {
     NONE,
     OVERLOOKS_ERASURES,
     PURGE_SKIPS_THE_DISK

@@ -34,7 +34,7 @@ class ReadPagesTest {
       var create =
           TextFormat.parse("definition {name: 'i' fields {id: true}}", CreateIndexRequest.class);
       NewEvent event = Requests.event("s", "T").toBuilder().setId("v").build();
-      var unused =
+      var _ =
           node.stub()
               .append(
                   Requests.request(

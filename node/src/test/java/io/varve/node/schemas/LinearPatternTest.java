@@ -71,7 +71,7 @@ class LinearPatternTest {
         continue;
       }
       LinearPattern pattern = new LinearPattern(source, SchemaDialect.RE2);
-      var unused = new LinearPattern(source, SchemaDialect.ECMASCRIPT);
+      var _ = new LinearPattern(source, SchemaDialect.ECMASCRIPT);
       for (int i = 0; i < 20; i++) {
         String text = pick(random, CHARACTERS, 4);
         assertThat(matches(pattern, text))

@@ -101,7 +101,7 @@ class SchemaGuardTest {
   }
 
   private void mode(String scope, SchemaMode mode) {
-    var unused =
+    var _ =
         changes.setMode(
             SetSchemaModeRequest.newBuilder()
                 .setScope(SchemaRecords.message(scope))

@@ -96,7 +96,7 @@ final class DueEvents {
       }
       Long finished = awaitingEnd.remove(record.key());
       if (finished != null) {
-        boolean unused = visitor.test(finished);
+        var _ = visitor.test(finished);
       }
       long newest =
           record.type().equals(TimerRecords.SET)

@@ -144,7 +144,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     this.store = live;
     this.flush = flusher;
     this.onDiskFailure = onFailure;
-    var unused =
+    var _ =
         worker.scheduleWithFixedDelay(
             this::maintainTransfers, SYNC_MILLIS, SYNC_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -289,7 +289,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
       worker.execute(() -> {
         try {
           flush.run();
-          var unused =
+          var _ =
               raftServer
                   .snapshotManagementAsync(
                       SnapshotManagementRequest.newCreate(

@@ -1,6 +1,5 @@
 package io.varve.statemachine.scrub;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import java.io.IOException;
@@ -61,7 +60,7 @@ public record FileChecksum(Path path, long bytes, long crc32c) implements Checke
     }
     ByteBuffer buffer =
         ByteBuffer.allocateDirect(BUFFER_BYTES + (int) block - 1).alignedSlice((int) block);
-    try (FileChannel channel = openUncached(path)) {
+    try (FileChannel channel = DirectIo.open(path)) {
       return read(path, channel, buffer, onRead);
     }
   }
@@ -83,14 +82,6 @@ public record FileChecksum(Path path, long bytes, long crc32c) implements Checke
 
   private String content() {
     return bytes + " bytes with the checksum " + Long.toHexString(crc32c);
-  }
-
-  private static FileChannel openUncached(Path path) throws IOException {
-    try {
-      return FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
-    } catch (UnsupportedOperationException | FileSystemException e) {
-      return FileChannel.open(path, StandardOpenOption.READ);
-    }
   }
 
   private static FileChecksum read(

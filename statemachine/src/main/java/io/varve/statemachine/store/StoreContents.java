@@ -285,7 +285,7 @@ public final class StoreContents implements AutoCloseable {
 
   /** The rows of the timer index, in order. */
   public void forEachTimer(Consumer<TimerSlot> action) {
-    TimerSlot unused =
+    TimerSlot _ =
         log.timers()
             .scan(
                 TimerSlot.FIRST,

@@ -150,6 +150,6 @@ class FieldExtractorTest {
       }
     }
     values.remove("");
-    return values;
+    return Set.copyOf(values);
   }
 }

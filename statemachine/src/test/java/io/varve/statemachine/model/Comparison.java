@@ -383,15 +383,19 @@ final class Comparison {
   }
 
   private static Object withoutTimes(Object answer) {
-    if (answer instanceof Optional<?> optional) {
-      return optional.map(Comparison::withoutTimes);
-    } else if (answer instanceof Appended a) {
-      return new Appended(
-          a.firstPosition(), a.lastPosition(), a.versions(), 0, a.replayed(), a.originPositions());
-    } else if (answer instanceof StoredEvent e) {
-      return TestRecords.of(e.toMessage().toBuilder().clearRecorded().build());
-    }
-    return answer;
+    return switch (answer) {
+      case Optional<?> optional -> optional.map(Comparison::withoutTimes);
+      case Appended a ->
+          new Appended(
+              a.firstPosition(),
+              a.lastPosition(),
+              a.versions(),
+              0,
+              a.replayed(),
+              a.originPositions());
+      case StoredEvent e -> TestRecords.of(e.toMessage().toBuilder().clearRecorded().build());
+      case null, default -> answer;
+    };
   }
 
   /** Records the history, so that a failure can be read and replayed as a transcript. */

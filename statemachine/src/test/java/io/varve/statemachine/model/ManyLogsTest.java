@@ -106,7 +106,7 @@ class ManyLogsTest {
   @Test
   void catalogFindsAndPagesTheDefaultLogLikeAnyOther() {
     try (Cluster cluster = new Cluster(false)) {
-      List<Tenant> unused = bootstrap(cluster, HISTORIES.next(Generator.random(1)));
+      var _ = bootstrap(cluster, HISTORIES.next(Generator.random(1)));
       cluster.apply(create(List.of("dea", "dez")));
       LogCatalog logs = cluster.stable.logs();
 

@@ -203,7 +203,7 @@ class LiveStoreTest {
       events =
           files
               .filter(path -> path.toString().endsWith(".sst"))
-              .max(Comparator.comparing(path -> path.toFile().length()))
+              .max(Comparator.comparingLong(path -> path.toFile().length()))
               .orElseThrow();
     }
     BitFlip.at(events, 1_000);

@@ -15,6 +15,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.ConcurrencyScope;
 import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
@@ -124,7 +125,11 @@ class AppendValidatorTest {
         Arguments.of("append.conditions[1].expected_version.exactly", conditions(exactly("s", -1))),
         Arguments.of(
             "append.conditions[1].expected_version.existence",
-            conditions(expected(ExpectedVersion.newBuilder().setSource("s").setExistenceValue(0)))),
+            conditions(
+                expected(
+                    ExpectedVersion.newBuilder()
+                        .setSource("s")
+                        .setExistence(Existence.EXISTENCE_UNSPECIFIED)))),
         Arguments.of(
             "append.conditions[1].expected_version.existence",
             conditions(expected(ExpectedVersion.newBuilder().setSource("s").setExistenceValue(3)))),

@@ -60,6 +60,7 @@ public abstract class ActiveDecision {
     return Optional.empty();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static boolean isSameLog(VarveClient one, VarveClient other) {
     return one == other
         || (one.logName().equals(other.logName()) && identity(one).equals(identity(other)));

@@ -197,7 +197,7 @@ public final class Attempts implements AutoCloseable {
     close();
     return new CompletableFuture<Void>()
         .completeOnTimeout(null, retries.nextNanos(), TimeUnit.NANOSECONDS)
-        .thenCompose(unused -> takeTurn(request, turnNanos));
+        .thenCompose(_ -> takeTurn(request, turnNanos));
   }
 
   private CompletableFuture<Void> takeTurn(AppendRequest request, long turnNanos) {

@@ -223,7 +223,7 @@ public final class DecisionStates {
   private static <S> void check(OfFilter<S> loaded, List<NewEvent> events, List<NewEvent> later) {
     Predicate<NewEvent> matches =
         event -> loaded.filter.matches(event.recordedAt(0, 0, Instant.EPOCH));
-    var unused = advance(loaded.states, loaded.entry.state(), -1, matches, events, later);
+    var _ = advance(loaded.states, loaded.entry.state(), -1, matches, events, later);
   }
 
   /** Returns the state after the matching events; the same object if it is mutable. */

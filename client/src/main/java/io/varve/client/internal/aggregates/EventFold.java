@@ -206,7 +206,7 @@ public final class EventFold<S> {
   /** Throws {@link IllegalArgumentException} if a new event would stop later loads. */
   void requireLoadable(NewEvent event) {
     boolean isDecoded = !appliesUnknown && folds(event.type());
-    var unused =
+    var _ =
         ifLoadable(
             event,
             () ->

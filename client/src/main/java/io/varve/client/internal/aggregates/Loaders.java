@@ -68,7 +68,7 @@ public final class Loaders {
       loader =
           created.computeIfAbsent(
               aggregate,
-              unused ->
+              _ ->
                   StateLoader.create(
                       client, aggregate, codec, true, StateLoader.CACHE_SIZE, Optional.empty(), 1));
     }

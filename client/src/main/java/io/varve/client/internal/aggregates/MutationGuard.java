@@ -78,6 +78,7 @@ public final class MutationGuard<S> {
   }
 
   /** Runs one step of the fold, for an event of a class. */
+  @SuppressWarnings("ReferenceEquality")
   S fold(S state, Class<?> event, Supplier<S> step) {
     boolean isSpent = isLarge && !mutable && checks.getOrDefault(event, 0) >= CHECKS_PER_CLASS;
     S after = isSpent ? step.get() : watch(state, event, step);
@@ -110,6 +111,7 @@ public final class MutationGuard<S> {
   /**
    * Starts to watch a state. Call the result with what the code has returned, when it has ended.
    */
+  @SuppressWarnings("ReferenceEquality")
   public Consumer<@Nullable Object> watch(S state, Class<?> code) {
     boolean shared = state == sample().state;
     boolean skip =

@@ -10,7 +10,7 @@ import java.util.UUID;
 
 /** An LRU cache of the states of sources and filters, bounded by count. Thread-safe. */
 public final class StateCache<S> {
-  private sealed interface Cached<S> {
+  public sealed interface Cached<S> {
     /** The identity of the state's log. */
     Optional<UUID> identity();
   }

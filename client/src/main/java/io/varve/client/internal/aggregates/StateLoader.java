@@ -116,6 +116,7 @@ public final class StateLoader<S> {
   }
 
   /** Returns a loader for another client, which shares the cache. */
+  @SuppressWarnings("ReferenceEquality")
   public StateLoader<S> forLog(VarveClient other) {
     if (other == client) {
       return this;
@@ -455,6 +456,7 @@ public final class StateLoader<S> {
   }
 
   /** Whether the store hands out one object, whose changes would corrupt the snapshot. */
+  @SuppressWarnings("ReferenceEquality")
   private boolean isShared(String source, Snapshot<S> snapshot) throws Exception {
     SnapshotStore<S> store = snapshots.orElseThrow();
     if (store instanceof JdbcSnapshotStore

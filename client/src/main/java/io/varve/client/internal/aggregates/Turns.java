@@ -60,7 +60,7 @@ public final class Turns {
 
   public Turns() {
     this((turn, nanos) -> {
-      var unused = turn.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
+      var _ = turn.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
     });
   }
 
@@ -105,12 +105,12 @@ public final class Turns {
       CompletableFuture<Void> started =
           CompletableFuture.allOf(before.toArray(CompletableFuture<?>[]::new));
       CompletableFuture<Void> ended =
-          started.thenCompose(unused -> {
+          started.thenCompose(_ -> {
             timeLimit.accept(released, lengthNanos);
             return released;
           });
       states.forEach((state, writes) -> queues.get(state).add(ended, writes));
-      var unused = ended.thenRun(() -> leave(states));
+      var _ = ended.thenRun(() -> leave(states));
       return new Turn(started, released);
     }
   }

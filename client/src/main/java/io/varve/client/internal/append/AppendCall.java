@@ -99,7 +99,7 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
       // The send windows already bound the responses.
       call.request(Integer.MAX_VALUE);
     } else if (ready) {
-      boolean unused = thread.execute(stream::opened);
+      boolean _ = thread.execute(stream::opened);
     }
   }
 
@@ -148,7 +148,7 @@ final class AppendCall extends ClientCall.Listener<AppendStreamResponse> {
     } else {
       offThread = true;
       // A closed client drops the task; no caller is waiting by then.
-      boolean unused = thread.execute(task);
+      var _ = thread.execute(task);
     }
   }
 

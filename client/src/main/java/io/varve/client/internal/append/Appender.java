@@ -173,7 +173,7 @@ public final class Appender implements AppendStream.Owner {
     for (Nodes cluster : route.clusters()) {
       cluster.onLeader(() -> {
         // A closed client drops the task.
-        boolean unused = thread.execute(this::leaderNamed);
+        boolean _ = thread.execute(this::leaderNamed);
       });
     }
   }
@@ -218,7 +218,7 @@ public final class Appender implements AppendStream.Owner {
   /** As {@link #close}, without waiting for the append thread. */
   public void closeSoon() {
     closing = true;
-    boolean unused = thread.execute(this::shutDown);
+    boolean _ = thread.execute(this::shutDown);
   }
 
   /** Fails every append that has no answer yet, and every later one. */
@@ -515,7 +515,7 @@ public final class Appender implements AppendStream.Owner {
 
   private void whileSearching(Runnable task) {
     // A closed client drops the task.
-    boolean unused =
+    boolean _ =
         thread.execute(() -> {
           if (state == State.SEARCHING) {
             task.run();

@@ -136,7 +136,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
    */
   private void send(
       AppendOp op, SentConditions conditions, Optional<VarveException> refusedInParts) {
-    CompletableFuture<AppendResult> unused =
+    CompletableFuture<AppendResult> _ =
         append
             .apply(op)
             .whenComplete((result, failure) -> {
@@ -240,7 +240,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
       return;
     }
     int scope = next;
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         look(scope)
             .thenRun(() -> look(scope + 1, refused))
             .exceptionally(failure -> {

@@ -51,7 +51,7 @@ final class LeaderWatch {
         named -> {
           if (!named.equals(on.address())) {
             // A closed client drops the task.
-            boolean unused = network.appendThread().execute(() -> search(on));
+            boolean _ = network.appendThread().execute(() -> search(on));
           }
         });
   }
@@ -70,7 +70,7 @@ final class LeaderWatch {
         new LeaderSearch.Callback() {
           @Override
           public void found(Address address, boolean leads) {
-            boolean unused =
+            boolean _ =
                 network
                     .appendThread()
                     .execute(() -> {
@@ -83,7 +83,7 @@ final class LeaderWatch {
 
           @Override
           public void none(Failure failure) {
-            boolean unused = network.appendThread().execute(() -> searching = false);
+            boolean _ = network.appendThread().execute(() -> searching = false);
           }
         });
   }

@@ -223,7 +223,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
 
   @Override
   public void onHeaders(Metadata headers) {
-    var unused = nodes.learn(headers);
+    var _ = nodes.learn(headers);
     nodes.answered(address);
   }
 

@@ -77,7 +77,7 @@ public final class HeadReads {
       return read();
     }
     CompletableFuture<Head> own = new CompletableFuture<>();
-    CompletableFuture<Head> unused =
+    CompletableFuture<Head> _ =
         running.whenComplete((head, failure) -> {
           if (failure == null) {
             complete(own, head, null);
@@ -92,13 +92,13 @@ public final class HeadReads {
 
   private static CompletableFuture<Head> ownOf(CompletableFuture<Head> shared) {
     CompletableFuture<Head> own = new CompletableFuture<>();
-    CompletableFuture<Head> unused =
+    CompletableFuture<Head> _ =
         shared.whenComplete((head, failure) -> complete(own, head, failure));
     return own;
   }
 
   private void start(CompletableFuture<Head> shared) {
-    CompletableFuture<Head> unused =
+    CompletableFuture<Head> _ =
         call.get()
             .whenComplete((head, failure) -> {
               CompletableFuture<Head> following;

@@ -109,7 +109,7 @@ public final class ReadBatches {
             if (result.isDone()) {
               return;
             }
-            var unused =
+            var _ =
                 alone
                     .apply(left)
                     .whenComplete((value, failure) -> {
@@ -273,7 +273,7 @@ public final class ReadBatches {
     @Override
     public void answered(List<BatchAnswer> answers, Optional<Address> leader) {
       // Complete on the sending thread, so that follow-up reads batch up. Dropped after close.
-      boolean unused =
+      boolean _ =
           sender.thread.execute(() -> {
             for (int i = 0; i < reads.size(); i++) {
               settle(reads.get(i), i < answers.size() ? answers.get(i) : null);

@@ -136,7 +136,7 @@ public final class Reads {
     CollectedRead collected = new CollectedRead(completions, options);
     CompletableFuture<EventsPage> future = collected.future();
     ReadCall call = readCall(options, head, collected);
-    CompletableFuture<Void> unused = call.head().thenAccept(collected::head);
+    CompletableFuture<Void> _ = call.head().thenAccept(collected::head);
     deadlines.failAfter(future, deadline, "the read did not complete");
     AutoCloseable closeable =
         () -> completions.fail(future, new ClientClosedException("the client was closed"));

@@ -107,7 +107,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     if (log.knownHead() > position) {
       suspect(position);
     } else {
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           heads
               .get()
               .handle((head, error) -> {
@@ -157,11 +157,11 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     SubscribeResponse response = message.envelope();
     log.learn(response.getLogIdentity(), 0);
     receivedNanos = System.nanoTime();
-    switch (response.getNoticeCase()) {
+    return switch (response.getNoticeCase()) {
       case BATCH -> {
         List<Event> events = message.events();
         if (events.isEmpty()) {
-          return false;
+          yield false;
         }
         checkOrder(events);
         Event last = events.get(events.size() - 1);
@@ -170,24 +170,21 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
         if (options.source().isPresent()) {
           afterVersion = last.version();
         }
-        return sink.take(ResponseItems.of(events));
+        yield sink.take(ResponseItems.of(events));
       }
       case CAUGHT_UP -> {
         long position = response.getCaughtUp().getPosition();
         passed(position);
-        return sink.take(ResponseItems.of(new CaughtUp(position)));
+        yield sink.take(ResponseItems.of(new CaughtUp(position)));
       }
       case CHECKPOINT -> {
         long position = response.getCheckpoint().getPosition();
         passed(position);
-        return sink.take(ResponseItems.of(new Checkpoint(position)));
+        yield sink.take(ResponseItems.of(new Checkpoint(position)));
       }
-      case NOTICE_NOT_SET -> {
-        // Ignore unknown notices from a newer node.
-        return false;
-      }
-    }
-    throw new AssertionError(response.getNoticeCase());
+      // Ignore unknown notices from a newer node.
+      case NOTICE_NOT_SET -> false;
+    };
   }
 
   private void passed(long position) {

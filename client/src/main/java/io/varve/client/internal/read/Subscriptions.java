@@ -86,7 +86,7 @@ public final class Subscriptions {
     }
     // If the node chose the head, a subscription that resumes on another node before its first
     // event would skip what was appended in between.
-    CompletableFuture<Head> unused =
+    CompletableFuture<Head> _ =
         linearizableHead
             .get()
             .whenComplete((head, error) -> {

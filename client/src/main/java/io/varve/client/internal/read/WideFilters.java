@@ -74,7 +74,7 @@ public final class WideFilters {
               filter.exceptTypes(),
               filter.sourcePrefixes()));
     }
-    return parts;
+    return List.copyOf(parts);
   }
 
   /**

@@ -124,7 +124,7 @@ public final class LogLocator {
     Map<Nodes, Listing> answers = new ConcurrentHashMap<>();
     CompletableFuture<List<Listing>> result = new CompletableFuture<>();
     for (Nodes cluster : clusters) {
-      var unused =
+      var _ =
           ask.apply(cluster)
               .exceptionally(error -> failed(cluster, error))
               .thenAccept(answer -> {

@@ -73,7 +73,7 @@ public final class LogRoute implements Route {
               ? find()
               : CompletableFuture.failedFuture(error));
     }
-    var unused =
+    var _ =
         find()
             .whenComplete((cluster, error) -> {
               lookup.set(null);
@@ -115,7 +115,7 @@ public final class LogRoute implements Route {
     if (failure.blamesNode() && lookup.get() == null) {
       // The log may have left before its cluster failed. Keep the route meanwhile: local reads work
       // without the majority that a lookup needs.
-      var unused = lookUp();
+      var _ = lookUp();
     }
     return failure;
   }

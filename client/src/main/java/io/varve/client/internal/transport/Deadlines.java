@@ -32,7 +32,7 @@ public final class Deadlines {
     if (timer == null) {
       completions.fail(waiting, new ClientClosedException("the client is closed"));
     } else {
-      CompletableFuture<?> unused = waiting.whenComplete((done, failure) -> timer.cancel());
+      CompletableFuture<?> _ = waiting.whenComplete((done, failure) -> timer.cancel());
     }
   }
 }

@@ -70,7 +70,7 @@ public final class Libraries {
 
   private static void require(String what, Supplier<?> use, Supplier<Class<?>> type) {
     try {
-      Object unused = use.get();
+      var _ = use.get();
     } catch (LinkageError tooOld) {
       throw new IllegalStateException(
           "the Varve client needs " + what + "; this application has " + location(type), tooOld);

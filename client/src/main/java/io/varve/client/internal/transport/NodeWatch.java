@@ -82,7 +82,7 @@ public final class NodeWatch {
       TaskThread thread = network.networkThread();
       thread.schedule(() -> justChecked.remove(address), PROBE_NANOS);
       // On the caller's thread, the probe would inherit the deadline of its gRPC context.
-      boolean unused =
+      boolean _ =
           thread.execute(() ->
               probe(
                   address,

@@ -28,7 +28,7 @@ public interface Route {
       found.accept(known.get());
       return;
     }
-    var unused =
+    var _ =
         lookUp()
             .whenComplete((cluster, error) -> {
               if (error == null) {

@@ -232,8 +232,7 @@ public final class Transport implements Network {
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
       try {
         for (ManagedChannel channel : channels) {
-          boolean unused =
-              channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+          var _ = channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();

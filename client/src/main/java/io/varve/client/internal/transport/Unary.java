@@ -76,7 +76,7 @@ public final class Unary {
     Attempts<Q, R, T> attempts =
         new Attempts<>(method, request, convert, preferLeader, deadline.toNanos());
     underWay.add(attempts);
-    CompletableFuture<T> unused =
+    CompletableFuture<T> _ =
         attempts.future.whenComplete((result, failure) -> underWay.remove(attempts));
     if (closed.get()) {
       attempts.failClosed();

@@ -61,7 +61,7 @@ class AttemptsTest {
 
   @Test
   void waitForATurnEndsAtTheDeadlineAndUsesNoAttempt() {
-    var unused = turns.take(client.logName(), expecting(0), 1);
+    var _ = turns.take(client.logName(), expecting(0), 1);
     try (VarveClient brief =
             VarveClient.builder()
                 .target(NODES.of(getClass()).address())
@@ -80,7 +80,7 @@ class AttemptsTest {
 
   @Test
   void interruptEndsTheWait() {
-    var unused = turns.take(client.logName(), expecting(0), 1);
+    var _ = turns.take(client.logName(), expecting(0), 1);
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(() -> execute(client, RetryPolicy.defaults(), 0))

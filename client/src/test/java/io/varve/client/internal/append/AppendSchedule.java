@@ -146,7 +146,7 @@ final class AppendSchedule {
             time.nanoTime() + deadline.toNanos());
     Handed append = new Handed(name, op);
     appends.add(append);
-    var unused =
+    var _ =
         op.whenComplete((result, failure) -> {
           append.answeredNanos = time.nanoTime();
           trace.add(name + " " + (failure == null ? result : failure.toString()));

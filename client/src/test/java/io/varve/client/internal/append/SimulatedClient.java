@@ -58,7 +58,7 @@ public final class SimulatedClient implements Network, TaskThread {
   }
 
   void append(String log, AppendOp op) {
-    var unused = appenders.computeIfAbsent(log, this::appender).append(op);
+    var _ = appenders.computeIfAbsent(log, this::appender).append(op);
   }
 
   private Appender appender(String log) {

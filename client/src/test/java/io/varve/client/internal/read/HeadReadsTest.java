@@ -80,7 +80,7 @@ class HeadReadsTest {
   void joinSharesNewestInFlightCall() {
     CompletableFuture<Head> first = reads.join();
     CompletableFuture<Head> joined = reads.join();
-    CompletableFuture<Head> unused = reads.read();
+    var _ = reads.read();
     assertThat(calls).hasSize(1);
 
     calls.get(0).complete(head(1));
@@ -119,7 +119,7 @@ class HeadReadsTest {
 
   @Test
   void cancellationDoesNotAffectOtherReads() {
-    CompletableFuture<Head> unused = reads.read();
+    var _ = reads.read();
     CompletableFuture<Head> second = reads.read();
     CompletableFuture<Head> third = reads.read();
     assertThat(second.cancel(false)).isTrue();
@@ -130,7 +130,7 @@ class HeadReadsTest {
 
   @Test
   void queuedReadFailsAtItsDeadline() {
-    CompletableFuture<Head> unused = reads.read();
+    var _ = reads.read();
     CompletableFuture<Head> second = reads.read();
     assertThat(waiting).hasSize(1);
     waiting.get(0).completeExceptionally(new IllegalStateException("late"));
@@ -139,7 +139,7 @@ class HeadReadsTest {
 
   @Test
   void oneCallersDeadlineDoesNotFailLaterCallers() {
-    CompletableFuture<Head> unused = reads.read();
+    var _ = reads.read();
     CompletableFuture<Head> unusedToo = reads.read();
     CompletableFuture<Head> later = reads.read();
 

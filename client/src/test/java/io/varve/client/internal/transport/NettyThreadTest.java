@@ -25,7 +25,7 @@ class NettyThreadTest {
           () -> {
             var unusedNext = loop.submit(() -> ran.complete(null));
             if (closing) {
-              var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+              var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
             }
             stopped.execute(() -> {});
           };
@@ -40,7 +40,7 @@ class NettyThreadTest {
   }
 
   private static void stop(EventLoop loop) {
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private static EventLoop newLoop() {

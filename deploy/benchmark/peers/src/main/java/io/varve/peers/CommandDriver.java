@@ -237,11 +237,10 @@ final class CommandDriver {
     long began = System.nanoTime();
     for (int i = 0; i < callers; i++) {
       int thread = i;
-      POOL.execute(
-          () -> {
-            work(thread, keys, next, operation);
-            done.countDown();
-          });
+      POOL.execute(() -> {
+        work(thread, keys, next, operation);
+        done.countDown();
+      });
     }
     done.await();
     return perSecond(keys.length, began);

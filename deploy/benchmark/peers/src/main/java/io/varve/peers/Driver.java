@@ -21,11 +21,10 @@ final class Driver {
 
   /** The client libraries' threads would keep a failed process alive. */
   static void haltOnUncaughtException() {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
   }
 
   static void serve(Factory factory) throws Exception {

@@ -25,7 +25,7 @@ final class EtcdPuts implements Workload {
     this.members = members;
     this.value = ByteString.copyFrom(value);
     this.leader = members.leader();
-    var unused =
+    var _ =
         Executors.newSingleThreadScheduledExecutor()
             .scheduleWithFixedDelay(this::findLeader, 0, LEADER_POLL_MILLIS, MILLISECONDS);
   }

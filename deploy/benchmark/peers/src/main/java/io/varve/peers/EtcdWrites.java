@@ -28,7 +28,7 @@ final class EtcdWrites implements Workload {
     for (int key = 0; key < shape.keys(); key++) {
       puts.addSuccess(put(ByteString.copyFromUtf8(keys.name(key))));
       if (puts.getSuccessCount() == MAX_PUTS_PER_TRANSACTION || key == shape.keys() - 1) {
-        var unused = KVGrpc.newBlockingStub(leader.getChannel()).txn(puts.build());
+        var _ = KVGrpc.newBlockingStub(leader.getChannel()).txn(puts.build());
         puts.clear();
       }
     }

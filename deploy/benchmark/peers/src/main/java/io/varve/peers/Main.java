@@ -21,14 +21,13 @@ public final class Main {
       FixedRateDriver.serve(new EtcdPuts(new EtcdMembers(addresses), value));
       System.exit(0);
     }
-    Driver.serve(
-        shape ->
-            switch (args[0]) {
-              case "etcd-write" -> new EtcdWrites(new EtcdMembers(addresses), value, shape);
-              case "etcd-read" -> new EtcdReads(new EtcdMembers(addresses), value);
-              case "kafka" -> new KafkaWrites(addresses, value);
-              default -> throw new IllegalArgumentException(USAGE);
-            });
+    Driver.serve(shape ->
+        switch (args[0]) {
+          case "etcd-write" -> new EtcdWrites(new EtcdMembers(addresses), value, shape);
+          case "etcd-read" -> new EtcdReads(new EtcdMembers(addresses), value);
+          case "kafka" -> new KafkaWrites(addresses, value);
+          default -> throw new IllegalArgumentException(USAGE);
+        });
     System.exit(0);
   }
 }

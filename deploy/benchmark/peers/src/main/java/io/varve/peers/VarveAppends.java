@@ -33,7 +33,7 @@ public final class VarveAppends implements Workload {
         NewEvent.builder("bench-" + random.nextInt(FixedRateDriver.KEYS), "Measured")
             .data(payload)
             .build();
-    var unused =
+    var _ =
         client
             .appendAsync(AppendRequest.builder().event(event).build())
             .whenComplete((result, failure) -> done.accept(failure));

@@ -158,12 +158,11 @@ public final class VarvePekko {
   private static long persist(List<ActorRef> entities, List<Object> events, long untilNanos) {
     List<Persist> commands =
         entities.stream()
-            .map(
-                entity -> {
-                  Persist command = new Persist(events, untilNanos, new CompletableFuture<>());
-                  entity.tell(command, ActorRef.noSender());
-                  return command;
-                })
+            .map(entity -> {
+              Persist command = new Persist(events, untilNanos, new CompletableFuture<>());
+              entity.tell(command, ActorRef.noSender());
+              return command;
+            })
             .toList();
     return commands.stream().mapToLong(command -> command.count().join()).sum();
   }

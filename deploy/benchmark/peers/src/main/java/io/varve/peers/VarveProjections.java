@@ -127,11 +127,8 @@ public class VarveProjections {
     for (int from = 0; from < count; from += BATCH) {
       List<NewEvent> batch =
           IntStream.range(from, Math.min(count, from + BATCH))
-              .mapToObj(
-                  n ->
-                      NewEvent.builder(source(n), Payment.TYPE)
-                          .data(Payment.random().json())
-                          .build())
+              .mapToObj(n ->
+                  NewEvent.builder(source(n), Payment.TYPE).data(Payment.random().json()).build())
               .toList();
       client.log(log).append(AppendRequest.of(batch, List.of())).orThrow();
     }

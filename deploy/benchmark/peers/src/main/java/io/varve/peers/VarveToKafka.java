@@ -56,7 +56,7 @@ public final class VarveToKafka {
       for (SubscriptionItem item : items) {
         if (item instanceof Event event) {
           // The commit reports failures.
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(topic, event.source(), event.data().toByteArray()));
           if (event.position() == head) {

@@ -60,7 +60,7 @@ public final class VarveWrites implements Workload {
             .event(event(source.name(), slot))
             .expectVersion(source.name(), source.version())
             .build();
-    var unused =
+    var _ =
         logs.get((int) (source.number() % logs.size()))
             .appendAsync(append)
             .thenAccept(VarveWrites::requireAppended)

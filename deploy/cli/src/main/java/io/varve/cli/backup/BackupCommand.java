@@ -389,7 +389,7 @@ public final class BackupCommand extends ClientCommand {
             .setNodeId(copy.getNodeId())
             .build();
     try {
-      var unused =
+      var _ =
           BackupServiceGrpc.newBlockingV2Stub(source.node())
               .withDeadlineAfter(globals.deadline().toNanos(), TimeUnit.NANOSECONDS)
               .noteBackup(request);

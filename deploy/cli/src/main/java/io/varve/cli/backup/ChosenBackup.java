@@ -92,7 +92,7 @@ final class ChosenBackup {
     for (String other : backups.names()) {
       if (other.matches("\\d{8}T.*") && other.compareTo(found.name()) > 0) {
         try {
-          Backup unused = backups.read(other);
+          var _ = backups.read(other);
         } catch (BrokenBackupException e) {
           throw CommandException.invalid(
               "backup "

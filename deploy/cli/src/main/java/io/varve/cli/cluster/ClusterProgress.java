@@ -52,7 +52,7 @@ final class ClusterProgress {
         return transfer.get(seconds, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
         // Asynchronous, so that a slow or failed description does not affect the result.
-        var unused = client.describeAsync().thenAccept(cluster -> reportRefills(cluster, output));
+        var _ = client.describeAsync().thenAccept(cluster -> reportRefills(cluster, output));
       } catch (ExecutionException e) {
         throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
       }

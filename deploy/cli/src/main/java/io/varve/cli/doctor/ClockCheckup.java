@@ -64,7 +64,7 @@ final class ClockCheckup {
                   + "'s",
               TODO));
     }
-    return findings;
+    return List.copyOf(findings);
   }
 
   private static boolean certainlyFar(Duration apart, Duration error) {

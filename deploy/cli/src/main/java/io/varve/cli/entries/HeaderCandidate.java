@@ -87,7 +87,7 @@ record HeaderCandidate(List<String> above, String text, char separator, Columns 
     names.replaceAll(name -> seen.add(name) ? name : "");
     try {
       Header header = new Header(names);
-      RowLabels unused = new RowLabels(header, columns);
+      var _ = new RowLabels(header, columns);
       return columns.payload().columns().allMatch(name -> header.find(name).isPresent());
     } catch (FileFormatException e) {
       return false;

@@ -101,7 +101,7 @@ final class JsonFields {
   /** Reparses to get a message consistent with other JSON syntax errors. */
   private static String mistake(String json, IOException e) {
     try {
-      String unused = Json.compact(json);
+      var _ = Json.compact(json);
       return String.valueOf(e.getMessage());
     } catch (JsonSyntaxException malformed) {
       return String.valueOf(malformed.getMessage());

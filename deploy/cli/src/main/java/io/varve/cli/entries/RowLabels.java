@@ -108,7 +108,7 @@ final class RowLabels {
    */
   NewEvent.Builder read(List<Cell> row) {
     // Rejects a row without a valid version.
-    var unused = foreign(() -> row);
+    var _ = foreign(() -> row);
     NewEvent.Builder event =
         NewEvent.builder(filled(source, row, "source"), filled(type, row, "type"));
     time.map(part -> part.of(row))

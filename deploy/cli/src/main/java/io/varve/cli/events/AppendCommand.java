@@ -242,7 +242,7 @@ public class AppendCommand extends EventsCommand {
     }
     if (EventJson.isJson(contentType)) {
       try {
-        String unused = Json.compact(given);
+        var _ = Json.compact(given);
       } catch (JsonSyntaxException e) {
         throw new UsageException(
             "--data is not JSON: " + e.getMessage() + " (for a file, write --data @FILE)");

@@ -45,7 +45,7 @@ record Payload(Bytes data, String contentType) {
     }
     try {
       String text = SavedText.decode(content);
-      String unused = Json.compact(text);
+      var _ = Json.compact(text);
       return new Payload(Bytes.utf8(text), contentType);
     } catch (JsonSyntaxException | NotTextException e) {
       if (!meant) {

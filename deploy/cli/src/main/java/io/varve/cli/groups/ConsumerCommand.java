@@ -77,7 +77,7 @@ abstract class ConsumerCommand extends OneGroupCommand {
     Groups groups = groups(client);
     try (Handler handler = handler(output.console(), stopping)) {
       // Fails if the cluster is unreachable; the consumer would retry forever.
-      var unused = groups.describe(name());
+      var _ = groups.describe(name());
       GroupConsumer.Builder builder =
           GroupConsumer.builder(client, name())
               .among(groups)

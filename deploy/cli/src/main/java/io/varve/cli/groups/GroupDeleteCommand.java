@@ -41,7 +41,7 @@ public final class GroupDeleteCommand extends OneGroupCommand {
                   GroupText.waiting(status),
                   Counts.of(status.consumers().size(), "consumer")));
     }
-    boolean unused = groups(client).delete(name());
+    var _ = groups(client).delete(name());
     return printOutcome(output, "deleted", out -> {}, "deleted");
   }
 }

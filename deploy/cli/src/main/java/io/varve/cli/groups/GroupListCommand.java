@@ -33,7 +33,7 @@ public final class GroupListCommand extends EventsCommand {
             || !output.console().environment().getOrDefault("VARVE_LOG", "").isEmpty();
     if (ofOneLog) {
       // Fails if the log does not exist, which listing does not check.
-      var unused = client.head();
+      var _ = client.head();
     }
     List<Group> groups = ofOneLog ? client.groups().list() : client.groups().listAll();
     if (output.json()) {

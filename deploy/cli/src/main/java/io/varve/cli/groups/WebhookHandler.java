@@ -131,7 +131,7 @@ final class WebhookHandler implements ConsumerCommand.Handler {
                       response.headers().firstValue("Retry-After").orElse("")));
               return HttpResponse.BodySubscribers.discarding();
             });
-    var unused =
+    var _ =
         exchange.exceptionally(failure -> {
           // The JDK rejects a 204 whose headers announce a body, and says so only in words.
           if (String.valueOf(failure.getMessage()).endsWith("with 204 response")) {

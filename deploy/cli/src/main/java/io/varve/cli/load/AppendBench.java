@@ -168,7 +168,7 @@ public final class AppendBench {
       if (random.nextDouble() < plan.conditionalShare()) {
         append.expectVersion(name, versions.get(source));
       }
-      var unused =
+      var _ =
           logOf(source)
               .appendAsync(append.build())
               .whenComplete((result, failure) -> answer(slot, source, name, result));
@@ -200,7 +200,7 @@ public final class AppendBench {
         slot.done();
         return;
       }
-      var unused =
+      var _ =
           logOf(source)
               .sourceAsync(prefix + source, ReadConsistency.linearizable())
               .whenComplete((state, failure) -> {

@@ -34,7 +34,7 @@ final class DeliveryLatency implements AutoCloseable {
                   delivered(event.position());
                 }
               });
-      var unused =
+      var _ =
           subscription
               .done()
               .exceptionally(failure -> {

@@ -184,8 +184,7 @@ public final class GatewayBench {
 
     private void push(Slots.Slot slot) {
 
-      var unused =
-          client.post("/v1/push", body).whenComplete((answer, failure) -> answer(slot, answer));
+      var _ = client.post("/v1/push", body).whenComplete((answer, failure) -> answer(slot, answer));
     }
 
     /** A null response means that the request failed. */

@@ -58,7 +58,7 @@ public final class ReadBench {
         number -> {
           SplittableRandom random = new SplittableRandom(number);
           return slot -> {
-            var unused =
+            var _ =
                 finds
                     .apply(random)
                     .whenComplete((found, failure) -> {

@@ -79,7 +79,7 @@ final class Slots {
   private void awaitAnswers() throws InterruptedException {
     long end = System.nanoTime() + STOP_DEADLINE.toNanos();
     for (int i = 0; i < slots.size(); i++) {
-      var unused = idle.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      var _ = idle.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -70,7 +70,7 @@ final class StreamFollower {
   }
 
   private void open() {
-    var unused =
+    var _ =
         client.stream(
                 path + "&after=" + after,
                 head ->

@@ -46,7 +46,7 @@ public final class SubscribeBench {
             subscription.close();
             slot.done();
           };
-      var unused =
+      var _ =
           subscription
               .done()
               .whenComplete((nothing, failure) -> {

@@ -167,7 +167,7 @@ public final class MoveSide {
   }
 
   void create(Group group) {
-    var unused =
+    var _ =
         call(
             GroupServiceGrpc.getCreateGroupMethod(),
             CreateGroupRequest.newBuilder().setGroup(group.toBuilder().clearId()).build());

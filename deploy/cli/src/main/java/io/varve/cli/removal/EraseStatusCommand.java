@@ -65,7 +65,7 @@ public final class EraseStatusCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    Duration unused = timeout();
+    var _ = timeout();
   }
 
   private Duration timeout() {

@@ -84,7 +84,7 @@ public final class RuleSetCommand extends EventsCommand {
       throw new UsageException(
           "give either --keep, or some of --max-age, --max-count and --newest-per-key");
     }
-    Optional<Duration> unused = maxAge();
+    var _ = maxAge();
     if (maxCount != null && maxCount < 1) {
       throw new UsageException("--max-count must be 1 or more: " + maxCount);
     }

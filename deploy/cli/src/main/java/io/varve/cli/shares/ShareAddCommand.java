@@ -42,7 +42,7 @@ public final class ShareAddCommand extends EventsCommand {
 
   @Override
   protected void check() {
-    var unused = holder.required();
+    var _ = holder.required();
   }
 
   @Override

@@ -36,7 +36,7 @@ public final class ShareListCommand extends EventsCommand {
 
   @Override
   protected void check() {
-    var unused = holder.optional();
+    var _ = holder.optional();
   }
 
   @Override

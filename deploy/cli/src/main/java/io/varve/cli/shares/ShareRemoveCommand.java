@@ -40,7 +40,7 @@ public final class ShareRemoveCommand extends EventsCommand {
 
   @Override
   protected void check() {
-    var unused = holder.required();
+    var _ = holder.required();
   }
 
   @Override

@@ -23,6 +23,7 @@ public final class TextTable {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public String toString() {
     int[] widths = new int[rows.get(0).length];
     boolean[] numbers = new boolean[widths.length];

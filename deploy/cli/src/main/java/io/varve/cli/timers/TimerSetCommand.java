@@ -47,7 +47,7 @@ public final class TimerSetCommand extends AppendCommand {
   @Override
   protected void check() {
     super.check();
-    Timer unused = timer("");
+    var _ = timer("");
   }
 
   private Timer timer(Object event) {

@@ -114,7 +114,7 @@ final class ClientRecords {
   /** Throws {@link UsageException} if the user id is malformed. */
   static void requireUser(String user) {
     try {
-      String unused = IdentityRecords.userKey(user);
+      var _ = IdentityRecords.userKey(user);
     } catch (IdentityFormatException e) {
       throw new UsageException("--user: " + e.getMessage());
     }

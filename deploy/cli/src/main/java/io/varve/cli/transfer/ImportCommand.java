@@ -159,7 +159,7 @@ public final class ImportCommand extends EventsCommand {
     if (limitsOf != null && !dryRun) {
       throw new UsageException("--limits-of needs --dry-run: a real import uses the nodes' limits");
     }
-    EventFile unused = eventFile();
+    var _ = eventFile();
   }
 
   private EventFile eventFile() {

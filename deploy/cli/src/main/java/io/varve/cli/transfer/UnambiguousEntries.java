@@ -4,7 +4,6 @@ import io.varve.cli.entries.Entries;
 import io.varve.cli.entries.Entry;
 import io.varve.cli.entries.EntryException;
 import io.varve.cli.entries.FileFormatException;
-import io.varve.client.NewEvent;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -31,7 +30,7 @@ record UnambiguousEntries(Entries entries) implements Entries {
 
   private static void check(Entry entry) throws FileFormatException {
     try {
-      Optional<NewEvent> unused = entry.content().event();
+      var _ = entry.content().event();
     } catch (EntryException e) {
       if (e.isAmbiguous()) {
         throw new FileFormatException(entry.place() + ": " + e.getMessage());

@@ -581,7 +581,7 @@ class SecuredClusterTest {
   @Test
   void concurrentChangesOfTokensConflictOnlyWithinOneName() throws IOException {
     AccessRecords stale = new AccessRecords(administrator);
-    String unused = token("racing --rights read");
+    var _ = token("racing --rights read");
     Function<String, AccessToken> named =
         name ->
             new AccessToken(

@@ -221,7 +221,7 @@ class BackupCommandTest {
             files
                 .map(Path::toFile)
                 .filter(file -> file.getName().endsWith(".sst"))
-                .max(Comparator.comparing(File::length))
+                .max(Comparator.comparingLong(File::length))
                 .orElseThrow();
         // A block of old events, which the node does not read.
         try (RandomAccessFile file = new RandomAccessFile(table, "rw")) {
@@ -243,7 +243,7 @@ class BackupCommandTest {
     done(cli.run("backup", target(), "--json"));
     Path largest;
     try (Stream<Path> files = Files.list(root.resolve("target/files"))) {
-      largest = files.max(Comparator.comparing(file -> file.toFile().length())).get();
+      largest = files.max(Comparator.comparingLong(file -> file.toFile().length())).get();
     }
     byte[] content = Files.readAllBytes(largest);
     content[content.length / 2] ^= 1;

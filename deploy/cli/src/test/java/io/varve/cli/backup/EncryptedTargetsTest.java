@@ -154,7 +154,7 @@ class EncryptedTargetsTest {
         for (int i = 0; i < 640; i++) {
           byte[] data = new byte[512 << 10];
           random.nextBytes(data);
-          var unused = client.append(NewEvent.builder("s", "T").data(data).build());
+          var _ = client.append(NewEvent.builder("s", "T").data(data).build());
         }
       }
       for (String target : List.of("target", BUCKET)) {

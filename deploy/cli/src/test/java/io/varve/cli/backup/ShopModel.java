@@ -361,7 +361,7 @@ final class ShopModel {
         uncached.run(
             new Decide((decision, commands) -> {
               purchases.forEach(
-                  one -> commands.run(new Decide((inner, unused) -> one.decide(inner, false))));
+                  one -> commands.run(new Decide((inner, _) -> one.decide(inner, false))));
               List<Event> pending =
                   decision.includingGone().events(Filter.types("Booked", "Stocked")).stream()
                       .map(DecodedEvent::event)
@@ -380,11 +380,11 @@ final class ShopModel {
           }
           try {
             for (Purchase nested : purchases.subList(0, purchases.size() - 1)) {
-              commands.run(new Decide((inner, unused) -> nested.decide(inner, true)));
+              commands.run(new Decide((inner, _) -> nested.decide(inner, true)));
             }
             Effect last = purchases.get(purchases.size() - 1).decide(decision, true);
             if (bug == Bug.KEEPS_FIRST_REJECTION) {
-              commands.run(new Decide((inner, unused) -> last));
+              commands.run(new Decide((inner, _) -> last));
               return Effect.none();
             }
             return last;

@@ -47,7 +47,7 @@ class StalledMemberTest {
       cluster.node(leader).onApplied(head -> released.join());
       try {
         cluster.append("blocks-apply", 1);
-        var unused = cluster.submit(leader, "not-applied");
+        var _ = cluster.submit(leader, "not-applied");
         Eventually.holds("the stall to be detected", () -> !cluster.node(leader).ready());
 
         Cli.Result doctor = new Cli().run("doctor", "--target", cluster.target());

@@ -17,7 +17,7 @@ class EndpointThrottleTest {
       long sent = IntStream.range(0, 1_000).takeWhile(source -> throttle.tryAcquire()).count();
       for (int i = 0; i < sent; i++, requests++) {
         if (overloaded) {
-          var unused = throttle.overloaded(now, Duration.ZERO);
+          var _ = throttle.overloaded(now, Duration.ZERO);
         } else {
           throttle.succeeded(now);
         }

@@ -6,7 +6,6 @@ import io.varve.client.commands.Command;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Key;
 import io.varve.client.commands.Rejection;
-import io.varve.client.groups.GroupConsumer;
 import io.varve.client.intents.IntentHandlers;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalIntent;
@@ -91,7 +90,7 @@ public final class BufferFixture {
         IntentHandlers.builder(EventTypes.of(Wanted.class, Taken.class))
             .on(Wanted.class, (wanted, intent) -> new Take(SOURCE, wanted.seat()))
             .build();
-    try (GroupConsumer unused = handlers.consumer(client.log(LOG), "intents").start()) {
+    try (var _ = handlers.consumer(client.log(LOG), "intents").start()) {
       for (LocalIntent intent : buffer.intents()) {
         buffer.verdict(intent.id()).get(1, TimeUnit.MINUTES);
       }

@@ -42,7 +42,7 @@ final class ReleasedBilling {
     GroupConsumer.RawHandler handler =
         job -> delivered.complete(job.event().source() + ", attempt " + job.delivery().attempt());
     try (VarveClient client = VarveClient.builder().target(target).build();
-        GroupConsumer unused =
+        var _ =
             GroupConsumer.builder(client.log(ProjectionFixture.LOG), "mailer")
                 .otherwise(handler)
                 .start()) {
@@ -66,9 +66,7 @@ final class ReleasedBilling {
               parked -> assertThat(parked.error()).contains("unknown account"));
       try (ProjectionRunner<Connection> runner =
           ProjectionFixture.start(
-              log,
-              database,
-              (event, unused) -> applied.add(event.source() + "@" + event.version()))) {
+              log, database, (event, _) -> applied.add(event.source() + "@" + event.version()))) {
         runner.await(log.head().position(), Eventually.TIMEOUT);
         Eventually.value(runner::parked, List::isEmpty);
         assertThat(applied)

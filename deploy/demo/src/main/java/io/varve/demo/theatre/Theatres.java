@@ -1,7 +1,6 @@
 package io.varve.demo.theatre;
 
 import io.varve.client.AppendRequest;
-import io.varve.client.AppendResult;
 import io.varve.client.Erasures.Selection;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.Filter;
@@ -82,7 +81,7 @@ public final class Theatres implements AutoCloseable {
       Object taken = EventWith.of(new SeatTaken("", "Press")).key(seat);
       reserved.event(codec.encode(BoxOffice.SEATS, taken).build());
     }
-    AppendResult unused = client.log(name).append(reserved.build());
+    var _ = client.log(name).append(reserved.build());
   }
 
   /** Erases the events that contain a visitor's name: their intents and seat bookings. */

@@ -186,7 +186,7 @@ class BankUnderLeaderKillsTest {
   }
 
   private static void createTables(JdbcConnectionPool database) throws SQLException {
-    JdbcCheckpointStore unused = JdbcCheckpointStore.of(database).createTables();
+    var _ = JdbcCheckpointStore.of(database).createTables();
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute(

@@ -59,7 +59,7 @@ public final class CallersProcess implements AutoCloseable {
                   .withCertificate(tls.resolve("tls.crt"), tls.resolve("tls.key")));
     }
     try (VarveClient client = builder.build()) {
-      var unused = client.head(); // Keep class loading out of the measured latency.
+      var _ = client.head(); // Keep class loading out of the measured latency.
       try (SteadyCallers callers = new SteadyCallers(client)) {
         callers.awaitMore(1);
         System.out.println(

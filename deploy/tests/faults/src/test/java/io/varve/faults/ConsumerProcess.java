@@ -109,7 +109,7 @@ final class ConsumerProcess implements AutoCloseable {
   @SuppressWarnings("try") // The consumer works while its block runs.
   public static void main(String[] arguments) throws IOException {
     try (VarveClient client = VarveClient.builder().target(arguments[0]).build();
-        GroupConsumer unused =
+        GroupConsumer _ =
             GroupConsumer.builder(client, arguments[1])
                 .concurrency(4)
                 .batchEvents(3)

@@ -131,7 +131,7 @@ final class DeviceLoad {
     for (int i = 0; i < events; i++) {
       append.event(event(device, random));
     }
-    var unused =
+    var _ =
         client
             .appendAsync(append.build())
             .whenComplete((result, failure) -> {

@@ -152,7 +152,7 @@ final class FixedRateLoad implements AutoCloseable {
 
   private void send(Operation append, AppendRequest.Builder request) {
     long sent = System.nanoTime();
-    var unused =
+    var _ =
         client
             .appendAsync(request.build())
             .thenApply(result -> JavaClientCalls.attempt(append.append(), result))

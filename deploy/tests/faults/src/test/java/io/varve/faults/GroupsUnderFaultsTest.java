@@ -124,7 +124,7 @@ class GroupsUnderFaultsTest {
                   .collect(Collectors.toSet())
                   .containsAll(slow));
       if (change < transfers) {
-        String unused = client.admin().transferLeadership("");
+        var _ = client.admin().transferLeadership("");
       } else {
         killLeader();
       }
@@ -165,8 +165,8 @@ class GroupsUnderFaultsTest {
     System.out.printf("%d events, %d delivered again%n", events.size(), checker.redeliveries());
     assertThat(checker.findings(events, reactions)).isEmpty();
     assertThat(reactions.stream().collect(Collectors.groupingBy(Item::source)).values())
-        .allSatisfy(
-            ofOne -> assertThat(ofOne).isSortedAccordingTo(Comparator.comparing(Item::version)));
+        .allSatisfy(ofOne ->
+            assertThat(ofOne).isSortedAccordingTo(Comparator.comparingLong(Item::version)));
   }
 
   /** Maintains a backlog until each consumer has new confirmed acks, and leaves a backlog. */

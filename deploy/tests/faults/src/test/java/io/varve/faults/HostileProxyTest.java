@@ -63,8 +63,11 @@ class HostileProxyTest {
     exchange.sendResponseHeaders(200, stream ? 0 : ANSWER.length());
     try (OutputStream out = exchange.getResponseBody()) {
       out.write(ANSWER.getBytes(StandardCharsets.UTF_8));
-      while (stream) {
-        out.write(new byte[1_000]);
+      if (stream) {
+        // Ends when the connection closes.
+        while (true) {
+          out.write(new byte[1_000]);
+        }
       }
     }
   }

@@ -63,7 +63,7 @@ final class LocalReaders implements AutoCloseable {
 
   private void poll() {
     // A failed read records nothing, which the checker sees as lag.
-    var unused =
+    var _ =
         reader
             .readAsync(NEWEST)
             .thenAccept(events -> events.forEach(event -> noteSeen(readNanos, event)));

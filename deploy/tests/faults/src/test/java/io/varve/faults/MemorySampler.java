@@ -56,8 +56,7 @@ final class MemorySampler {
   }
 
   void start() {
-    var unused =
-        thread.scheduleWithFixedDelay(this::sample, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::sample, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Stops sampling, and waits for the sampler thread to exit. */

@@ -78,7 +78,7 @@ final class SeatBookingLoad implements AutoCloseable {
   @Command
   record Return(@Key String source, String seat, String client) {
     EventWith handle(Decision decision) {
-      var unused = decision.version(EventSourceId.of(source));
+      var _ = decision.version(EventSourceId.of(source));
       return EventWith.of(new Moved(client)).removing(seat);
     }
   }

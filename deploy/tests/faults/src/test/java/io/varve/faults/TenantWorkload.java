@@ -117,7 +117,7 @@ final class TenantWorkload implements Runnable {
             .target("127.0.0.1:" + node.clientPort())
             .learnAddresses(false)
             .build()) {
-      var unused = one.log(log).head(); // A linearizable read: the node then has the log.
+      var _ = one.log(log).head(); // A linearizable read: the node then has the log.
       return Eventually.value(
           () -> one.log(log).chainHash(0),
           chain ->

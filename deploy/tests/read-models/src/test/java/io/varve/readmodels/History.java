@@ -184,21 +184,21 @@ final class History {
   private Release nextRelease() {
     Release before = release;
     int number = ++lastNumber;
-    switch (random.nextInt(client.isJavaOnOneLog() ? 3 : 2)) {
+    return switch (random.nextInt(client.isJavaOnOneLog() ? 3 : 2)) {
       case 0 -> {
         undo = Optional.of(() -> release.inPlace(++lastNumber));
-        return release.inPlace(number);
+        yield release.inPlace(number);
       }
       case 1 -> {
         undo = Optional.of(() -> release.as(before));
         database.createView(release.second(number));
-        return release.second(number);
+        yield release.second(number);
       }
       default -> {
         undo = Optional.of(() -> release.behindView(++lastNumber, before.tables()));
-        return release.behindView(number, number);
+        yield release.behindView(number, number);
       }
-    }
+    };
   }
 
   private void rebuild(Release next) {

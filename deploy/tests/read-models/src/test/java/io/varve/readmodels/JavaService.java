@@ -121,7 +121,7 @@ record JavaService(VarveClient client, ReadModelRunner runner) implements Servic
 
   @Override
   public void await(long position) {
-    var unused = runner.await(position);
+    var _ = runner.await(position);
   }
 
   @Override

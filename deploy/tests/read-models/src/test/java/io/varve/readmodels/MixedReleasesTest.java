@@ -169,7 +169,7 @@ class MixedReleasesTest {
         for (Fleet fleet : List.of(old, current)) {
           for (Instance instance : fleet.instances()) {
             boolean isReplaced = instance.release.generation() < newest;
-            Optional<String> unused =
+            Optional<String> _ =
                 Eventually.value(
                     () -> traffic.paused(() -> fleet.probe(instance)),
                     error -> error.isEmpty() || isReplaced);

@@ -103,7 +103,7 @@ class ReleasedReadersTest {
     String query =
         "SELECT cents || ' ' || coalesce(payee, 'erased') FROM booking WHERE reader = ? ORDER BY version";
     for (String reader : List.of("projection", "group")) {
-      var unused =
+      var _ =
           Eventually.value(
               () -> sql.queryForList(query, String.class, reader), List.of(expected)::equals);
     }

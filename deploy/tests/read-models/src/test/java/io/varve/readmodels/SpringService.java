@@ -162,7 +162,7 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
 
   @Override
   public void await(long position) {
-    var unused = context.getBean(ReadModels.class).await(readModel, position);
+    var _ = context.getBean(ReadModels.class).await(readModel, position);
   }
 
   @Override

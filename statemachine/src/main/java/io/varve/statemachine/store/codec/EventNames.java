@@ -22,6 +22,7 @@ public final class EventNames {
   }
 
   /** Starts reading at the offset of an event's source. */
+  @SuppressWarnings("ReferenceEquality")
   void start(byte[] bytes, int offset) {
     if (in.array() != bytes) {
       in = new ByteReader(bytes);

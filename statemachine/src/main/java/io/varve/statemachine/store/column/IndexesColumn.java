@@ -31,7 +31,7 @@ public final class IndexesColumn extends Column {
   /** Whether a row of this column decodes. May throw if it does not. */
   static boolean isWellFormed(byte[] key, byte[] value) {
     if (Arrays.equals(key, COUNTS_KEY)) {
-      IndexCounts unused = IndexCounts.decode(value);
+      var _ = IndexCounts.decode(value);
       return true;
     }
     return has(key) && decode(value).all().stream().allMatch(index -> index.remaining() >= 0);

@@ -17,6 +17,7 @@ public record Label(LabelKind kind, String value) {
   }
 
   /** Like {@link #allOf(StoredEvent, FieldIndexes)}, for callers that count the values too. */
+  @SuppressWarnings("MixedMutabilityReturnType") // Runs for every event, and callers only read it.
   public static Set<Label> allOf(
       StoredEvent event, FieldIndexes indexes, Function<FieldIndex, FieldValues> extract) {
     if (event.isErased()) {

@@ -95,7 +95,7 @@ public final class StoreRewriter implements AutoCloseable {
     files.stream()
         .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
         .sorted(
-            Comparator.comparing((Path file) -> file.toString().length())
+            Comparator.comparingInt((Path file) -> file.toString().length())
                 .thenComparing(Comparator.naturalOrder())
                 .reversed())
         .skip(1)

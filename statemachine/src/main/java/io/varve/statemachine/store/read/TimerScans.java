@@ -29,7 +29,7 @@ public final class TimerScans {
         };
     if (source.isEmpty()) {
       TimerSlot first = log.timers().state().orElse(TimerState.NONE).next();
-      TimerSlot unused =
+      TimerSlot _ =
           log.timers()
               .scan(
                   Collections.max(List.of(first, after)),

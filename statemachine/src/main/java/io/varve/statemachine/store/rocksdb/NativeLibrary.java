@@ -54,6 +54,7 @@ public final class NativeLibrary {
     loaded = true;
   }
 
+  @SuppressWarnings("restricted") // The launcher enables native access.
   private static boolean isInstalled() {
     try {
       System.loadLibrary(INSTALLED);

@@ -54,7 +54,7 @@ public final class FireOperation {
             .orElseThrow(
                 () -> new StoreException("no timer is set at position " + slot.position()));
     encoded.encode(List.of(timer.firedRecord(), timer.event()));
-    Appended unused =
+    var _ =
         log.append(
             encoded, Math.max(command.getStamped().getRecordedMicros(), log.recordedMicros()));
     log.columns().timers().delete(log.batch(), slot);

@@ -113,7 +113,7 @@ public final class Leases {
     last.add(log.deleteHeartbeat(runner));
     for (CompletableFuture<?> append : last) {
       // If the release fails, the lease expires.
-      Optional<?> unused = value("releasing a lease", append);
+      var _ = value("releasing a lease", append);
     }
     held.clear();
   }
@@ -214,8 +214,7 @@ public final class Leases {
       } else if (silent > 10 * leaseNanos) {
         // Delete the dead runner's key. If the runner resumes, its next heartbeat restores it.
         heartbeats.remove(heartbeat.getKey());
-        Optional<?> unused =
-            value("removing a dead runner", log.deleteHeartbeat(heartbeat.getKey()));
+        var _ = value("removing a dead runner", log.deleteHeartbeat(heartbeat.getKey()));
       }
     }
     return (partitions + others) / (others + 1);

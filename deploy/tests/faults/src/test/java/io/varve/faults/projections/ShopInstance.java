@@ -22,7 +22,7 @@ final class ShopInstance {
   /** Arguments: the nodes, the JDBC URL and the generation. Runs until its input closes. */
   public static void main(String[] arguments) throws Exception {
     VarveClient client = VarveClient.builder().target(arguments[0]).build();
-    var unused = start(client, DatabaseServer.pool(arguments[1]), Integer.parseInt(arguments[2]));
+    var _ = start(client, DatabaseServer.pool(arguments[1]), Integer.parseInt(arguments[2]));
     System.in.readAllBytes();
     System.exit(0);
   }

@@ -49,7 +49,7 @@ final class MarkerConsumer {
   /** Starts the consumer if it is stopped, and returns once the group has nothing to deliver. */
   void catchUp(VarveClient client, ExpectedLog log) {
     if (consumer == null) {
-      boolean unused =
+      var _ =
           client
               .groups()
               .create(GROUP, GroupSettings.defaults().withFilter(Filter.types("Noted", "Decided")));

@@ -82,7 +82,7 @@ final class MarkerTable implements AutoCloseable {
       if (runner == null) {
         runner = ReadModelRunner.start(client, define());
       }
-      var unused = runner.await(client.head().position());
+      var _ = runner.await(client.head().position());
     } catch (ProjectionException failure) {
       stop();
       applyRemedy(failure, client.head().logIdentity());

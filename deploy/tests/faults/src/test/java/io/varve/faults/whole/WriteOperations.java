@@ -210,7 +210,7 @@ final class WriteOperations {
           "the group to be idle",
           () -> {
             if (resume) {
-              long unused = client.groups().resumeAll("group");
+              var _ = client.groups().resumeAll("group");
             }
             GroupStatus status = client.groups().describe("group");
             return status.waiting() + status.parkedSources() == 0;

@@ -41,7 +41,7 @@ public final class TestLogFile implements TestExecutionListener {
   @Override
   public void testPlanExecutionStarted(TestPlan plan) {
     // While one class initializes logging, concurrent ones would get substitute loggers.
-    var unused = LoggerFactory.getILoggerFactory();
+    var _ = LoggerFactory.getILoggerFactory();
     if (directory.isEmpty() || redirected) {
       return;
     }

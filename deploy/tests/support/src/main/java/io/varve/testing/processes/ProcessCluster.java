@@ -32,7 +32,7 @@ public final class ProcessCluster implements AutoCloseable {
   static final Duration READY_LIMIT = Eventually.TIMEOUT;
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);
 
-  private enum Extra {
+  public enum Extra {
     SMALL_DISKS,
     PEER_PROXIES,
     MACHINES,

@@ -104,13 +104,17 @@ class ServiceLifeTest {
     @Test
     void billsTheSame(@TempDir Path backups) {
       databaseUrl = "jdbc:" + SERVER.createDatabase("life");
-      billsEachCustomerOnceAMonth(backups);
+      checkBilling(backups);
     }
   }
 
   @Test
   @Tag("integration")
   void billsEachCustomerOnceAMonth(@TempDir Path backups) {
+    checkBilling(backups);
+  }
+
+  private void checkBilling(Path backups) {
     node.client().logs().create(log.logName());
     HOUSEKEEPING.forEach(log.rules()::set);
     log.append(NewEvent.builder("presence/ada", "Seen").build());
