@@ -93,7 +93,8 @@
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Compiled against 4.37, the generated code calls a method that Spring Boot's 4.36 lacks. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <!-- 3.3.1 stores the initial members, and refuses a restart with other roles: see RaftMember.start before upgrading. -->
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
