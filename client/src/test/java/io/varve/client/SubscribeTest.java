@@ -121,15 +121,16 @@ class SubscribeTest extends ScriptedClusterTest {
       for (int round = 0; round < 6; round++) {
         FakeNode victim = round % 2 == 0 ? one : two;
         FakeNode other = round % 2 == 0 ? two : one;
-        // Kill the other node to move the subscription to the victim.
+        // Kill the other node to move the subscription to the victim. Read past the head, since
+        // earlier events may already be buffered.
         other.kill();
-        for (int i = 0; i < 100; i++) {
+        for (long last = log.head() + 100; next <= last; ) {
           assertThat(take(items, 1)).containsExactly(next++);
         }
         other.start();
         victim.kill();
         kills += 2;
-        for (int i = 0; i < 100; i++) {
+        for (long last = log.head() + 100; next <= last; ) {
           assertThat(take(items, 1)).containsExactly(next++);
         }
         victim.start();

@@ -215,6 +215,7 @@ class GatewayConfigFileTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
         "targets=,            | targets | at least one node is required",
         "targets=n1           | targets | not HOST:PORT: 'n1'",

@@ -144,6 +144,7 @@ class EventJsonTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
         "[]                                             | an event must be a JSON object",
         "{\"type\":\"T\"}                               | needs a 'source'",

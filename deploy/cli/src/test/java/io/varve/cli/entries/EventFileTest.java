@@ -188,6 +188,7 @@ class EventFileTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '!',
+      quoteCharacter = '`',
       value = {
         "s,T,1,2            ! it has 4 cells, but the header has 3: put cells",
         "s,T                ! it has 2 cells, but the header has 3: it may be truncated",
