@@ -167,7 +167,7 @@
                 <exclude>org.springframework.boot:spring-boot-actuator-autoconfigure</exclude>
               </classpathDependencyExcludes>
               <systemPropertyVariables>
-                <spring-boot.version>4.2.1</spring-boot.version>
+                <spring-boot.version>${spring-boot.version}</spring-boot.version>
                 <spring.flyway.enabled>false</spring.flyway.enabled>
               </systemPropertyVariables>
             </configuration>
@@ -245,7 +245,7 @@
                 </dependency>
               </additionalClasspathDependencies>
               <systemPropertyVariables>
-                <spring-boot.version>4.2.1</spring-boot.version>
+                <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
                 <spring.flyway.enabled>false</spring.flyway.enabled>
               </systemPropertyVariables>
             </configuration>
