@@ -56,6 +56,6 @@ public final class MariaDbServer extends DatabaseServer {
 
   @Override
   String url(String database) {
-    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root";
+    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root&sslMode=disable";
   }
 }
