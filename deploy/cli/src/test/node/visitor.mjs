@@ -1,6 +1,8 @@
 // A person with a browser of their own, and a line to a site that can be cut.
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import puppeteer from 'puppeteer-core';
 
 export const LIMIT = { timeout: 120_000, polling: 50 };
@@ -51,6 +53,9 @@ export class Visitor {
     const gone = once(this.browser.process(), 'exit');
     process.kill(-this.browser.process().pid, 'SIGKILL');
     await gone;
+    // Puppeteer then removes its files from Firefox's profile, which must not overlap with the next launch.
+    const isLeft = (file) => existsSync(`${this.#launch.userDataDir}/${file}`);
+    while (['user.js', 'prefs.js.puppeteer'].some(isLeft)) await sleep(20);
   }
 
   /** Waits until the page can be loaded without a network. */

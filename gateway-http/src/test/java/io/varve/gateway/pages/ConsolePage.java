@@ -21,11 +21,14 @@ final class ConsolePage {
   /** Opens a view by its link, as {@code /event/3}, and waits for its title. */
   ConsolePage open(String view, String title) {
     String target = address + "#" + view;
-    if (!target.equals(browser.driver().getCurrentUrl())) {
+    if (target.equals(browser.driver().getCurrentUrl())) {
+      // Going to the same link would keep what the view loaded earlier.
+      browser.driver().navigate().refresh();
+    } else {
       // Clear the title, in case the old and new views have the same one.
       browser.driver().executeScript("document.title = ''");
+      browser.driver().get(target);
     }
-    browser.driver().get(target);
     awaitTitle(title);
     return this;
   }

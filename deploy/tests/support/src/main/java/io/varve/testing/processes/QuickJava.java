@@ -42,9 +42,12 @@ public final class QuickJava {
           .map(entry -> jar(entry).toString())
           .collect(Collectors.joining(File.pathSeparator));
 
-  /** Flags that speed up start-up by avoiding full GCs, Flight Recorder and page faults. */
   private static final List<String> FLAGS =
       List.of(
+          // As in the launcher: otherwise the JVM warns in the program's output.
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          // A faster start, without full GCs, Flight Recorder and page faults.
           "-XX:MetaspaceSize=128m",
           "-Dio.netty.jfr.enabled=false",
           "-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false",
