@@ -214,6 +214,8 @@ class FieldExampleTest {
     ada.submit("New record", "Pump");
     ada.submit("Colleague", "bob");
     bob.seesRecords("Pier 3||,Railing||,Pump||");
+    // The history syncs after the records, and no open view shows it. Its chunks' keys have this.
+    bob.awaitStored("events0");
   }
 
   private static void workOffline(Device ada, Device bob) {
