@@ -3,6 +3,7 @@ package io.varve.connect;
 import static io.varve.connect.KafkaServers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.cli.CliNodes;
@@ -150,23 +151,42 @@ class KafkaGuideTest {
   @Test
   @Order(3)
   void scriptResumesAfterARestore() throws Exception {
-    run("./varve backup backups; ./varve append --source order-42 --type Lost");
-    consume("orders", 3);
-    varve.stop();
-    varve.loseDisk(0);
-    run("./varve restore backups --config " + varve.config(0));
-    varve.startAll();
-    run("./varve append --source order-42 --type AfterRestore");
-    awaitStatus("was restored or replaced");
+    loseEventByRestore(3);
 
     run(Manual.snippet("kafka-after-restore"));
 
     assertThat(consume("orders", 4))
-        .containsSubsequence("OrderPlaced", "OrderShipped", "ce_type:Lost", "AfterRestore");
+        .containsSubsequence("OrderPlaced", "OrderShipped", "ce_type:Lost3", "AfterRestore3");
   }
 
   @Test
   @Order(4)
+  void oneRequestResumesAfterARestore() throws Exception {
+    String position = loseEventByRestore(5).get("position").asText();
+    String identity = JSON.readTree(run("./varve head --json")).get("logIdentity").asText();
+
+    run(Manual.snippet("kafka-set-offset").replace("1200", position).replace("IDENTITY", identity));
+
+    assertThat(consume("orders", 6))
+        .containsSubsequence("AfterRestore3", "ce_type:Lost5", "AfterRestore5")
+        .containsOnlyOnce("AfterRestore3");
+  }
+
+  /** Loses the event that becomes the topic's record of this number, and returns the report. */
+  private JsonNode loseEventByRestore(int record) throws Exception {
+    run("./varve backup backups; ./varve append --source order-42 --type Lost" + record);
+    consume("orders", record);
+    varve.stop();
+    varve.loseDisk(0);
+    String report = run("./varve restore backups --json --config " + varve.config(0) + " 2>log");
+    varve.startAll();
+    run("./varve append --source order-42 --type AfterRestore" + record);
+    awaitStatus("was restored or replaced");
+    return JSON.readTree(report);
+  }
+
+  @Test
+  @Order(5)
   void largestEventNeedsTheDocumentedSettings() throws Exception {
     Files.write(clone.resolve("large"), new byte[1 << 20]);
     run("./varve append --source large --type Large --content-type image/png --data @large");
@@ -195,7 +215,7 @@ class KafkaGuideTest {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void transformSeesJsonPayloads() throws Exception {
     ObjectNode config =
         config()
@@ -219,7 +239,7 @@ class KafkaGuideTest {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void heartbeatsPassTransformsWithoutAPredicate() throws Exception {
     String transforms = "org.apache.kafka.connect.transforms.";
     ObjectNode config =
