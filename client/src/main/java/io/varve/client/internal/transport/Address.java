@@ -1,5 +1,8 @@
 package io.varve.client.internal.transport;
 
+import java.net.URI;
+import java.net.URISyntaxException;
+
 /**
  * A node's network address.
  *
@@ -20,6 +23,7 @@ public record Address(String host, int port) {
     if (host.isEmpty() || (host.indexOf(':') >= 0 && !bracketed)) {
       throw new IllegalArgumentException("a target must be HOST:PORT, not '" + text + "'");
     }
+    requireConnectable(host, text);
     try {
       int port = Integer.parseInt(text.substring(colon + 1));
       if (port >= 1 && port <= 65_535) {
@@ -29,6 +33,19 @@ public record Address(String host, int port) {
       // Reported below.
     }
     throw new IllegalArgumentException("a target's port must be 1 to 65535: '" + text + "'");
+  }
+
+  /** Applies gRPC's rule for hosts, which would otherwise fail the first call. */
+  private static void requireConnectable(String host, String text) {
+    try {
+      var _ = new URI(null, null, host, -1, null, null, null);
+    } catch (URISyntaxException invalid) {
+      throw new IllegalArgumentException(
+          "a target's host must be an IP address or a valid name, without _ or spaces: '"
+              + text
+              + "'",
+          invalid);
+    }
   }
 
   @Override
