@@ -3,7 +3,7 @@
 #   mvn -B -DskipTests package
 #   docker build --tag varve --file deploy/Dockerfile deploy
 #   docker run --rm varve --help
-#   docker run --rm --publish 127.0.0.1:4700:4520 --publish 127.0.0.1:4709:4580 varve dev
+#   docker run --rm --publish 127.0.0.1:4700:4520 --publish 127.0.0.1:4709:4709 varve dev
 #
 # Where no image can be pulled: deploy/build-base-image makes a base, and
 #   docker build --build-arg BASE_IMAGE=varve-base --tag varve --file deploy/Dockerfile deploy
@@ -45,6 +45,8 @@ VOLUME /var/lib/varve
 
 # A node's: clients, the other nodes, and the admin port (metrics, /live, /ready). A gateway's: HTTP.
 EXPOSE 4520 4521 4522 4580
+# The gateway of "varve dev".
+EXPOSE 4709
 
 # Healthy = ready: it has found its cluster, knows a leader and has caught up. Kubernetes does not look at this.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/varve/healthcheck"]

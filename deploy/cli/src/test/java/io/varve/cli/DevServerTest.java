@@ -40,7 +40,8 @@ class DevServerTest {
       assertThat(succeeds("cluster", "describe", "--json")).contains("\"clientAddress\":\"\"");
       succeeds("doctor");
       succeeds("backup", directory.resolve("backups").toString());
-      assertThat(cli.run("verify").err()).contains("advertises no address", "--nodes");
+      assertThat(succeeds("verify", "--json")).contains("\"outcome\":\"equal\"");
+      succeeds("bench append --subscribers 1 --rate 50 --warmup 0 --seconds 1".split(" "));
       URI console = URI.create("http://127.0.0.1:" + ports.http() + "/console/");
       assertThat(
               HttpClient.newHttpClient()

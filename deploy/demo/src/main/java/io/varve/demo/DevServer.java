@@ -25,8 +25,12 @@ public final class DevServer implements AutoCloseable {
 
   /** The ports of the gRPC API, of Raft, of the node's metrics and probes, and of the gateway. */
   public record Ports(int grpc, int raft, int admin, int http) {
-    /** The ports that the container image exposes. */
-    public static final Ports STANDARD = new Ports(4520, 4521, 4522, 4580);
+    /**
+     * A node's ports in the container image, and the demo's gateway port. Commands in the container
+     * find both by default.
+     */
+    public static final Ports STANDARD =
+        new Ports(4520, 4521, 4522, DemoPorts.defaults().httpPort());
   }
 
   private static final String NODE = "dev";

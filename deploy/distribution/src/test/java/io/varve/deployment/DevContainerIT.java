@@ -161,12 +161,30 @@ class DevContainerIT {
 
     assertThat(Engine.docker("logs", container)).contains("no access control");
     assertThat(Engine.docker("exec", container, "varve", "read")).contains("Kept");
-    URI console = URI.create("http://" + Engine.docker("port", container, "4580") + "/console/");
+    URI console = URI.create("http://" + Engine.docker("port", container, "4709") + "/console/");
     assertThat(
             HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(console).build(), BodyHandlers.ofString())
                 .body())
         .contains("Varve");
+  }
+
+  @Test
+  void commandsInTheContainerReachTheGatewayAndTheHostsFiles(@TempDir Path directory)
+      throws Exception {
+    String container = run("");
+    Eventually.holds(
+        "the start",
+        Duration.ofMinutes(3),
+        () -> Engine.docker("logs", container).contains("ready grpc="));
+    Files.writeString(directory.resolve("events.jsonl"), "{\"source\":\"a\",\"type\":\"Piped\"}\n");
+
+    String commands = snippet("development-exec").replace("varve varve", container + " varve");
+    Programs.run(List.of("env", "--chdir=" + directory, "sh", "-ec", commands));
+
+    assertThat(directory.resolve("copy.jsonl")).content().contains("Piped");
+    assertThat(Engine.docker("exec", container, "varve", "token", "get", "--json"))
+        .contains("\"outcome\":\"issued\"");
   }
 
   /** Runs the manual's command with another host port for gRPC, where empty means any. */
@@ -177,7 +195,7 @@ class DevContainerIT {
         snippet("development-container")
             .replace("--rm --name varve", "--detach --name " + name)
             .replace(":4700:", ":" + grpcPort + ":")
-            .replace(":4709:", "::")
+            .replace("1:4709:", "1::")
             .replace(" varve dev", " " + IMAGE + " dev");
     Programs.run(List.of("sh", "-c", command));
     return name;

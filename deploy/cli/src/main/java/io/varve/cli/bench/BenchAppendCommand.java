@@ -3,7 +3,6 @@ package io.varve.cli.bench;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
-import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.TimeFlags;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.load.AppendBench;
@@ -274,12 +273,12 @@ public final class BenchAppendCommand extends BenchLoadCommand {
 
   /** Connects to a follower, or to the leader if there is none. */
   private VarveClient atAFollower(VarveClient client) {
-    ClusterDescription cluster = MemberNames.require(client.describe(), "");
+    ClusterDescription cluster = client.describe();
     ClusterDescription.Member node =
         cluster.members().stream()
             .filter(ClusterDescription.Member::reachable)
             .min(Comparator.comparing(member -> member.role() != ClusterDescription.Role.FOLLOWER))
             .orElseThrow();
-    return client(node.clientAddress()).learnAddresses(false).build();
+    return client(addressOf(node, cluster, "")).learnAddresses(false).build();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.cli.command;
 
+import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
@@ -37,6 +38,21 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** Returns a client builder with this command's options and another target. */
   protected final VarveClient.Builder client(String target) {
     return globals.client(console.environment(), target).log(log());
+  }
+
+  /**
+   * Returns a member's address. A single node that advertises none is at the target.
+   *
+   * @param otherwise an alternative to suggest in the error; may be empty
+   * @throws CommandException if no member's name resolves
+   */
+  protected final String addressOf(
+      ClusterDescription.Member member, ClusterDescription cluster, String otherwise) {
+    if (cluster.members().size() == 1 && member.clientAddress().isEmpty()) {
+      return globals.target(console.environment());
+    }
+    MemberNames.require(cluster, otherwise);
+    return member.clientAddress();
   }
 
   /** The log to use; empty = the default log. */

@@ -34,13 +34,8 @@ public final class MemberNames {
             "the members' names, such as " + hosts.get(0) + ", do not resolve on this machine");
   }
 
-  /**
-   * Returns the cluster if its members can be addressed directly.
-   *
-   * @param otherwise an alternative to suggest in the error; may be empty
-   * @throws CommandException if no member's name resolves
-   */
-  public static ClusterDescription require(ClusterDescription cluster, String otherwise) {
+  /** Throws a {@link CommandException} that also suggests {@code otherwise} if none resolves. */
+  static void require(ClusterDescription cluster, String otherwise) {
     Optional<String> why = unknown(cluster);
     if (why.isPresent()) {
       throw new CommandException(
@@ -49,7 +44,6 @@ public final class MemberNames {
           why.get() + ": " + ADVICE + (otherwise.isEmpty() ? "" : ", or " + otherwise),
           "");
     }
-    return cluster;
   }
 
   private static boolean resolves(String host) {

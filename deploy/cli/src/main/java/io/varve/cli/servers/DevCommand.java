@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     description = {
       "Run one node, a gateway and the console for development, without access control.",
       "Needs no configuration, and works behind any port mapping. Serves gRPC on port 4520 and"
-          + " HTTP on 4580. Prints a line starting with 'ready' once both are serving."
+          + " HTTP on 4709. Prints a line starting with 'ready' once both are serving."
     })
 public final class DevCommand implements Callable<Integer> {
   private static final String HOST_VARIABLE = "VARVE_DEV_HOST";

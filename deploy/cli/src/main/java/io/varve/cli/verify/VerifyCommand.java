@@ -5,7 +5,6 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
-import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.moves.Moves;
@@ -170,10 +169,9 @@ public final class VerifyCommand extends EventsCommand {
       if (nodes != null) {
         nodes.forEach(address -> asked.add(new Node("", address, only(address))));
       } else {
-        ClusterDescription cluster =
-            MemberNames.require(client.describe(), "name a tunnel to each node with --nodes");
+        ClusterDescription cluster = client.describe();
         for (ClusterDescription.Member member : cluster.members()) {
-          String address = member.clientAddress();
+          String address = addressOf(member, cluster, "name a tunnel to each node with --nodes");
           asked.add(new Node(member.id(), address, only(address)));
         }
       }
