@@ -161,11 +161,12 @@ public enum SystemSource {
   }
 
   /**
-   * Whether an import should include a source's events; false if they describe the exporting
-   * cluster.
+   * Whether an import into a log should include a source's events; false if they describe the
+   * exporting cluster, or are records that only the default log holds.
    */
-  public static boolean movesWithItsLog(String source) {
-    return !isReserved(source) || named(source).map(own -> own.moves).orElse(true);
+  public static boolean isImportedInto(String log, String source) {
+    return !isReserved(source)
+        || named(source).map(own -> own.moves && LogNames.isDefault(log)).orElse(true);
   }
 
   private static Optional<SystemSource> named(String source) {

@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 
 class SystemSourceTest {
   @Test
-  void unknownSystemSourceIsAdminOnlyAndMovesWithItsLog() {
+  void unknownSystemSourceIsAdminOnlyAndIsImported() {
     assertThat(SystemSource.writerOf("_varve/later")).contains(SystemSource.Writer.ADMINISTRATOR);
     assertThat(SystemSource.writerOf("_varve")).isEmpty();
-    assertThat(SystemSource.movesWithItsLog("_varve/later")).isTrue();
+    assertThat(SystemSource.isImportedInto("default", "_varve/later")).isTrue();
   }
 
   @Test
@@ -18,7 +18,7 @@ class SystemSourceTest {
         .filteredOn(SystemSource::mayExpire)
         .containsExactly(
             SystemSource.TOKENS, SystemSource.INTENTS, SystemSource.VERDICTS, SystemSource.TIMERS);
-    assertThat(SystemSource.movesWithItsLog("_varve/access")).isFalse();
-    assertThat(SystemSource.movesWithItsLog("_varve/members")).isFalse();
+    assertThat(SystemSource.isImportedInto("default", "_varve/access")).isFalse();
+    assertThat(SystemSource.isImportedInto("default", "_varve/members")).isFalse();
   }
 }

@@ -28,6 +28,7 @@ final class EntryCheck {
     static final Checked NOTHING = new Checked(Optional.empty(), Optional.empty());
   }
 
+  private final String log;
   private final boolean voidInvalid;
   private final boolean keepRecorded;
   private final Optional<AppendValidator> validator;
@@ -37,7 +38,8 @@ final class EntryCheck {
   private boolean dropsRecorded;
 
   /** Checks {@code limits} locally if present; otherwise the nodes check theirs. */
-  EntryCheck(boolean voidInvalid, boolean keepRecorded, Optional<AppendLimits> limits) {
+  EntryCheck(String log, boolean voidInvalid, boolean keepRecorded, Optional<AppendLimits> limits) {
+    this.log = log;
     this.voidInvalid = voidInvalid;
     this.keepRecorded = keepRecorded;
     this.looksForRecorded = !keepRecorded;
@@ -110,7 +112,7 @@ final class EntryCheck {
       return Checked.NOTHING;
     }
     // Skip the original cluster's system records, and its markers for erased or expired events.
-    if (!SystemSource.movesWithItsLog(event.get().source())
+    if (!SystemSource.isImportedInto(log, event.get().source())
         || SystemType.isSystem(event.get().type())) {
       skipped.addSystemEvent(event.get().source(), event.get().type());
       return Checked.NOTHING;

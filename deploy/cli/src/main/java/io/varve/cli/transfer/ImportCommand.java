@@ -253,7 +253,8 @@ public final class ImportCommand extends EventsCommand {
             ? new ImportPreview(
                     output,
                     problems(),
-                    new EntryCheck(voidInvalid, keepRecorded, Optional.of(limits())))
+                    new EntryCheck(
+                        client.logName(), voidInvalid, keepRecorded, Optional.of(limits())))
                 .show(entries)
             : new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
                 .recheckingAll(streams.hasDeletions())

@@ -72,7 +72,8 @@ final class ImportRun {
     // Resend the last committed entry: the log compares it, and so detects a different file
     // imported under the same name.
     long known = recheckAll ? 0 : Math.max(0, before.lastSequence() - 1);
-    EntryCheck check = new EntryCheck(voidInvalid, keepRecorded, Optional.empty());
+    EntryCheck check =
+        new EntryCheck(client.logName(), voidInvalid, keepRecorded, Optional.empty());
     OriginImport importing =
         new OriginImport(client, buffer, voidInvalid, check, known, before.lastSequence());
     long count = 0;

@@ -51,13 +51,37 @@ class ImportReportTest {
   }
 
   @Test
+  void recordsOfTheDefaultLogAreSkippedInAnotherLog(Cli cli) {
+    cli.run("log", "create", name, "--json").done();
+    Cli export =
+        cli.input(
+            line("_varve/identity", "Registered")
+                + line("_varve/tokens", "Issued")
+                + line("_varve/backups", "Taken")
+                + line("account", "Kept"));
+
+    assertThat(export.run("import", "--log", name, "--dry-run").out())
+        .contains("Skipped client records (1)");
+    assertThat(export.run("import", "--log", name, "--as", name, "--json").done().get("skipped"))
+        .isEqualTo(Cli.json("{\"clients\":1,\"other\":2}"));
+    assertThat(cli.run("read", "--log", name, "--json").onlyJson().get("type").asText())
+        .isEqualTo("Kept");
+    cli.run("log", "drop", name, "--yes", "--json").done();
+  }
+
+  @Test
   void eventsWhoseFirstResponseWasLostAreCounted(TestCluster cluster) {
     try (VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
       // The second import gets the responses of resent appends.
       List<OriginImport> imports =
           Stream.generate(() ->
                   new OriginImport(
-                      client, name, false, new EntryCheck(false, false, Optional.empty()), 0, 0))
+                      client,
+                      name,
+                      false,
+                      new EntryCheck(client.logName(), false, false, Optional.empty()),
+                      0,
+                      0))
               .limit(2)
               .toList();
       for (OriginImport importing : imports) {
