@@ -65,6 +65,14 @@ def test_older_generations_and_former_names_are_read_and_newer_generations_are_n
         stored(NewEvent.of("a", Moved(address="x", country="no"))).decode(MovedV1)
 
 
+@pytest.mark.parametrize(("client_id", "from_device"), [("", False), ("till", True), ("varve-import", False)])
+def test_newer_event_is_a_devices_unless_a_service_or_an_import_wrote_it(client_id, from_device):
+    newer = stored(NewEvent.of("a", Moved(address="x", country="no")))
+    with pytest.raises(NewerEventError) as raised:
+        replace(newer, client_id=client_id).decode(MovedV1)
+    assert raised.value.from_device == from_device
+
+
 @dataclass
 class Line:
     sku: str

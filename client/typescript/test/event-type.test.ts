@@ -78,6 +78,14 @@ test('older generations and former names are read, and newer generations are not
   assert.throws(() => onlySecond.decode(stored(MovedV1('a', { address: 'x' }))), /generation 1 has no upcaster/);
 });
 
+test("a newer event is a device's if a device has pushed it, but not if it was imported", () => {
+  const newer = toNewEvent('event', Moved('a', { address: 'x', country: 'no' }));
+  const pushedBy = (clientId: string) =>
+    toRecordedEvent(RecordedEvent.create({ ...newer, position: 1n, clientId, bufferId: 'b', clientSequence: 1n }));
+  assert.throws(() => MovedV1.decode(pushedBy('till')), { fromDevice: true });
+  assert.throws(() => MovedV1.decode(pushedBy('varve-import')), { fromDevice: false });
+});
+
 for (const [fields, message] of [
   [{ data: '{"amount":1,"amount":2}' }, /repeats a property/],
   [{ data: '{"amount":1}', contentType: 'text/plain' }, /not JSON/],

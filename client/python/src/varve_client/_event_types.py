@@ -30,6 +30,7 @@ C = TypeVar("C", bound=type)
 GENERATION = "eventGeneration"
 MAX_GENERATION = 2**31 - 1
 _DECLARATION = "__varve_event_type__"
+_IMPORT_CLIENT = "varve-import"
 _MAX_CHECKED_SHAPES = 100
 _STORE_IT = "store it, or give it a constant default"
 _JSON_MEDIA_TYPE = re.compile(r"$|\s*(application/|text/|[^;]*\+)json\s*(;|$)", re.IGNORECASE)
@@ -272,7 +273,7 @@ class EventType:
 def newer_event(event: Stored, generation: int, problem: str) -> NewerEventError:
     error = NewerEventError(f"{_describe(event)} {problem}")
     error.type, error.generation = event.type, generation
-    error.from_device = bool(event.client_id) or any(
+    error.from_device = event.client_id not in ("", _IMPORT_CLIENT) or any(
         tag == "_varve/device" or tag.startswith("_varve/user:") for tag in event.tags
     )
     return error

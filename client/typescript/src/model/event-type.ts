@@ -75,6 +75,8 @@ export interface ReadableEventType<Name extends string = string, Data = unknown,
   readonly personal?: Marks;
 }
 
+const IMPORT_CLIENT = 'varve-import';
+
 /** Without a client, there is no `onWarning`. */
 const PROCESS: Reader = { warn: (warning) => process.emitWarning(warning) };
 
@@ -284,8 +286,8 @@ export function checkGeneration(event: RecordedEvent, newest: number): number {
 
 /** @internal */
 export function newerEvent(event: RecordedEvent, generation: number, problem: string): NewerEventError {
-  const fromDevice =
-    event.origin !== undefined || event.tags.some((tag) => tag === '_varve/device' || tag.startsWith('_varve/user:'));
+  const pushed = event.origin !== undefined && event.origin.clientId !== IMPORT_CLIENT;
+  const fromDevice = pushed || event.tags.some((tag) => tag === '_varve/device' || tag.startsWith('_varve/user:'));
   return new NewerEventError(`${describe(event)} ${problem}`, event.type, generation, fromDevice);
 }
 

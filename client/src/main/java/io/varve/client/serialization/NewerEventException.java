@@ -2,6 +2,7 @@ package io.varve.client.serialization;
 
 import io.varve.client.Event;
 import io.varve.sources.Intents;
+import io.varve.sources.Origins;
 
 /**
  * An event has a newer generation than any that this program has registered for its type. Skipping
@@ -74,7 +75,7 @@ public final class NewerEventException extends EventSerializationException {
     this.newestKnown = newestKnown;
     this.position = event.position();
     this.fromDevice =
-        !event.clientId().isEmpty()
+        !(event.clientId().isEmpty() || event.clientId().equals(Origins.IMPORT_CLIENT))
             || event.tags().contains(Intents.DEVICE_TAG)
             || event.tags().stream().anyMatch(tag -> tag.startsWith(USER_TAG));
   }
@@ -105,7 +106,7 @@ public final class NewerEventException extends EventSerializationException {
   /**
    * Whether the event came from a local buffer, a logged-in user of a gateway, or a gateway with
    * {@code identity.tagDevices}. Those can claim any type or generation, so there may be no newer
-   * program.
+   * program. An imported event counts only if it has such a gateway's tag.
    */
   public boolean fromDevice() {
     return fromDevice;
