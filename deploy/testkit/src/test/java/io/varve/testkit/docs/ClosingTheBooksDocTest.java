@@ -71,6 +71,20 @@ class ClosingTheBooksDocTest {
 
   // end
 
+  // snippet: closing-the-books-trim
+  static void trim(VarveClient client, Commands commands, EventSourceId account, int period) {
+    if (period >= commands.load(OPEN_PERIOD, account)) {
+      throw new IllegalStateException("that period is not closed");
+    }
+    String source = books(account, period).value();
+    long version = client.version(source);
+    if (version > 0) {
+      client.rules().trim(source, version);
+    }
+  }
+
+  // end
+
   @Test
   void pageShowsTheseSnippets() throws IOException {
     SnippetPage.assertShows(
@@ -84,12 +98,8 @@ class ClosingTheBooksDocTest {
     commands.run(new Book(ADA, 100));
     commands.run(new Book(ADA, -30));
     commands.run(new Close(ADA, 1));
-    EventSourceId account = ADA;
 
-    // snippet: closing-the-books-trim
-    String closed = books(account, 1).value();
-    client.rules().trim(closed, client.version(closed));
-    // end
+    trim(client, commands, ADA, 1);
 
     Commands restarted = Commands.of(client);
     assertThatThrownBy(() -> restarted.run(new Book(ADA, -71))).hasMessageContaining("money");
@@ -98,6 +108,18 @@ class ClosingTheBooksDocTest {
     assertThatThrownBy(() -> restarted.run(new Close(ADA, 1))).hasMessageContaining("not open");
     assertThatThrownBy(() -> restarted.load(BALANCE, books(ADA, 1)))
         .isInstanceOf(EventsGoneException.class);
+  }
+
+  @Test
+  void trimAcceptsAnEmptyPeriodAndRefusesTheOpenOne(VarveClient client) {
+    Commands commands = Commands.of(client);
+    commands.run(new Close(ADA, 1));
+    commands.run(new Book(ADA, 100));
+
+    trim(client, commands, ADA, 1);
+
+    assertThatThrownBy(() -> trim(client, commands, ADA, 2)).hasMessageContaining("not closed");
+    assertThat(Commands.of(client).load(BALANCE, books(ADA, 2))).isEqualTo(100);
   }
 
   @Test
