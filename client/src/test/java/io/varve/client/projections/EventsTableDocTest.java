@@ -3,11 +3,13 @@ package io.varve.client.projections;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.testing.SnippetPage;
 import io.varve.testing.databases.PostgresServer;
@@ -17,6 +19,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,27 +34,37 @@ class EventsTableDocTest extends ProjectionTestBase {
   @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
 
   // snippet: events-table-projection
-  static Projection<Connection> eventsTable(DataSource database) {
-    return Projection.builder("events", JdbcCheckpointStore.of(database).createTables())
-        .handler((event, sql) -> insert(event, sql))
-        .onFieldsErased((event, sql) ->
-            update(
-                sql,
-                "UPDATE events SET data = try_jsonb(?) WHERE position = ?",
-                event.data().toByteArray(),
-                event.position()))
-        .onErased((notice, sql) ->
-            update(
-                sql,
-                "DELETE FROM events WHERE source = ? AND (version <= ? OR version = ANY(?))",
-                notice.source(),
-                notice.upToVersion(),
-                notice.versions().toArray(Long[]::new)))
-        .onMissing(gap -> System.err.println("expired before it was copied: " + gap))
-        .build();
+  static ProjectionRunner<Connection> startEventsTable(
+      VarveClient client, DataSource database, int generation) throws Exception {
+    JdbcCheckpointStore store = JdbcCheckpointStore.of(database).createTables();
+    store.rebuildInPlace("events", generation, sql -> update(sql, "TRUNCATE events, gaps"));
+    return ProjectionRunner.start(
+        client,
+        Projection.builder("events", store)
+            .generation(generation)
+            .maxParkedSources(0)
+            .handler((event, sql) -> insert(event, sql))
+            .onFieldsErased((event, sql) ->
+                update(
+                    sql,
+                    "UPDATE events SET data = try_jsonb(?) WHERE position = ?",
+                    event.data().toByteArray(),
+                    event.position()))
+            .onErased((notice, sql) ->
+                update(
+                    sql,
+                    "DELETE FROM events WHERE source = ? AND (version <= ? OR version = ANY(?))",
+                    notice.source(),
+                    notice.upToVersion(),
+                    notice.versions().toArray(Long[]::new)))
+            .onMissing(gap -> recordGap(gap, database))
+            .build());
   }
 
   static void insert(Event event, Connection sql) throws SQLException {
+    if (event.source().startsWith("_varve/")) {
+      return; // Varve's own records, and devices' intents
+    }
     update(
         sql,
         "INSERT INTO events VALUES (?, ?, ?, ?, ?, try_jsonb(?))",
@@ -61,6 +74,15 @@ class EventsTableDocTest extends ProjectionTestBase {
         event.type(),
         event.recorded().atOffset(ZoneOffset.UTC),
         event.data().toByteArray());
+  }
+
+  static void recordGap(Event gap, DataSource database) {
+    try (Connection sql = database.getConnection()) {
+      sql.setAutoCommit(true);
+      update(sql, "INSERT INTO gaps VALUES (?) ON CONFLICT DO NOTHING", gap.position());
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   // end
@@ -90,28 +112,50 @@ class EventsTableDocTest extends ProjectionTestBase {
     order(log, "b", "{\"total\":2.5}");
     long erased = order(log, "b", "{\"total\":7,\"name\":\"Bob\"}");
     order(log, "expired", "{\"total\":9,\"name\":\"Cy\"}");
-    for (String refused : List.of("", "text", "\"\\u0000\"", "\"\\ud83d\"", "1e999999")) {
+    order(log, "odd", "{\"total\":7,\"note\":\"\\u0000\"}");
+    String deep = "[".repeat(100_000) + "]".repeat(100_000);
+    for (String refused : List.of("", "text", deep, "\"\\ud83d\"", "1e999999")) {
       log.append(NewEvent.builder("odd", "Note").data(refused).build()).orThrow();
     }
     Bytes binary = Bytes.copyOf(new byte[] {-1, 0});
     log.append(NewEvent.builder("odd", "Photo").data(binary).build()).orThrow();
-    var runner = closeLater(ProjectionRunner.start(log, eventsTable(database)));
+    var runner = closeLater(startEventsTable(log, database, 1));
     runner.await(log.head().position(), TIMEOUT);
-    assertThat(query(database, "SELECT count(*), count(data) FROM events")).containsExactly("10 4");
+    assertThat(
+            query(database, "SELECT count(*), count(data), count(data->'dataBase64') FROM events"))
+        .containsExactly("11 10 6");
+    assertThat(
+            query(
+                database,
+                "SELECT decode(data->>'dataBase64', 'base64') FROM events WHERE type = 'Photo'"))
+        .containsExactly("\\xff00");
 
+    assertThat(query(database, "SELECT position FROM gaps")).containsExactly("1");
+
+    Timer timer = Timer.after(Duration.ofHours(1), "due", NewEvent.builder("a", "Due").build());
+    log.append(AppendRequest.builder().timer(timer).build()).orThrow();
     log.rules().trim("expired", 1);
     log.erasures().erase(new Erasures.Selection.Source("expired"), "request");
     log.erasures().erase(new Erasures.Selection.Positions(List.of(erased)), "request");
     log.erasures()
         .eraseFields(new Erasures.Selection.Source("a"), ErasedFields.data("/name"), "request");
-    assertThat(runner.await(log.head().position(), TIMEOUT).parked()).isEmpty();
+    runner.await(log.head().position(), TIMEOUT);
 
     assertThat(query(database, "SELECT source, data FROM events WHERE source <> 'odd' ORDER BY 1"))
         .containsExactly("a {\"name\": null, \"total\": 40}", "b {\"total\": 2.5}");
     assertThat(query(database, snippet("events-table-query")))
         .singleElement()
         .asString()
-        .endsWith(" 2 42.5");
+        .endsWith(" 3 42.5 1");
+
+    runner.close();
+    log.rules().trim("odd", log.version("odd"));
+    try (var restarted = startEventsTable(log, database, 1)) {
+      restarted.await(log.head().position(), TIMEOUT);
+      assertThat(query(database, "SELECT count(*) FROM events")).containsExactly("9");
+    }
+    closeLater(startEventsTable(log, database, 2)).await(log.head().position(), TIMEOUT);
+    assertThat(query(database, "SELECT source FROM events ORDER BY 1")).containsExactly("a", "b");
   }
 
   private static long order(VarveClient log, String source, String data) {

@@ -92,6 +92,7 @@ class WebhooksAndSqlPageTest {
             .replace("\"type\"", "\"recorded\":\"2026-03-01T23:59:59.5Z\",\"type\""));
     run("import --as=orders --keep-recorded");
     run("trim expired --up-to-version=1 --yes");
+    run("timer set not-an-event-yet --in 1h --source a --type OrderPlaced");
     // The recipe must work offline.
     Files.writeString(
         directory.resolve(".duckdbrc"), "SET autoinstall_known_extensions = false;\n");
