@@ -9,7 +9,7 @@ import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
-import io.varve.client.Timer;
+import io.varve.client.Origin;
 import io.varve.client.VarveClient;
 import io.varve.testing.SnippetPage;
 import io.varve.testing.databases.PostgresServer;
@@ -19,7 +19,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,8 +131,9 @@ class EventsTableDocTest extends ProjectionTestBase {
 
     assertThat(query(database, "SELECT position FROM gaps")).containsExactly("1");
 
-    Timer timer = Timer.after(Duration.ofHours(1), "due", NewEvent.builder("a", "Due").build());
-    log.append(AppendRequest.builder().timer(timer).build()).orThrow();
+    NewEvent intent = NewEvent.builder("_varve/intents/till", "OrderPlaced").id("intent-1").build();
+    Origin till = new Origin("till", "buffer", 1, List.of());
+    log.append(AppendRequest.builder().event(intent).origin(till).build()).orThrow();
     log.rules().trim("expired", 1);
     log.erasures().erase(new Erasures.Selection.Source("expired"), "request");
     log.erasures().erase(new Erasures.Selection.Positions(List.of(erased)), "request");

@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
+import io.varve.client.AppendRequest;
+import io.varve.client.NewEvent;
+import io.varve.client.Origin;
+import io.varve.client.VarveClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -92,7 +97,12 @@ class WebhooksAndSqlPageTest {
             .replace("\"type\"", "\"recorded\":\"2026-03-01T23:59:59.5Z\",\"type\""));
     run("import --as=orders --keep-recorded");
     run("trim expired --up-to-version=1 --yes");
-    run("timer set not-an-event-yet --in 1h --source a --type OrderPlaced");
+    NewEvent intent = NewEvent.builder("_varve/intents/till", "OrderPlaced").id("intent-1").build();
+    Origin till = new Origin("till", "buffer", 1, List.of());
+    try (VarveClient client =
+        VarveClient.builder().target(cli.variable("VARVE_TARGET")).log(log).build()) {
+      client.append(AppendRequest.builder().event(intent).origin(till).build()).orThrow();
+    }
     // The recipe must work offline.
     Files.writeString(
         directory.resolve(".duckdbrc"), "SET autoinstall_known_extensions = false;\n");
