@@ -1,6 +1,6 @@
 // Holds all JavaScript but what is older than the rules, which is listed here and left as it is.
 const OLDER = [
-  'deploy/tests/faults/src/test/resources/local-first/clients.mjs',
+  'tests/faults/src/test/resources/local-first/clients.mjs',
   'client/local/src/{encoding,errors,index,limits,open,waiting}.js',
   'client/local/src/events/{event-body,json,numbers}.js',
   'client/local/src/login/identity.js',
@@ -9,7 +9,7 @@ const OLDER = [
   'client/local/src/tabs/{sleep-watch,tabs}.js',
   'client/local/npm/copy-sources.mjs',
   'client/local/npm/varve-local.js', // there while the package is being packed
-  'deploy/demo/src/main/resources/io/varve/gateway/static/canvas/{board,canvas,cells,palette,people,presence,sw,theme}.js',
+  'cli/demo/src/main/resources/io/varve/gateway/static/canvas/{board,canvas,cells,palette,people,presence,sw,theme}.js',
   'gateway-http/src/main/resources/io/varve/gateway/static/console/{api,dom,events,filter,json,keys,live,main,moments,plot,problems,sse,stats,theme}.js',
   'gateway-http/src/main/resources/io/varve/gateway/static/console/views/{access,append,event,log,overview,source,sources,tail}.js',
   'client/local/test/browser/{frame,page}.mjs',

@@ -12,33 +12,33 @@
   <description>A clustered event store: one totally ordered, Raft-replicated log with conditional appends.</description>
 
   <modules>
-    <module>deploy/tests/logging</module>
+    <module>tests/logging</module>
     <module>proto</module>
     <module>statemachine</module>
     <module>node</module>
-    <module>deploy/tests/support</module>
-    <module>client</module>
-    <module>client/mvstore</module>
-    <module>client/transport</module>
+    <module>tests/support</module>
+    <module>client/java</module>
+    <module>client/java/mvstore</module>
+    <module>client/java/transport</module>
     <module>client/spring-boot-starter</module>
-    <module>deploy/testkit/junit</module>
-    <module>deploy/testkit</module>
+    <module>client/testkit/junit</module>
+    <module>client/testkit</module>
     <module>gateway-http</module>
-    <module>deploy/backup</module>
-    <module>deploy/demo</module>
-    <module>deploy/cli</module>
+    <module>cli/backup</module>
+    <module>cli/demo</module>
+    <module>cli</module>
     <module>client/kafka-connect</module>
     <module>client/pekko</module>
-    <module>deploy/tests/faults</module>
-    <module>deploy/tests/read-models</module>
+    <module>tests/faults</module>
+    <module>tests/read-models</module>
     <module>deploy/netty</module>
     <module>deploy/distribution</module>
     <module>deploy</module>
-    <module>deploy/bom</module>
+    <module>client/bom</module>
     <module>docs/examples</module>
-    <module>deploy/tests/consumer/plain</module>
-    <module>deploy/tests/consumer/spring-boot</module>
-    <module>deploy/tests/consumer</module>
+    <module>tests/consumer/plain</module>
+    <module>tests/consumer/spring-boot</module>
+    <module>tests/consumer</module>
   </modules>
 
   <properties>
@@ -71,7 +71,7 @@
     <icu4j.version>79.1</icu4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <!-- Also in deploy/tests/kafka/pom.xml. -->
+    <!-- Also in tests/kafka/pom.xml. -->
     <kafka.version>4.4.0</kafka.version>
     <kubernetes.version>27.0.1</kubernetes.version>
     <logback.version>1.6.10</logback.version>
@@ -362,7 +362,7 @@
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
       </dependency>
-      <!-- The file store of the local buffer. Only client/mvstore may depend on it. -->
+      <!-- The file store of the local buffer. Only client/java/mvstore may depend on it. -->
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
@@ -961,7 +961,7 @@
       <id>lint</id>
       <modules>
         <!-- Only a benchmark needs it, and builds it itself: other builds are spared its libraries. -->
-        <module>deploy/benchmark/peers</module>
+        <module>benchmarks/peers</module>
       </modules>
       <properties>
         <varve.test.tags>lint</varve.test.tags>

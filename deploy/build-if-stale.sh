@@ -8,7 +8,7 @@ stamp=$home/deploy/target/varve/.built
 stale() {
   [ -f "$stamp" ] || return 0
   local sources=("$home/pom.xml" "$home/varve" "${BASH_SOURCE[0]}" "$home/client/local/src") module
-  for module in "$home"/*/pom.xml "$home"/client/{mvstore,transport}/pom.xml "$home"/deploy/{backup,cli,demo,netty,distribution}/pom.xml; do
+  for module in "$home"/*/pom.xml "$home"/{cli/{backup,demo},client/java{,/mvstore,/transport},deploy/{netty,distribution}}/pom.xml; do
     [ -f "$module" ] || continue
     sources+=("$module")
     module=$(dirname "$module")

@@ -151,7 +151,7 @@
         </configuration>
       </plugin>
       <!--
-        deploy/tests/support starts nodes and so depends on this module. Maven allows no dependency back, not even for tests: this
+        tests/support starts nodes and so depends on this module. Maven allows no dependency back, not even for tests: this
         module's tests are compiled together with its sources instead.
       -->
       <plugin>
@@ -165,7 +165,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>../deploy/tests/support/src/main/java</source>
+                <source>../tests/support/src/main/java</source>
               </sources>
             </configuration>
           </execution>

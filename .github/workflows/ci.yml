@@ -53,7 +53,7 @@ jobs:
           path: |
             /root/.m2/repository
             .varve/released
-          key: ${{ matrix.steps }}-${{ hashFiles('**/pom.xml', 'deploy/tests/released/build') }}
+          key: ${{ matrix.steps }}-${{ hashFiles('**/pom.xml', 'tests/released/build') }}
       - run: .ci/run ${{ matrix.steps }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { FakeGateway } from './fake-gateway.mjs';
 
 const LIMIT_MS = 240_000;
-const WEBKIT = fileURLToPath(new URL('../../../deploy/tests/support/src/main/python/webkit_browser.py', import.meta.url));
+const WEBKIT = fileURLToPath(new URL('../../../tests/support/src/main/python/webkit_browser.py', import.meta.url));
 export const file = (path) => readFileSync(new URL(path, import.meta.url));
 export const html = (script) => `<!doctype html><meta charset="utf-8"><body><script type="module" src="/${script}"></script>`;
 

@@ -32,7 +32,7 @@ function libraryOf(release) {
 }
 
 assert.equal(process.argv.length, 3, 'usage: node store-released.mjs COMMIT');
-const release = execFileSync(join(here, '../../../deploy/tests/released/build'), [process.argv[2]], { encoding: 'utf8' }).trim();
+const release = execFileSync(join(here, '../../../tests/released/build'), [process.argv[2]], { encoding: 'utf8' }).trim();
 const source = libraryOf(release);
 const directory = join(here, 'released', basename(release));
 const save = (name, value) => writeFileSync(join(directory, name), `${JSON.stringify(value)}\n`);

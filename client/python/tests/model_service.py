@@ -1,4 +1,4 @@
-"""The service of the model in deploy/tests/read-models, whose Instance describes the protocol."""
+"""The service of the model in tests/read-models, whose Instance describes the protocol."""
 
 import contextlib
 import inspect

@@ -121,11 +121,10 @@ class JavaScriptRulesTest {
     }
 
     // The benchmarks need the client's types, and Node's, which only that package has.
-    String deploy = Files.createDirectory(copy.resolve("deploy")).toString();
-    assertThat(ProgramRun.of(CHECKOUT, LIMIT, "cp", "-r", "deploy/benchmark", deploy).exit())
+    assertThat(ProgramRun.of(CHECKOUT, LIMIT, "cp", "-r", "benchmarks", copy.toString()).exit())
         .isZero();
     String types = client.resolve("node_modules/@types").toString();
-    assertThat(outputOf(copy, "tsc", "--project", "deploy/benchmark", "--typeRoots", types))
+    assertThat(outputOf(copy, "tsc", "--project", "benchmarks", "--typeRoots", types))
         .isEmpty();
   }
 

@@ -49,7 +49,7 @@ final class KafkaServers implements AutoCloseable {
     Path listing = directory.resolve("class-path");
     ProgramRun resolved =
         ProgramRun.of(
-            Checkout.file("deploy/tests/kafka"),
+            Checkout.file("tests/kafka"),
             TIMEOUT,
             "mvn",
             "-B",

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * Saves a connector's offsets in the middle of three logs. {@code
- * deploy/tests/released/store-integrations} runs it with the connector of a release.
+ * tests/released/store-integrations} runs it with the connector of a release.
  */
 public final class OffsetsFixture {
   /** A worker stores offsets as JSON too, and reads each integer as a long. */

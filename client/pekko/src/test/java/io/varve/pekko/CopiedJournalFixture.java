@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 
 /**
  * Copies a journal of pekko-persistence-jdbc, for {@link ReleasedJournalTest}. {@code
- * deploy/tests/released/store-integrations} runs it with the plugin of a release.
+ * tests/released/store-integrations} runs it with the plugin of a release.
  */
 public final class CopiedJournalFixture {
   static final String LOG = "pekko-copied";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Leaves entities in every state of deletion, each named after its state, for {@link
- * ReleasedJournalTest}. {@code deploy/tests/released/store-integrations} runs it with the plugin of
+ * ReleasedJournalTest}. {@code tests/released/store-integrations} runs it with the plugin of
  * a release.
  */
 public final class JournalFixture {

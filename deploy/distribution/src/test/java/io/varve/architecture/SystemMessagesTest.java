@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class SystemMessagesTest {
   private static final Pattern PRODUCT =
-      Pattern.compile("(?!deploy/tests/)(.*/src/main/|client/(local|python|typescript)/src/).*");
+      Pattern.compile("(?!tests/)(.*/src/main/|client/(local|python|typescript)/src/).*");
 
   /** Quoted text or a regular expression, in a line that is no comment. */
   private static final Pattern SYSTEM_MESSAGE =

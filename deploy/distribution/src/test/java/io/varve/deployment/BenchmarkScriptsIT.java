@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the scripts of deploy/benchmark at a tiny size. Leaves out etcd, Kafka, and the part "disk",
+ * Runs the scripts of benchmarks at a tiny size. Leaves out etcd, Kafka, and the part "disk",
  * which needs an idle machine.
  */
 @Tag("system")
@@ -145,7 +145,7 @@ class BenchmarkScriptsIT {
                 "VARVE_MEMORY=1GiB",
                 "VARVE_JAVA_OPTS=-XX:TieredStopAtLevel=1",
                 "PYTHONUTF8=1",
-                Checkout.file("deploy/benchmark/" + words.get(0)).toString()));
+                Checkout.file("benchmarks/" + words.get(0)).toString()));
     command.addAll(words.subList(1, words.size()));
     command.addAll(List.of(paths));
     return Programs.run(command);

@@ -134,7 +134,7 @@ class DevContainerIT {
     String interpreter = PythonPackage.DEBIAN.interpreter();
     Path released = Release.of(RELEASE).distribution().orElseThrow();
     Programs.run(
-        List.of(Checkout.file("deploy/tests/released/build").toString(), RELEASE, "clients"));
+        List.of(Checkout.file("tests/released/build").toString(), RELEASE, "clients"));
     String clients = released + "-clients/client";
     return List.of(
         List.of("java", "-cp", Checkout.file("deploy/target/varve") + "/lib/*", java),

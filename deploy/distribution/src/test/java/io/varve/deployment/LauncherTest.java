@@ -85,10 +85,10 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"backup", "cli", "demo", "distribution"})
-  void buildsWhenAModuleBelowDeployIsNewer(String module) throws Exception {
+  @ValueSource(strings = {"cli", "cli/backup", "cli/demo", "client/java", "deploy/distribution"})
+  void buildsWhenAModuleIsNewer(String module) throws Exception {
     assertThat(run("head").exit).isZero();
-    Path pom = Files.createDirectories(tree.resolve("deploy").resolve(module)).resolve("pom.xml");
+    Path pom = Files.createDirectories(tree.resolve(module)).resolve("pom.xml");
     Files.writeString(pom, "<project/>");
     Files.setLastModifiedTime(pom, FileTime.fromMillis(System.currentTimeMillis() + 60_000));
 

@@ -20,7 +20,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
 /** A session of Debian's {@code webkit2gtk-driver}, on a virtual display of its own. */
 final class WebKitDriver extends RemoteWebDriver {
   private static final Path BROWSER =
-      Checkout.file("deploy/tests/support/src/main/python/webkit_browser.py");
+      Checkout.file("tests/support/src/main/python/webkit_browser.py");
   private static final String LOG = "console.log";
 
   private final Process server;

@@ -19,7 +19,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * The Java program that {@code ReleasedSales} describes. {@code
- * deploy/tests/released/store-integrations} runs it with the starter of a release.
+ * tests/released/store-integrations} runs it with the starter of a release.
  */
 public final class ReadModelFixture {
   @ReadModel(name = "sales", sources = "customer/", generation = 2)
