@@ -3,7 +3,7 @@ package io.varve.gateway;
 import com.google.auto.value.AutoBuilder;
 import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
-import io.varve.gateway.http.Limits;
+import io.varve.gateway.endpoints.Limits;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.sse.StreamOptions;

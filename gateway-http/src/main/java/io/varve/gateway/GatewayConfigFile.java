@@ -8,7 +8,7 @@ import io.varve.config.ConfigSection;
 import io.varve.config.HostAndPort;
 import io.varve.config.MemoryBudget;
 import io.varve.config.Overrides;
-import io.varve.gateway.http.Limits;
+import io.varve.gateway.endpoints.Limits;
 import io.varve.gateway.identity.ClaimLogs;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.Grants;

@@ -2,7 +2,7 @@ package io.varve.gateway;
 
 import io.varve.config.HeapClaims;
 import io.varve.config.MemoryBudget;
-import io.varve.gateway.http.Limits;
+import io.varve.gateway.endpoints.Limits;
 import io.varve.gateway.sse.StreamOptions;
 
 /** Divides a gateway's heap among its settings. All sizes are in bytes. */

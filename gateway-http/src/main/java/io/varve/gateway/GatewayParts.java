@@ -2,8 +2,8 @@ package io.varve.gateway;
 
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Authenticator;
-import io.varve.gateway.web.Router;
+import io.varve.gateway.http.Authenticator;
+import io.varve.gateway.http.Router;
 import io.varve.metrics.Metrics;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,10 +2,10 @@ package io.varve.gateway;
 
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.http.Authenticator;
+import io.varve.gateway.http.Router;
 import io.varve.gateway.identity.IdentityService;
 import io.varve.gateway.sse.StreamService;
-import io.varve.gateway.web.Authenticator;
-import io.varve.gateway.web.Router;
 import io.varve.metrics.Metrics;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;

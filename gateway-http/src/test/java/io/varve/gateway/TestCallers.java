@@ -2,12 +2,12 @@ package io.varve.gateway;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
+import io.varve.gateway.http.Authenticator;
+import io.varve.gateway.http.Caller;
+import io.varve.gateway.http.Problem;
+import io.varve.gateway.http.ProblemCode;
+import io.varve.gateway.http.ProblemException;
 import io.varve.gateway.identity.Grants;
-import io.varve.gateway.web.Authenticator;
-import io.varve.gateway.web.Caller;
-import io.varve.gateway.web.Problem;
-import io.varve.gateway.web.ProblemCode;
-import io.varve.gateway.web.ProblemException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import com.google.crypto.tink.Parameters;
 import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
 import com.google.crypto.tink.aead.AeadConfig2026;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
-import io.varve.client.files.DurableFiles;
+import io.varve.client.internal.files.DurableFiles;
 import io.varve.files.PrivateFiles;
 import io.varve.text.NotTextException;
 import io.varve.text.SavedText;

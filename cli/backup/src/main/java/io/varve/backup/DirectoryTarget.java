@@ -1,6 +1,6 @@
 package io.varve.backup;
 
-import io.varve.client.files.DurableFiles;
+import io.varve.client.internal.files.DurableFiles;
 import io.varve.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

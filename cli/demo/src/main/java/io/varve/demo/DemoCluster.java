@@ -4,7 +4,7 @@ import io.varve.config.HostAndPort;
 import io.varve.demo.theatre.Theatres;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
-import io.varve.gateway.http.Diagnosis;
+import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.api.ApiOptions;

@@ -3,7 +3,7 @@ package io.varve.demo;
 import io.varve.config.HostAndPort;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
-import io.varve.gateway.http.Diagnosis;
+import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.gateway.identity.Grants;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;

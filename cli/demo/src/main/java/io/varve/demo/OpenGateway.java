@@ -1,9 +1,9 @@
 package io.varve.demo;
 
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.http.Access;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
-import io.varve.gateway.web.Access;
 import io.varve.sources.LogNames;
 import java.nio.file.Path;
 import java.time.Duration;

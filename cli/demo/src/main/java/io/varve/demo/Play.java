@@ -22,7 +22,7 @@ import io.varve.client.internal.tools.ResultText;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
 import io.varve.client.localfirst.LocalSource;
-import io.varve.gateway.http.Diagnosis;
+import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.PrintStream;

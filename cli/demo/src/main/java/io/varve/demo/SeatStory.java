@@ -11,7 +11,7 @@ import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalIntent;
 import io.varve.client.localfirst.LocalIntent.State;
 import io.varve.demo.theatre.Theatres;
-import io.varve.gateway.http.Diagnosis;
+import io.varve.gateway.endpoints.Diagnosis;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

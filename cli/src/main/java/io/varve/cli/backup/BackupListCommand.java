@@ -10,7 +10,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Sizes;
 import io.varve.cli.text.TextTable;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -14,7 +14,7 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.UsageException;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;

@@ -7,7 +7,7 @@ import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupCatalog;
 import io.varve.cli.text.Counts;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.node.restore.LogGaps;
 import io.varve.node.restore.Restoration;
 import io.varve.proto.features.Capability;

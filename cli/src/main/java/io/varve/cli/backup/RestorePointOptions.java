@@ -3,7 +3,7 @@ package io.varve.cli.backup;
 import io.varve.backup.Backup;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.UsageException;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.store.StoreContents;

@@ -1,14 +1,14 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.AppendBench;
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.Spread;
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.TimeFlags;
 import io.varve.cli.command.UsageException;
-import io.varve.cli.load.AppendBench;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.Spread;
-import io.varve.cli.load.Timing;
 import io.varve.client.Bytes;
 import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;

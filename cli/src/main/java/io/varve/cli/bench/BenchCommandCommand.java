@@ -1,10 +1,10 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.CommandBench;
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.GlobalOptions;
-import io.varve.cli.load.CommandBench;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.Timing;
 import io.varve.client.VarveClient;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.GatewayBench;
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GatewayAddress;
@@ -7,9 +10,6 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.gateway.GatewayCallException;
-import io.varve.cli.load.GatewayBench;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.Timing;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.Timing;
 import io.varve.client.VarveClient;
 import picocli.CommandLine.Mixin;
 

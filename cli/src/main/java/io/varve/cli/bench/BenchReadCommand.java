@@ -1,12 +1,12 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.ReadBench;
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.ReadBench;
-import io.varve.cli.load.Timing;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.Paged;
 import io.varve.client.ReadConsistency;

@@ -1,11 +1,11 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.SubscribeBench;
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.GlobalOptions;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.SubscribeBench;
-import io.varve.cli.load.Timing;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.VarveClient;
 import java.util.Locale;

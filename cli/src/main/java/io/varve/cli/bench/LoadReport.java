@@ -1,9 +1,9 @@
 package io.varve.cli.bench;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.Measurement;
-import io.varve.cli.load.WarmUp;
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.Measurement;
+import io.varve.cli.bench.load.WarmUp;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

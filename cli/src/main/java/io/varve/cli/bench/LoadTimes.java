@@ -1,8 +1,8 @@
 package io.varve.cli.bench;
 
+import io.varve.cli.bench.load.Timing;
 import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.UsageException;
-import io.varve.cli.load.Timing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

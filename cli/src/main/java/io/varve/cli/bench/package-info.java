@@ -1,4 +1,4 @@
-/** {@code varve bench}: flags and reports for the loads of {@code io.varve.cli.load}. */
+/** {@code varve bench}: flags and reports for the loads of {@code io.varve.cli.bench.load}. */
 @NullMarked
 package io.varve.cli.bench;
 

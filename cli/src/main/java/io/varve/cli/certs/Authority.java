@@ -3,7 +3,7 @@ package io.varve.cli.certs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
-import io.varve.client.files.DurableFiles;
+import io.varve.client.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

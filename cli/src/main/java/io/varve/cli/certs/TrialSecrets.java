@@ -1,6 +1,6 @@
 package io.varve.cli.certs;
 
-import io.varve.client.files.DurableFiles;
+import io.varve.client.internal.files.DurableFiles;
 import io.varve.gateway.identity.SigningKeys;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.NodeTls;

@@ -1,7 +1,7 @@
 package io.varve.cli.command;
 
-import io.varve.cli.entries.FileFormatException;
-import io.varve.client.text.Printable;
+import io.varve.cli.transfer.formats.FileFormatException;
+import io.varve.client.internal.text.Printable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -2,9 +2,9 @@ package io.varve.cli.command;
 
 import io.varve.cli.text.EventText;
 import io.varve.client.Event;
-import io.varve.client.json.EventJson;
-import io.varve.client.json.Json;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
+import io.varve.client.internal.text.Printable;
 
 /**
  * Prints results as text or as one JSON object per line. Output is buffered until the command ends

@@ -3,7 +3,7 @@ package io.varve.cli.doctor;
 import io.varve.cli.command.GatewayHttp;
 import io.varve.client.VarveClient;
 import io.varve.gateway.GatewayConfig;
-import io.varve.gateway.http.Diagnosis;
+import io.varve.gateway.endpoints.Diagnosis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.varve.cli.doctor;
 
-import io.varve.client.json.Json;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.json.Json;
+import io.varve.client.internal.text.Printable;
 import java.util.Locale;
 
 /**

@@ -8,7 +8,7 @@ import io.varve.cli.command.Output;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

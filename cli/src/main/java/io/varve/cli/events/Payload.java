@@ -2,10 +2,10 @@ package io.varve.cli.events;
 
 import io.varve.cli.command.CommandException;
 import io.varve.client.Bytes;
-import io.varve.client.json.EventJson;
-import io.varve.client.json.Json;
-import io.varve.client.json.JsonSyntaxException;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
+import io.varve.client.internal.json.JsonSyntaxException;
+import io.varve.client.internal.text.Printable;
 import io.varve.text.NotTextException;
 import io.varve.text.SavedText;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.varve.cli.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.gateway.identity.ClientKeyPair;
 import io.varve.gateway.identity.Grants;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -7,7 +7,7 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.client.GroupStatus;
 import io.varve.client.VarveClient;
-import io.varve.client.json.GroupJson;
+import io.varve.client.internal.json.GroupJson;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -8,9 +8,9 @@ import io.varve.cli.command.Output;
 import io.varve.cli.text.TextTable;
 import io.varve.client.Group;
 import io.varve.client.VarveClient;
-import io.varve.client.json.FilterJson;
-import io.varve.client.json.GroupJson;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.FilterJson;
+import io.varve.client.internal.json.GroupJson;
+import io.varve.client.internal.json.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
 

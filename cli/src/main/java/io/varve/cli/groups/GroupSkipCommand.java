@@ -12,7 +12,7 @@ import io.varve.client.GroupStatus;
 import io.varve.client.GroupStatus.Parked;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -6,7 +6,7 @@ import io.varve.cli.command.Console;
 import io.varve.client.Event;
 import io.varve.client.Reaction;
 import io.varve.client.groups.Delivered;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.hash.Hashing;
 import io.varve.client.Event;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Instant;

@@ -12,7 +12,7 @@ import io.varve.cli.text.Counts;
 import io.varve.client.Index;
 import io.varve.client.IndexStatus;
 import io.varve.client.VarveClient;
-import io.varve.client.json.IndexJson;
+import io.varve.client.internal.json.IndexJson;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

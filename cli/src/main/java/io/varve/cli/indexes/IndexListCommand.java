@@ -8,8 +8,8 @@ import io.varve.cli.command.Output;
 import io.varve.cli.text.TextTable;
 import io.varve.client.IndexStatus;
 import io.varve.client.VarveClient;
-import io.varve.client.json.IndexJson;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.IndexJson;
+import io.varve.client.internal.json.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
 

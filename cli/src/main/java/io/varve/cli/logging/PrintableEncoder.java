@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.EncoderBase;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.util.regex.Pattern;
 
 /** Prevents log injection: escapes terminal control characters and indents continuation lines. */

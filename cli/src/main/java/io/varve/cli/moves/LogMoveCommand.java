@@ -22,7 +22,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.text.Sizes;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.node.moves.KnownCopies;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.Group;

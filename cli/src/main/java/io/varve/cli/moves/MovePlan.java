@@ -2,7 +2,7 @@ package io.varve.cli.moves;
 
 import com.google.common.collect.Iterables;
 import io.varve.cli.command.CommandException;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import io.varve.node.groups.GroupImages;
 import io.varve.node.moves.ImageTransfer;
 import io.varve.proto.features.Capability;

@@ -7,7 +7,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
-import io.varve.client.json.RuleJson;
+import io.varve.client.internal.json.RuleJson;
 import java.util.List;
 import picocli.CommandLine.Command;
 

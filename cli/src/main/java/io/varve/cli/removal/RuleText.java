@@ -2,7 +2,7 @@ package io.varve.cli.removal;
 
 import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import io.varve.config.DurationText;
 import java.util.ArrayList;
 import java.util.List;

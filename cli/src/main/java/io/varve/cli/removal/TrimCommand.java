@@ -8,7 +8,7 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.text.Counts;
 import io.varve.client.VarveClient;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

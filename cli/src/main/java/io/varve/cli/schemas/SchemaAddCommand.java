@@ -7,7 +7,7 @@ import io.varve.cli.command.Output;
 import io.varve.client.EventSchema;
 import io.varve.client.SchemaMode;
 import io.varve.client.VarveClient;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -7,9 +7,9 @@ import io.varve.cli.command.Output;
 import io.varve.cli.text.TextTable;
 import io.varve.client.RegisteredSchema;
 import io.varve.client.VarveClient;
-import io.varve.client.json.Json;
-import io.varve.client.json.SchemaJson;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.json.Json;
+import io.varve.client.internal.json.SchemaJson;
+import io.varve.client.internal.text.Printable;
 import java.util.List;
 import picocli.CommandLine.Command;
 

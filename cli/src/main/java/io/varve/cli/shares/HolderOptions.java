@@ -2,7 +2,7 @@ package io.varve.cli.shares;
 
 import io.varve.cli.command.UsageException;
 import io.varve.client.Share;
-import io.varve.client.json.ShareJson;
+import io.varve.client.internal.json.ShareJson;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -2,8 +2,8 @@ package io.varve.cli.text;
 
 import io.varve.client.Bytes;
 import io.varve.client.Event;
-import io.varve.client.json.EventJson;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.text.Printable;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -1,6 +1,6 @@
 package io.varve.cli.text;
 
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

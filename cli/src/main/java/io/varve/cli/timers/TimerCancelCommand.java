@@ -10,7 +10,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
-import io.varve.client.json.ResultJson;
+import io.varve.client.internal.json.ResultJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -10,7 +10,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.NewEvent;
 import io.varve.client.Timer;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package io.varve.cli.transfer;
 
 import io.varve.cli.command.UsageException;
-import io.varve.cli.entries.Columns;
-import io.varve.cli.entries.Layout;
+import io.varve.cli.transfer.formats.Columns;
+import io.varve.cli.transfer.formats.Layout;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.varve.cli.transfer;
 
-import io.varve.cli.entries.Entry;
-import io.varve.cli.entries.EntryException;
+import io.varve.cli.transfer.formats.Entry;
+import io.varve.cli.transfer.formats.EntryException;
 import io.varve.client.NewEvent;
 import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.Append;

@@ -1,8 +1,8 @@
 package io.varve.cli.transfer;
 
 import io.varve.cli.command.CommandException;
-import io.varve.client.json.EventJson;
-import io.varve.client.json.JsonSyntaxException;
+import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.JsonSyntaxException;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

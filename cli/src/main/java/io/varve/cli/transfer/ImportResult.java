@@ -1,6 +1,6 @@
 package io.varve.cli.transfer;
 
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 
 /** What an import or its dry run has to report, as JSON fields and as text. */
 public record ImportResult(Json.Writing fields, String text) {

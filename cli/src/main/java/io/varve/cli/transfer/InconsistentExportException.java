@@ -1,6 +1,6 @@
 package io.varve.cli.transfer;
 
-import io.varve.cli.entries.FileFormatException;
+import io.varve.cli.transfer.formats.FileFormatException;
 
 /** An entry shows that the entries before it were wrong to import, so the import cannot resume. */
 final class InconsistentExportException extends FileFormatException {

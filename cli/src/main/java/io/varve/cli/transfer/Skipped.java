@@ -1,6 +1,6 @@
 package io.varve.cli.transfer;
 
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import io.varve.sources.Intents;
 import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;

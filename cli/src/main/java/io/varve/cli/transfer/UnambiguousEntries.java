@@ -1,9 +1,9 @@
 package io.varve.cli.transfer;
 
-import io.varve.cli.entries.Entries;
-import io.varve.cli.entries.Entry;
-import io.varve.cli.entries.EntryException;
-import io.varve.cli.entries.FileFormatException;
+import io.varve.cli.transfer.formats.Entries;
+import io.varve.cli.transfer.formats.Entry;
+import io.varve.cli.transfer.formats.EntryException;
+import io.varve.cli.transfer.formats.FileFormatException;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.varve.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.cli.load.LoadResult;
-import io.varve.cli.load.Measurement;
-import io.varve.client.json.Json;
+import io.varve.cli.bench.load.LoadResult;
+import io.varve.cli.bench.load.Measurement;
+import io.varve.client.internal.json.Json;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

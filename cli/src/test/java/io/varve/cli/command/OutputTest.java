@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.cli.Varve;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.varve.cli.Cli;
 import io.varve.client.NewEvent;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
-import io.varve.cli.entries.Entry;
+import io.varve.cli.transfer.formats.Entry;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.testing.nodes.TestCluster;

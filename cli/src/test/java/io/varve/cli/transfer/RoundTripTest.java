@@ -11,7 +11,7 @@ import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;

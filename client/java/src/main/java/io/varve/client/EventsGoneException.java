@@ -1,6 +1,6 @@
 package io.varve.client;
 
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 
 /**
  * A read reached expired or erased events that the caller has not opted to handle. Retrying does

@@ -1,6 +1,6 @@
 package io.varve.client;
 
-import io.varve.client.text.Names;
+import io.varve.client.internal.text.Names;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

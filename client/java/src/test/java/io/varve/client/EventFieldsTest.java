@@ -2,8 +2,8 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.internal.json.EventJson;
 import io.varve.client.internal.transport.Convert;
-import io.varve.client.json.EventJson;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.PermissionDeniedException;
-import io.varve.client.json.FilterJson;
+import io.varve.client.internal.json.FilterJson;
 import io.varve.client.serialization.EventTypes;
 import java.time.Duration;
 import java.util.Collections;

@@ -2,12 +2,12 @@ package io.varve.spring;
 
 import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
+import io.varve.client.internal.text.WarningPerClass;
+import io.varve.client.internal.text.Warnings;
 import io.varve.client.projections.Applied;
 import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.client.readmodels.ReadModelRunner;
-import io.varve.client.text.WarningPerClass;
-import io.varve.client.text.Warnings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,7 @@
-/** The endpoints of the HTTP API, and the static pages. */
+/**
+ * HTTP infrastructure shared by all routes: request parsing, authentication, authorization,
+ * responses, errors and metrics.
+ */
 @NullMarked
 package io.varve.gateway.http;
 

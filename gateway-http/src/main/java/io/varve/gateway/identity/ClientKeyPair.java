@@ -2,7 +2,7 @@ package io.varve.gateway.identity;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.ECKey;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

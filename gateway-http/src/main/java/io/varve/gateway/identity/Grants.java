@@ -1,6 +1,6 @@
 package io.varve.gateway.identity;
 
-import io.varve.gateway.web.Permissions;
+import io.varve.gateway.http.Permissions;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;

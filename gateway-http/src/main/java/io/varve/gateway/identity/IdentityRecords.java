@@ -10,7 +10,7 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.varve.gateway.identity;
 
-import io.varve.client.files.DurableFiles;
+import io.varve.client.internal.files.DurableFiles;
 import io.varve.files.PrivateFiles;
 import io.varve.text.SavedText;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.varve.gateway.web.Nesting;
+import io.varve.gateway.http.Nesting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;

@@ -12,7 +12,7 @@ import io.varve.client.LatestPage;
 import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.client.VarveClient;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import io.varve.sources.SystemSource;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.varve.gateway.sse;
 
-import io.varve.gateway.web.Problem;
-import io.varve.gateway.web.ProblemCode;
-import io.varve.gateway.web.Problems;
+import io.varve.gateway.http.Problem;
+import io.varve.gateway.http.ProblemCode;
+import io.varve.gateway.http.Problems;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

@@ -1,7 +1,7 @@
 package io.varve.gateway.sse;
 
-import io.varve.gateway.web.ProblemException;
-import io.varve.gateway.web.Query;
+import io.varve.gateway.http.ProblemException;
+import io.varve.gateway.http.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
-import io.varve.gateway.web.Caller;
+import io.varve.gateway.http.Caller;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package io.varve.gateway.sse;
 
 import com.linecorp.armeria.common.RequestHeaders;
-import io.varve.gateway.web.Authenticator;
-import io.varve.gateway.web.Caller;
-import io.varve.gateway.web.Problem;
-import io.varve.gateway.web.ProblemException;
-import io.varve.gateway.web.Problems;
+import io.varve.gateway.http.Authenticator;
+import io.varve.gateway.http.Caller;
+import io.varve.gateway.http.Problem;
+import io.varve.gateway.http.ProblemException;
+import io.varve.gateway.http.Problems;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

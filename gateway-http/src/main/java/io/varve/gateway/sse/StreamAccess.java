@@ -2,9 +2,9 @@ package io.varve.gateway.sse;
 
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ShareCache;
-import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Caller;
-import io.varve.gateway.web.Permissions;
+import io.varve.gateway.http.Access;
+import io.varve.gateway.http.Caller;
+import io.varve.gateway.http.Permissions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 

@@ -2,7 +2,7 @@ package io.varve.gateway.sse;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
-import io.varve.gateway.web.RequestMetrics;
+import io.varve.gateway.http.RequestMetrics;
 import io.varve.metrics.Histogram;
 import io.varve.metrics.Metrics;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.varve.gateway.sse;
 
 import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.client.Filter;
-import io.varve.gateway.web.Endpoint;
-import io.varve.gateway.web.Operation;
-import io.varve.gateway.web.PrefixSet;
-import io.varve.gateway.web.ProblemException;
-import io.varve.gateway.web.Query;
-import io.varve.gateway.web.Since;
+import io.varve.gateway.http.Endpoint;
+import io.varve.gateway.http.Operation;
+import io.varve.gateway.http.PrefixSet;
+import io.varve.gateway.http.ProblemException;
+import io.varve.gateway.http.Query;
+import io.varve.gateway.http.Since;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.varve.gateway.sse;
 
-import io.varve.gateway.web.Caller;
-import io.varve.gateway.web.Problem;
-import io.varve.gateway.web.ProblemCode;
-import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.http.Caller;
+import io.varve.gateway.http.Problem;
+import io.varve.gateway.http.ProblemCode;
+import io.varve.gateway.http.ProblemException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

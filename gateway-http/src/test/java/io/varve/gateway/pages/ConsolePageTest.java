@@ -26,7 +26,7 @@ import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.IdentityRecords;

@@ -2,10 +2,10 @@ package io.varve.gateway.sse;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.gateway.http.Caller;
+import io.varve.gateway.http.ProblemCode;
+import io.varve.gateway.http.ProblemException;
 import io.varve.gateway.identity.Grants;
-import io.varve.gateway.web.Caller;
-import io.varve.gateway.web.ProblemCode;
-import io.varve.gateway.web.ProblemException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

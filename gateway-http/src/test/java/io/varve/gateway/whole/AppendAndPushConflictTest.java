@@ -14,7 +14,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
 import io.varve.client.localfirst.LocalSource;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;

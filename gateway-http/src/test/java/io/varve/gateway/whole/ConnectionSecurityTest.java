@@ -3,8 +3,8 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
-import io.varve.gateway.http.Limits;
+import io.varve.gateway.endpoints.Http;
+import io.varve.gateway.endpoints.Limits;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
 import java.nio.charset.StandardCharsets;

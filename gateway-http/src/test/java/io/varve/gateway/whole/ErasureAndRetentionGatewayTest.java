@@ -10,7 +10,7 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.SourceState;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalSource;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;

@@ -7,7 +7,7 @@ import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
 import io.varve.testing.NodePackages;

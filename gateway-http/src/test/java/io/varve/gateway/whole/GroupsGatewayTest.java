@@ -9,7 +9,7 @@ import io.varve.client.GroupSettings;
 import io.varve.client.GroupUpdate;
 import io.varve.client.NewEvent;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;
 import java.time.Duration;

@@ -18,8 +18,8 @@ import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
-import io.varve.gateway.http.Limits;
+import io.varve.gateway.endpoints.Http;
+import io.varve.gateway.endpoints.Limits;
 import io.varve.testing.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -268,7 +268,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "/console/..%5c..%5cx",
         "/console/%00.html",
         "/.git/config",
-        "/io/varve/gateway/http/Routes.class",
+        "/io/varve/gateway/endpoints/Routes.class",
         "/../Routes.class",
         "/%2e%2e/http/Routes.class",
         "/..%2fhttp/Routes.class",

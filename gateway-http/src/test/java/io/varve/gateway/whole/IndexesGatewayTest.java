@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Index;
 import io.varve.client.NewEvent;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;
 import java.util.List;

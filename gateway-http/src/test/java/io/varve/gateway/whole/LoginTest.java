@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.util.Base64URL;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;

@@ -17,7 +17,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.ClaimLogs;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.ClientRecord;

@@ -8,7 +8,7 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.sse.Http1Sse;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.NewEvent;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
 import java.time.Instant;

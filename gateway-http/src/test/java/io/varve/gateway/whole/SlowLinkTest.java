@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalProblem;
 import io.varve.client.localfirst.LocalSource;
-import io.varve.gateway.http.Limits;
+import io.varve.gateway.endpoints.Limits;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import io.varve.client.GroupSettings;
 import io.varve.client.Groups;
 import io.varve.client.NewEvent;
 import io.varve.gateway.Gateway;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.testing.Eventually;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.ReadOptions;
-import io.varve.gateway.http.Http;
+import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;

@@ -3,7 +3,7 @@ package io.varve.faults;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.varve.client.RetryPolicy;
-import io.varve.client.retry.Backoff;
+import io.varve.client.internal.retry.Backoff;
 import io.varve.faults.History.Operation;
 import io.varve.proto.features.PositionIds;
 import io.varve.proto.v1.Append;

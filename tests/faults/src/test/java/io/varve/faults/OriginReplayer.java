@@ -1,6 +1,6 @@
 package io.varve.faults;
 
-import io.varve.client.retry.Backoff;
+import io.varve.client.internal.retry.Backoff;
 import io.varve.faults.OriginHistory.Kind;
 import io.varve.faults.OriginHistory.Sending;
 import io.varve.proto.v1.Append;

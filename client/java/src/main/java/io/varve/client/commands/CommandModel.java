@@ -2,8 +2,8 @@ package io.varve.client.commands;
 
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.internal.text.WarningPerClass;
 import io.varve.client.serialization.EventTypes;
-import io.varve.client.text.WarningPerClass;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

@@ -1,9 +1,9 @@
 package io.varve.client.commands;
 
 import io.varve.client.internal.StateContents;
+import io.varve.client.internal.text.AccessProbe;
+import io.varve.client.internal.text.WarningPerClass;
 import io.varve.client.serialization.DecodedEvent;
-import io.varve.client.text.AccessProbe;
-import io.varve.client.text.WarningPerClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
-import io.varve.client.text.Warnings;
+import io.varve.client.internal.text.Warnings;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

@@ -3,8 +3,8 @@ package io.varve.client.groups;
 import io.varve.client.GroupStatus;
 import io.varve.client.Groups;
 import io.varve.client.VarveException;
-import io.varve.client.text.Printable;
-import io.varve.client.text.Warnings;
+import io.varve.client.internal.text.Printable;
+import io.varve.client.internal.text.Warnings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,8 +2,8 @@ package io.varve.client.internal;
 
 import io.varve.client.Rule;
 import io.varve.client.Rules;
+import io.varve.client.internal.text.Names;
 import io.varve.client.internal.transport.LogState;
-import io.varve.client.text.Names;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.ListRulesRequest;
 import io.varve.proto.v1.SetRuleRequest;

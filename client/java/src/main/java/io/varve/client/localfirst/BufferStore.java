@@ -1,8 +1,8 @@
 package io.varve.client.localfirst;
 
-import io.varve.client.files.DurableFiles;
-import io.varve.client.json.EventJson;
-import io.varve.client.json.Json;
+import io.varve.client.internal.files.DurableFiles;
+import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
 import io.varve.shaded.h2.mvstore.Cursor;
 import io.varve.shaded.h2.mvstore.DataUtils;
 import io.varve.shaded.h2.mvstore.MVMap;

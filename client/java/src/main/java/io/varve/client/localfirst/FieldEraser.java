@@ -10,7 +10,7 @@ import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.NewEvent;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.varve.client.localfirst;
 
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -1,9 +1,9 @@
 package io.varve.client.localfirst;
 
 import io.varve.client.RetryPolicy;
+import io.varve.client.internal.retry.Backoff;
 import io.varve.client.localfirst.Gateways.Query;
 import io.varve.client.localfirst.ResponseParser.TaggedGrants;
-import io.varve.client.retry.Backoff;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

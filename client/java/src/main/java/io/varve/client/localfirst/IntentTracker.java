@@ -8,7 +8,7 @@ import io.varve.client.Bytes;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import io.varve.sources.Intents;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,7 +4,7 @@ import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.NewEvent;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Committed;
 import io.varve.client.localfirst.BufferStore.Kept;
 import io.varve.shaded.h2.mvstore.Cursor;

@@ -2,7 +2,7 @@ package io.varve.client.localfirst;
 
 import io.varve.client.NewEvent;
 import io.varve.client.OverloadedException;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Invalid;
 import io.varve.client.localfirst.StoreThread.RefusedException;
 import io.varve.shaded.h2.mvstore.Cursor;

@@ -3,8 +3,8 @@ package io.varve.client.localfirst;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.varve.client.Event;
-import io.varve.client.json.EventJson;
-import io.varve.client.json.Json;
+import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.varve.client.localfirst;
 
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Committed;
 import io.varve.client.localfirst.BufferStore.Invalid;
 import io.varve.client.localfirst.BufferStore.SentAs;

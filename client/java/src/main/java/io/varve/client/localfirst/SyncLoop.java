@@ -2,7 +2,7 @@ package io.varve.client.localfirst;
 
 import io.varve.client.ClientClosedException;
 import io.varve.client.RetryPolicy;
-import io.varve.client.retry.Backoff;
+import io.varve.client.internal.retry.Backoff;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

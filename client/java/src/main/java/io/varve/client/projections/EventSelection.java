@@ -2,8 +2,8 @@ package io.varve.client.projections;
 
 import io.varve.client.Event;
 import io.varve.client.Filter;
+import io.varve.client.internal.json.FilterJson;
 import io.varve.client.internal.transport.Convert;
-import io.varve.client.json.FilterJson;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.sources.GroupFilters;
 import java.net.URLEncoder;

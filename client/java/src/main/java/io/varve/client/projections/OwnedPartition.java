@@ -2,9 +2,9 @@ package io.varve.client.projections;
 
 import io.varve.client.internal.projections.failures.Blockage;
 import io.varve.client.internal.projections.time.Clock;
+import io.varve.client.internal.text.Printable;
+import io.varve.client.internal.text.Warnings;
 import io.varve.client.projections.CheckpointCommit.Change;
-import io.varve.client.text.Printable;
-import io.varve.client.text.Warnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

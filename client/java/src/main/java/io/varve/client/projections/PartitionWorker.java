@@ -5,7 +5,7 @@ import io.varve.client.VarveException;
 import io.varve.client.internal.projections.failures.Blockage;
 import io.varve.client.internal.projections.failures.Causes;
 import io.varve.client.internal.projections.time.StopSignal;
-import io.varve.client.retry.Backoff;
+import io.varve.client.internal.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
+import io.varve.client.internal.text.Printable;
+import io.varve.client.internal.text.Warnings;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.NewerEventException;
-import io.varve.client.text.Printable;
-import io.varve.client.text.Warnings;
 import io.varve.sources.SystemSource;
 import io.varve.sources.SystemType;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.Event;
-import io.varve.client.text.Warnings;
+import io.varve.client.internal.text.Warnings;
 import io.varve.sources.SystemType;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;

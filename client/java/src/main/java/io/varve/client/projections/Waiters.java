@@ -3,7 +3,7 @@ package io.varve.client.projections;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.OverloadedException;
 import io.varve.client.internal.projections.time.Clock;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

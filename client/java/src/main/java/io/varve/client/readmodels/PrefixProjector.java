@@ -2,13 +2,13 @@ package io.varve.client.readmodels;
 
 import io.varve.client.LogDescription;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.text.Warnings;
 import io.varve.client.projections.Applied;
 import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.ParkedSource;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionMetrics;
 import io.varve.client.projections.ProjectionRunner;
-import io.varve.client.text.Warnings;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;

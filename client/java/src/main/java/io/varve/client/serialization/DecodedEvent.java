@@ -1,7 +1,7 @@
 package io.varve.client.serialization;
 
 import io.varve.client.Event;
-import io.varve.client.text.AccessProbe;
+import io.varve.client.internal.text.AccessProbe;
 import java.util.Objects;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.varve.client.serialization;
 
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import org.jspecify.annotations.Nullable;
 
 /**

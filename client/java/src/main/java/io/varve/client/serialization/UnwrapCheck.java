@@ -1,6 +1,6 @@
 package io.varve.client.serialization;
 
-import io.varve.client.text.WarningPerClass;
+import io.varve.client.internal.text.WarningPerClass;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;

@@ -6,7 +6,7 @@ import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.NewEvent;
-import io.varve.client.json.EventJson;
+import io.varve.client.internal.json.EventJson;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -31,8 +31,7 @@ import javax.tools.ToolProvider;
  */
 public record JavaApi(Set<String> typeNames, Set<String> declarations) {
   /** A new internal package must have {@code internal} in its name. */
-  private static final Pattern INTERNAL_PACKAGE =
-      Pattern.compile(".*\\.internal(\\..*)?|io\\.varve\\.client\\.(files|retry|text)");
+  private static final Pattern INTERNAL_PACKAGE = Pattern.compile(".*\\.internal(\\..*)?");
 
   /** Reads the main classes of the module whose tests are running. */
   public static JavaApi ofThisModule() throws IOException {

@@ -4,7 +4,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
-import io.varve.client.retry.DecisionRetry;
+import io.varve.client.internal.retry.DecisionRetry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,7 @@ import io.varve.client.aggregates.Aggregate;
 import io.varve.client.internal.StateContents;
 import io.varve.client.internal.StateContents.Change;
 import io.varve.client.internal.StateContents.Kind;
-import io.varve.client.text.WarningPerClass;
+import io.varve.client.internal.text.WarningPerClass;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

@@ -6,7 +6,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.Reaction;
-import io.varve.client.text.Names;
+import io.varve.client.internal.text.Names;
 import java.util.Optional;
 
 /**

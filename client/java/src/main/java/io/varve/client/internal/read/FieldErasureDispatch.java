@@ -5,7 +5,7 @@ import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.VarveClient;
-import io.varve.client.text.Warnings;
+import io.varve.client.internal.text.Warnings;
 import io.varve.sources.SystemType;
 import java.util.List;
 import java.util.Optional;

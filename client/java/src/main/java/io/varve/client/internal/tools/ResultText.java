@@ -8,7 +8,7 @@ import io.varve.client.AppendResult.FailedCondition;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.FilterItem;
-import io.varve.client.text.Printable;
+import io.varve.client.internal.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -22,7 +22,7 @@ import io.varve.client.Reaction;
 import io.varve.client.ReadConsistency;
 import io.varve.client.SchemaViolation;
 import io.varve.client.Timer;
-import io.varve.client.text.Names;
+import io.varve.client.internal.text.Names;
 import io.varve.proto.v1.Appended;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Conflict;

@@ -6,7 +6,7 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
-import io.varve.client.retry.Backoff;
+import io.varve.client.internal.retry.Backoff;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Duration;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.RetryPolicy;
-import io.varve.client.retry.Backoff;
+import io.varve.client.internal.retry.Backoff;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

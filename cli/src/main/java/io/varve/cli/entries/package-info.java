@@ -1,5 +1,0 @@
-/** Parses import files into entries: lines, JSON values or table rows. */
-@NullMarked
-package io.varve.cli.entries;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,154 @@
+package io.varve.cli.gateway.clients;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.AppendRequest;
+import io.varve.client.LatestPage;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.text.Printable;
+import io.varve.gateway.identity.ClientRecord;
+import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityFormatException;
+import io.varve.gateway.identity.IdentityRecords;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and updates the records of gateway clients. */
+final class ClientRecords {
+  static final String LOG_FLAG =
+      "Log that the grants apply to; a name that ends in . - or _ is a prefix, '*' = all. May be"
+          + " repeated. Default: the default log.";
+
+  private final VarveClient client;
+
+  ClientRecords(VarveClient client) {
+    this.client = client;
+  }
+
+  Found find(String clientId) {
+    LatestPage page =
+        client
+            .readLatestPageAsync(IdentityRecords.latest(IdentityRecords.clientKey(clientId)))
+            .join();
+    return new Found(page.events().stream().findFirst().map(IdentityRecords::client), page.asOf());
+  }
+
+  /** Replaces a record; fails with a conflict if it has changed since it was read. */
+  void change(String type, Found found, ClientRecord next) {
+    client
+        .append(
+            AppendRequest.builder()
+                .event(IdentityRecords.event(type, next))
+                .condition(IdentityRecords.unchanged(next.clientId(), found.asOf))
+                .build())
+        .orThrow();
+  }
+
+  /** Throws {@link CommandException}, naming {@code flag}, if the client is a user's device. */
+  static ClientRecord withGrants(ClientRecord record, Grants grants, String flag) {
+    try {
+      return record.withGrants(grants);
+    } catch (IdentityFormatException e) {
+      throw CommandException.invalid(String.valueOf(e.getMessage()), flag);
+    }
+  }
+
+  static void print(Output output, String outcome, ClientRecord record) {
+    output.result(
+        out -> {
+          out.writeStringField("outcome", outcome);
+          IdentityRecords.write(out, record);
+        },
+        outcome
+            + " client "
+            + record.clientId()
+            + (record.name().isEmpty() ? "" : " (" + Printable.line(record.name()) + ")")
+            + (record.revoked() ? "" : ": " + text(record.grants())));
+  }
+
+  static String text(Optional<Grants> grants) {
+    return grants
+        .map(own ->
+            "reads "
+                + prefixes(own.read())
+                + ", appends to "
+                + prefixes(own.append())
+                + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes()))
+                + (own.logs().isEmpty() ? "" : ", in the logs " + prefixes(own.logs())))
+        .orElse("the gateways' default grants");
+  }
+
+  /**
+   * Builds grants from the flags; empty if none is given.
+   *
+   * @throws UsageException if the flags are invalid
+   */
+  static Optional<Grants> grants(
+      List<String> read, List<String> append, List<String> types, List<String> logs) {
+    if (append.isEmpty() && !types.isEmpty()) {
+      throw new UsageException("--append-type needs --append");
+    }
+    if (read.isEmpty() && append.isEmpty()) {
+      if (!logs.isEmpty()) {
+        throw new UsageException("--log needs --read or --append");
+      }
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new Grants(read, append, types, logs));
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("--read, --append, --log: " + e.getMessage());
+    }
+  }
+
+  /** Throws {@link UsageException} if the client id is malformed. */
+  static void requireClientId(String clientId) {
+    try {
+      IdentityRecords.requireClientId(clientId);
+    } catch (IdentityFormatException e) {
+      throw new UsageException("--client: " + e.getMessage());
+    }
+  }
+
+  /** Throws {@link UsageException} if the user id is malformed. */
+  static void requireUser(String user) {
+    try {
+      var _ = IdentityRecords.userKey(user);
+    } catch (IdentityFormatException e) {
+      throw new UsageException("--user: " + e.getMessage());
+    }
+  }
+
+  static void print(Output output, String outcome, String user, int devices) {
+    output.result(
+        out -> {
+          out.writeStringField("outcome", outcome);
+          out.writeStringField("user", user);
+          out.writeNumberField("devices", devices);
+        },
+        outcome
+            + " user "
+            + Printable.line(user)
+            + " and "
+            + devices
+            + (devices == 1 ? " device" : " devices"));
+  }
+
+  /** Throws {@link UsageException} if the name is too long. */
+  static void requireName(String name) {
+    if (name.length() > ClientRecord.MAX_NAME) {
+      throw new UsageException(
+          "--name: a name has at most " + ClientRecord.MAX_NAME + " characters: " + name.length());
+    }
+  }
+
+  private static String prefixes(List<String> prefixes) {
+    return prefixes.isEmpty()
+        ? "nothing"
+        : String.join(", ", prefixes.stream().map(Printable::line).toList());
+  }
+
+  /** A client's record, if any, as of the log position {@code asOf}. */
+  record Found(Optional<ClientRecord> record, long asOf) {}
+}

@@ -1,5 +1,0 @@
-/** {@code varve token}: the keys, grants and tokens of the gateways' clients. */
-@NullMarked
-package io.varve.cli.token;
-
-import org.jspecify.annotations.NullMarked;

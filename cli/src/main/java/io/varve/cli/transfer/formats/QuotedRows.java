@@ -1,0 +1,94 @@
+package io.varve.cli.transfer.formats;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackReader;
+import java.io.Reader;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads CSV and TSV, where cells that contain a separator or newline are double-quoted. */
+final class QuotedRows implements TableRow.Reader {
+  private static final CsvFactory CSV =
+      CsvFactory.builder()
+          .enable(CsvParser.Feature.TRIM_SPACES, CsvParser.Feature.SKIP_EMPTY_LINES)
+          .build();
+
+  /**
+   * The parser trims all control characters, so it sees them as unpaired surrogates, which no
+   * decoded text has.
+   */
+  private static final char MASK = Character.MIN_LOW_SURROGATE;
+
+  /** The end-of-file mark of DOS programs: the last character, or a line of its own. */
+  private static final char CONTROL_Z = '\032';
+
+  private static final List<String> END_ROW = List.of(String.valueOf(CONTROL_Z));
+
+  private final CsvParser in;
+  private final int skippedLines;
+  private long line;
+
+  /** {@code skippedLines} is the number of lines already consumed. */
+  QuotedRows(InputStream utf8, char separator, int skippedLines) throws IOException {
+    this.in = CSV.createParser(masking(LenientUtf8.reader(utf8), separator));
+    this.in.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+    this.skippedLines = skippedLines;
+  }
+
+  @Override
+  public Optional<TableRow> next() throws IOException {
+    try {
+      if (in.nextToken() == null) {
+        return Optional.empty();
+      }
+      line = (long) in.currentLocation().getLineNr() + skippedLines;
+      TableRow row = new TableRow(line);
+      while (in.nextToken() == JsonToken.VALUE_STRING) {
+        row.add(unmask(in.getText()));
+      }
+      return Optional.of(row.cells().equals(END_ROW) ? new TableRow(line) : row);
+    } catch (JsonProcessingException e) {
+      throw new FileFormatException("line " + line + ": " + e.getOriginalMessage());
+    }
+  }
+
+  private static Reader masking(Reader text, char separator) {
+    return new PushbackReader(text) {
+      @Override
+      public int read(char[] into, int offset, int length) throws IOException {
+        int count = super.read(into, offset, length);
+        if (count > 0 && into[offset + count - 1] == CONTROL_Z) {
+          int next = super.read();
+          if (next < 0) {
+            into[offset + count - 1] = '\n';
+          } else {
+            unread(next);
+          }
+        }
+        for (int i = offset; i < offset + count; i++) {
+          if (into[i] < ' ' && (into[i] < '\t' || into[i] > '\r') && into[i] != separator) {
+            into[i] = (char) (into[i] + MASK);
+          }
+        }
+        return count;
+      }
+    };
+  }
+
+  private static String unmask(String cell) {
+    char[] text = cell.toCharArray();
+    for (int i = 0; i < text.length; i++) {
+      if (Character.isLowSurrogate(text[i])
+          && (i == 0 || !Character.isHighSurrogate(text[i - 1]))) {
+        text[i] = (char) (text[i] - MASK);
+      }
+    }
+    return new String(text);
+  }
+}

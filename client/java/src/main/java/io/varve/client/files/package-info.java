@@ -1,5 +1,0 @@
-/** Crash-safe writes of small files. Internal: not part of the API, and changes without notice. */
-@NullMarked
-package io.varve.client.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,28 @@
+package io.varve.client.internal.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.client.Share;
+import java.io.IOException;
+
+/** The JSON form of a share. */
+public final class ShareJson {
+  private ShareJson() {}
+
+  public static void writeFields(JsonGenerator out, Share share) throws IOException {
+    out.writeStringField(word(share.holder().kind()), share.holder().id());
+    out.writeStringField("prefix", share.prefix());
+    out.writeStringField("access", word(share.access()));
+  }
+
+  public static String word(Share.Holder.Kind kind) {
+    return kind == Share.Holder.Kind.USER ? "user" : "client";
+  }
+
+  public static String word(Share.Access access) {
+    return switch (access) {
+      case NONE -> "none";
+      case READ -> "read";
+      case READ_AND_APPEND -> "readAndAppend";
+    };
+  }
+}

@@ -1,5 +1,0 @@
-/** The JSON formats of the command line and HTTP: events, filters, scopes, results and errors. */
-@NullMarked
-package io.varve.client.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Retry and backoff helpers. Internal: not part of the API, and changes without notice. */
-@NullMarked
-package io.varve.client.retry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.varve.client.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.client.internal.files;
+
+import org.jspecify.annotations.NullMarked;

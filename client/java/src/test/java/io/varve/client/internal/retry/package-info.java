@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.client.internal.retry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.varve.client.retry;
-
-import org.jspecify.annotations.NullMarked;

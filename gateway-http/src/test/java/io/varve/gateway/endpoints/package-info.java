@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.gateway.endpoints;
+
+import org.jspecify.annotations.NullMarked;

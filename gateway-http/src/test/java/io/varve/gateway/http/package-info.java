@@ -1,4 +1,0 @@
-@NullMarked
-package io.varve.gateway.http;
-
-import org.jspecify.annotations.NullMarked;
