@@ -5,8 +5,7 @@ import { name } from './events/event-body.js';
 
 /** @typedef {{prefixes: string[], histories: string[]}} Kept the `histories` are among the `prefixes` */
 
-/** An entry with a reducer keeps the history too. Views bring their own reducers, so the entry's is not used. */
-const KEEP_FIELDS = ['prefix', 'history', 'reduce', 'initial', 'cacheAs'];
+const KEEP_FIELDS = ['prefix', 'history'];
 
 /** @type {(entry: unknown, field: string, limits: typeof LOG_LIMITS) => {prefix: string, history: boolean}} */
 const keepEntry = (entry, field, limits) => {
@@ -14,7 +13,7 @@ const keepEntry = (entry, field, limits) => {
   const unknown = Object.keys(entry).find((key) => !KEEP_FIELDS.includes(key));
   if (unknown !== undefined)
     throw invalid(`${field}.${unknown}`, `${field} has no option '${unknown}'; it has prefix and history`);
-  const { prefix, reduce, history = reduce && true } = /** @type {Record<string, unknown>} */ (entry);
+  const { prefix, history } = /** @type {Record<string, unknown>} */ (entry);
   if (typeof history !== 'boolean') throw invalid(`${field}.history`, `${field}.history must be true or false`);
   return { prefix: name(prefix, `${field}.prefix`, limits), history };
 };

@@ -9,7 +9,7 @@ const LIMITS = Object.freeze({
   answerBytes: 32 * 1024 * 1024, // a JSON answer
   sseBytes: 16 * 1024 * 1024, // one message of a stream
   sources: 1024, // sources that one stream follows
-  releasedSources: 64, // the same at a gateway before 0.6
+  fewSources: 64, // up to this many, a proxy's bare 400 is not blamed on the length of a stream's request
   keptIntents: 1000, // decided intents; older ones are forgotten
   listReplay: 10_000, // missed events that a list replays before it loads a snapshot instead
   sentCharacters: 8 * 1024 * 1024, // of pushed events, kept until the stream has brought them without their payloads

@@ -70,8 +70,7 @@ class Status {
     const { tab, outbox, insecure, appends, subscriptions, verdicts, keep, grants, connection } = this.#deps;
     const { pending, rejected } = outbox.counts;
     const readError = [...subscriptions.all, verdicts, keep, ...keep.stalled].find(({ error }) => error)?.error;
-    // A released gateway answers 404, and syncs all the same.
-    const grantsError = grants.isFollowed && grants.error?.status !== 404 ? grants.error : undefined;
+    const grantsError = grants.isFollowed ? grants.error : undefined;
     const error = plainError(
       insecure ?? this.closedBy ?? appends.error ?? tab.leader.error ?? readError ?? this.report ?? grantsError,
     );

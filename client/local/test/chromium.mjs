@@ -22,7 +22,7 @@ const run = (host) => runPage({ program: BROWSER, host, files: FILES, log: relea
 
 try {
   const secure = await run('localhost');
-  assert.deepEqual(secure.lines, ['ok 17 tests of the store', 'ok 3 freezes, 3 entries', 'ok the first release', 'ok three tabs, one buffer', 'ok another tab takes over', 'ok offline in all tabs', 'ok intents in all tabs', 'ok a list in another tab', 'ok beside an earlier release', 'END']);
+  assert.deepEqual(secure.lines, ['ok 17 tests of the store', 'ok 3 freezes, 3 entries', 'ok the first release', 'ok three tabs, one buffer', 'ok another tab takes over', 'ok offline in all tabs', 'ok intents in all tabs', 'ok a list in another tab', 'END']);
   assert.deepEqual(secure.gateway.events.flatMap((e) => e.clientSeq ?? []), [1, 2, 3, 4, 5, ...Array.from({ length: 126 }, (_, i) => i + 1)]);
   // Browsers do not count this form of the loopback address as a secure context.
   const insecure = await run('[::ffff:127.0.0.1]');

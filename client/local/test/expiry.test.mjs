@@ -65,17 +65,6 @@ scenario('a list drops the sources of all pages, and no others', async (gateway,
   await eventually('one is left', () => [...list.state.keys()].join() === 's/1');
 });
 
-scenario('a list stays online at a gateway that does not know expiredFrom', async (gateway, open) => {
-  gateway.unknownParameters = ['expiredFrom'];
-  put(gateway, 'k');
-  const errors = [];
-  const varve = await open('a', { ...OFTEN, onError: (error) => errors.push(error) });
-  varve.list('s/');
-  await threeChecks(gateway);
-  await eventually('online', () => varve.status.state === 'online');
-  assert.deepEqual(errors, []);
-});
-
 scenario('a notice with upToVersion removes the data of the intents decided in its source', async (gateway, open) => {
   const varve = await open('a');
   await varve.list('s/').ready;

@@ -21,7 +21,6 @@ export class FakeGateway {
   requests = [];
   granted = ['*']; // to every caller, to read and to append
   shares = []; // of every caller
-  unknownParameters = []; // as of a gateway of an earlier release
   heartbeatMs = 0;
   isCutOff = false; // from its cluster: it fails requests, and its streams have only heartbeats
   pageEvents = 1000;
@@ -244,8 +243,6 @@ export class FakeGateway {
     if (expected !== undefined && expected !== this.logIdentity) {
       return this.#problem(response, 409, 'LOG_IDENTITY_MISMATCH', `the log is ${this.logIdentity}`);
     }
-    const unknown = this.unknownParameters.find((name) => name in seen.parameters);
-    if (unknown !== undefined) return this.#problem(response, 400, 'INVALID_ARGUMENT', 'there is no such parameter', { field: unknown });
     const login = this.tokens.get(seen.headers.authorization?.slice('Bearer '.length))?.login;
     const granted = [...this.granted, ...(login?.prefixes ?? [])];
     const denied = body.events?.find(({ source }) => source !== undefined && !this.allows(source, login));

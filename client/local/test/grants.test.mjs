@@ -37,19 +37,18 @@ scenario('grants follow the stream, open offline, and are deleted by signOut', a
   assert.equal(next.state, undefined);
 });
 
-scenario('a released gateway keeps syncing and leaves the known grants', async (gateway, open) => {
-  gateway.unknownParameters = ['grants'];
+scenario('a failing refresh is reported, and leaves the known grants and the sync', async (gateway, open) => {
+  gateway.setShares('projects/7/');
   const varve = await open('a');
   const grants = varve.grants();
   await streaming(gateway, 1);
-  assert.ok([...gateway.streams][0].query.has('ownBuffer'), 'the other optional parameters stay');
-  gateway.setShares('projects/7/');
-  await eventually('polling finds the share, as in a mixed fleet', () => prefixes(grants) === 'projects/7/');
+  await eventually('the share arrives', () => prefixes(grants) === 'projects/7/');
 
   gateway.fault = ({ path }) => path === '/v1/grants' && problem(404, 'NOT_FOUND');
-  await eventually('the view has the error', () => grants.error?.code === 'NOT_FOUND');
+  gateway.setShares('projects/7/', 'projects/8/');
+  await eventually('both have the error', () => [grants, varve.status].every(({ error }) => error?.code === 'NOT_FOUND'));
   await assertLive(gateway, varve.source('s'));
-  assert.deepEqual([prefixes(grants), varve.status.error], ['projects/7/', undefined]);
+  assert.equal(prefixes(grants), 'projects/7/');
   gateway.fault = () => null;
   await eventually('the error ends', () => grants.error === undefined);
 });
@@ -65,7 +64,7 @@ scenario('a denied view retries when a share arrives', async (gateway, open) => 
   await eventually('it recovers', () => project.caughtUp && project.error === undefined);
 });
 
-for (const [limit, answer] of Object.entries({ gateway: problem(400, 'INVALID_ARGUMENT', 'source'), 'request line': { status: 414 }, proxy: { status: 400 } })) {
+for (const [limit, answer] of Object.entries({ 'request line': { status: 414 }, proxy: { status: 400 } })) {
   scenario(`too many sources for the ${limit} are an error until some close`, async (gateway, open) => {
     const fetchLimited = (url, init) => (new URL(url).searchParams.getAll('source').length > 64 ? new globalThis.Response(answer.body, answer) : fetch(url, init));
     const varve = await open('a', { fetch: fetchLimited });

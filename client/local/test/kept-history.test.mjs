@@ -113,7 +113,7 @@ for (const removal of ['erase', 'expire']) {
 scenario('a new reducer, a key prefix and the list of events are right offline', async (gateway, open) => {
   for (const [key, data] of [['a', 1], ['b', 2], ['a', 4]]) gateway.append({ ...book('tea', data), key });
   const before = Date.now();
-  const synced = await open('a', { keep: [{ prefix: 'shop/', ...ITEMS }] });
+  const synced = await open('a', KEEP);
   await online(synced).then(synced.close);
 
   const varve = await open('a', { ...KEEP, ...OFFLINE });
@@ -213,20 +213,15 @@ scenario('a history that no page keeps goes after a month', async (gateway, open
   await eventually('it is deleted', async () => !JSON.stringify(await records()).includes('unused'));
 });
 
-scenario('the states that 0.7 has kept go a day after the history has replaced them', async (gateway, open) => {
+scenario('the states that 0.7 has kept go once the history has replaced them', async (gateway, open) => {
   const store = memoryStore();
   const first = await open('a', { store, ...KEEP });
   await online(first);
-  const keys = ['shop/\0\0kept:old', 'shop/\0\0kept:recent'];
-  await store.transaction('cache', async (tx) => {
-    tx.put('reducerData', keys[0], { cacheAs: 'old', position: 0, writtenAt: Date.now() - 25 * 3_600_000 });
-    tx.put('reducerData', keys[1], { cacheAs: 'recent', position: 0, writtenAt: Date.now() });
-  });
+  const key = 'shop/\0\0kept:old';
+  await store.transaction('cache', async (tx) => tx.put('reducerData', key, { cacheAs: 'old', position: 0, writtenAt: Date.now() }));
   await first.close();
   await open('a', { store, ...KEEP });
-  const has = (key) => store.transaction('read', (tx) => tx.get('reducerData', key));
-  await eventually('the old ones are deleted', async () => !(await has(keys[0])));
-  assert.ok(await has(keys[1]));
+  await eventually('they are deleted', async () => !(await store.transaction('read', (tx) => tx.get('reducerData', key))));
 });
 
 scenario('a view that starts from the state of an earlier view drops its expired events', async (gateway, open) => {
@@ -246,7 +241,7 @@ scenario('a state that JSON would change is reported, and not stored', async (ga
   const reducer = { reduce: (seen, { data }) => new Set(seen).add(data), initial: new Set(), cacheAs: 'seen' };
   for (let start = 0; start < 2; start++) {
     const errors = [];
-    const varve = await open('a', { keep: [{ prefix: 'shop/', ...reducer }], onError: ({ detail }) => errors.push(detail) });
+    const varve = await open('a', { ...KEEP, onError: ({ detail }) => errors.push(detail) });
     const tea = varve.source('shop/tea', reducer);
     await eventually('it shows, and is reported', () => tea.state.has(1) && /'seen'.*a Set/.test(errors[0]) && tea.error?.field === 'cacheAs');
     await varve.close();

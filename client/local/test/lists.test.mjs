@@ -157,27 +157,24 @@ for (const [source, reloads] of [['other', false], ['job/b', true]]) {
   });
 }
 
-for (const unknownParameters of [[], ['keyPrefix', 'partOf', 'ownClient']]) {
-  scenario(`a part of a source has only its keys, from ${unknownParameters.length > 0 ? 'an earlier' : 'this'} release's gateway`, async (gateway, open) => {
-    Object.assign(gateway, { unknownParameters });
-    for (const key of ['a1', 'b1']) gateway.append(set('big', key, 1));
-    const errors = [];
-    const varve = await open('a', { onError: (error) => errors.push(error) });
-    const part = varve.source('big', { keyPrefix: 'a' });
-    const count = varve.source('big', { keyPrefix: 'b', reduce: (n) => n + 1, initial: 0 });
-    await streaming(gateway, (query) => unknownParameters.length > 0 || query.getAll('keyPrefix').join() === 'a,b');
-    await part.append({ type: 'Set', key: 'b2', data: 2 });
-    for (const key of ['c1', 'a2']) gateway.append(set('big', key, 3));
-    await eventually('the parts show theirs', () => keys(part.state) === 'a1=1 a2=3' && count.state === 2 && count.pending === 0);
+scenario('a part of a source has only its keys', async (gateway, open) => {
+  for (const key of ['a1', 'b1']) gateway.append(set('big', key, 1));
+  const errors = [];
+  const varve = await open('a', { onError: (error) => errors.push(error) });
+  const part = varve.source('big', { keyPrefix: 'a' });
+  const count = varve.source('big', { keyPrefix: 'b', reduce: (n) => n + 1, initial: 0 });
+  await streaming(gateway, (query) => query.getAll('keyPrefix').join() === 'a,b');
+  await part.append({ type: 'Set', key: 'b2', data: 2 });
+  for (const key of ['c1', 'a2']) gateway.append(set('big', key, 3));
+  await eventually('the parts show theirs', () => keys(part.state) === 'a1=1 a2=3' && count.state === 2 && count.pending === 0);
 
-    // The whole source must not take the parts' stream, or their cache, for its own.
-    const whole = varve.source('big');
-    await whole.ready;
-    gateway.append(set('big', 'c2', 4));
-    await eventually('the whole shows all', () => keys(whole.state) === 'a1=1 a2=3 b1=1 b2=2 c1=3 c2=4');
-    assert.deepEqual(errors, []);
-  });
-}
+  // The whole source must not take the parts' stream, or their cache, for its own.
+  const whole = varve.source('big');
+  await whole.ready;
+  gateway.append(set('big', 'c2', 4));
+  await eventually('the whole shows all', () => keys(whole.state) === 'a1=1 a2=3 b1=1 b2=2 c1=3 c2=4');
+  assert.deepEqual(errors, []);
+});
 
 scenario('bad input is refused by name, and a list counts as one of 1,024', async (gateway, open) => {
   const varve = await open('a', OFFLINE);

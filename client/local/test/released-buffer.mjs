@@ -4,7 +4,7 @@
 import { connect, until } from './released-client.mjs';
 import { resumeFields, writeFields } from './released-fields.mjs';
 import { resumeHistory, writeHistory } from './released-history.mjs';
-import { resumeReducers, writeReducers } from './released-reducers.mjs';
+import { resumeReducers } from './released-reducers.mjs';
 import { resumeReplica, writeReplica } from './released-replica.mjs';
 import { resumeCut, resumeOverwritten, writeCut, writeOverwritten } from './released-restore.mjs';
 
@@ -137,7 +137,7 @@ export const SAMPLES = {
   '': { write: writeBuffer, resume: resumeBuffer },
   'lists-': { write: writeLists, resume: resumeLists },
   'replica-': { write: writeReplica, resume: resumeReplica },
-  'reducers-': { write: writeReducers, resume: resumeReducers },
+  'reducers-': { resume: resumeReducers },
   'history-': { write: writeHistory, resume: resumeHistory },
   'fields-': { write: writeFields, resume: resumeFields },
   'cut-': { write: writeCut, resume: resumeCut },

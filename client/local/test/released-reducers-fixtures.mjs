@@ -5,16 +5,6 @@ function add(gateway, source, ...amounts) {
   for (const data of amounts) gateway.append({ source, type: 'Added', data });
 }
 
-/** Prepares the gateway for `writeReducers`. */
-export function seedReducers(gateway) {
-  gateway.granted = [];
-  gateway.setShares('p/1/', 'p/2/');
-  add(gateway, 'p/1/erased', 5, 6);
-  add(gateway, 'p/1/viewed', 1, 2);
-  add(gateway, 'p/1/unviewed', 3, 4);
-  add(gateway, 'p/2/withdrawn', 7);
-}
-
 /** While the device was offline, others wrote, an event was erased, and a share was withdrawn. */
 export function changeReducers(gateway) {
   gateway.granted = [];

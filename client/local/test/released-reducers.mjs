@@ -1,9 +1,10 @@
-// Writes kept reducers with a released library, and resumes them with the current one. Runs in Node.js and in browsers.
+// Resumes the samples whose `keep` had the two reducers below, over two shares, with a sent and an unsent event. Only one
+// source has had a view. Runs in Node.js and in browsers.
 import { connect, until } from './released-client.mjs';
 
 const SUM = { reduce: (sum, { data }) => sum + data, initial: 0, cacheAs: 'sum' };
 const AMOUNTS = { reduce: (amounts, { data }) => [...amounts, data], initial: [], cacheAs: 'amounts' };
-const KEEP = { keep: [{ prefix: 'p/', ...SUM }, { prefix: 'p/', ...AMOUNTS }] };
+const KEEP = { keep: [{ prefix: 'p/', history: true }] };
 const SOURCES = ['p/1/viewed', 'p/1/unviewed', 'p/1/erased', 'p/1/own', 'p/1/new', 'p/2/withdrawn'];
 
 async function openViews(varve) {
@@ -23,23 +24,6 @@ async function offlineLines(environment) {
 }
 
 const synced = (varve) => until('the kept reducers to sync', () => varve.status.state === 'online' && varve.status.pending === 0);
-
-/** Leaves the states of two reducers over two shares, with a sent and an unsent event. Only one source has had a view. */
-export async function writeReducers(environment) {
-  const network = { up: true };
-  const varve = await connect(environment, network, KEEP);
-  const own = (data) => varve.append([{ source: 'p/1/own', type: 'Added', data }]);
-  await own(10);
-  await varve.drained();
-  const viewed = varve.source('p/1/viewed', SUM);
-  await until('the view to catch up', () => viewed.caughtUp);
-  await synced(varve);
-  network.up = false;
-  await own(20);
-  await varve.close();
-  // Opening the views here would store their states too.
-  return null;
-}
 
 /** Resolves with the states offline, after everything has synced, and offline again. */
 export async function resumeReducers(environment) {

@@ -176,15 +176,9 @@ scenario('a view is emptied if a restore takes its share', async (gateway, open)
 scenario('keep rejects what it cannot sync', async (gateway, open) => {
   await assert.rejects(open('a', { keep: 'job/' }), { field: 'keep' });
   await assert.rejects(open('a', { keep: [''] }), { field: 'keep[0]' });
+  await assert.rejects(open('a', { keep: [{ prefix: 'job/', ...SUM }] }), { field: 'keep[0].reduce' });
   const varve = await open('a', { keep: 'all' });
   await eventually('the whole log is refused', () => varve.status.error?.field === 'keep');
-});
-
-scenario('named prefixes are kept at a released gateway', async (gateway, open, root) => {
-  Object.assign(gateway, { unknownParameters: ['grants'], fault: ({ path }) => path === '/v1/grants' && { status: 404 } });
-  gateway.append(set('job/1', 'kept'));
-  await online(await open('a', { keep: ['job/'] }));
-  await stored(root, /"kept"/);
 });
 
 scenario('work that was sent while its views were closed shows offline', async (gateway, open) => {
@@ -240,23 +234,21 @@ scenario('views stay live on a full disk, and the replica catches up afterwards'
   await eventually('all are stored', async () => (await store.transaction('read', (tx) => tx.scan('rows', '', undefined, 9))).length === 3);
 });
 
-for (const status of [undefined, 404]) {
-  scenario(`an intent is accepted once the grants have answered ${status ?? 200}`, async (gateway, open) => {
-    const varve = await open('a');
-    await varve.grants().ready;
-    const project = varve.source('p/1');
-    const { id } = await varve.intend({ type: 'Create' });
-    await varve.drained();
-    gateway.fault = ({ path }) => path === '/v1/grants' && { status: 503 };
-    gateway.shares = [{ prefix: 'p/', access: 'read' }];
-    gateway.decide(gateway.undecided[0], [set('p/1', 1)]);
-    await eventually('the events arrive', () => project.state.size === 1 && varve.grants().error);
-    assert.equal(varve.intents()[0].state, 'pending');
-    gateway.fault = ({ path }) => path === '/v1/grants' && { status };
-    await varve.verdict(id);
-    assert.equal(varve.grants().state.shares.length, status ? 0 : 1);
-  });
-}
+scenario('an intent is accepted once the grants have answered', async (gateway, open) => {
+  const varve = await open('a');
+  await varve.grants().ready;
+  const project = varve.source('p/1');
+  const { id } = await varve.intend({ type: 'Create' });
+  await varve.drained();
+  gateway.fault = ({ path }) => path === '/v1/grants' && { status: 503 };
+  gateway.shares = [{ prefix: 'p/', access: 'read' }];
+  gateway.decide(gateway.undecided[0], [set('p/1', 1)]);
+  await eventually('the events arrive', () => project.state.size === 1 && varve.grants().error);
+  assert.equal(varve.intents()[0].state, 'pending');
+  gateway.fault = () => null;
+  await varve.verdict(id);
+  assert.equal(varve.grants().state.shares.length, 1);
+});
 
 scenario('readablePrefixes joins grants and shares', async () => {
   const grants = { read: ['p/2/', 'q/'], append: ['p/2/'], shares: [{ prefix: 'p/1/', access: 'read' }, { prefix: 'p/2/', access: 'read' }] };

@@ -69,7 +69,7 @@ for (const [kind, [openView, valueOf]] of Object.entries(KINDS)) {
   scenario(`a ${kind} under keep stays live on a full disk`, async (gateway, open) => {
     const store = memoryStore();
     store.replica.inLog = () => Promise.reject(new Error('full'));
-    const view = openView(await open('a', { store, keep: [{ prefix: 'p/', ...LAST, cacheAs: 'last' }] }));
+    const view = openView(await open('a', { store, keep: [{ prefix: 'p/', history: true }] }));
     for (const data of [1, 2]) {
       gateway.append(set('p/1', data));
       await eventually('it shows', () => valueOf(view) === data);

@@ -12,7 +12,6 @@ import { SAMPLES } from './released-buffer.mjs';
 import { eraseFields, seedFields } from './released-fields-fixtures.mjs';
 import { fileEnvironment, pageFiles, seedLists, sqliteEnvironment } from './released-fixtures.mjs';
 import { seedHistory } from './released-history-fixtures.mjs';
-import { seedReducers } from './released-reducers-fixtures.mjs';
 import { seedReplica } from './released-replica-fixtures.mjs';
 import { cutLog, overwriteOwn } from './released-restore-fixtures.mjs';
 import { runPage } from './run-page.mjs';
@@ -44,7 +43,6 @@ const samples = [
   [''],
   ['lists-', seedLists],
   ['replica-', seedReplica],
-  ['reducers-', seedReducers],
   ['history-', seedHistory],
   ['fields-', seedFields, eraseFields],
   ['cut-', undefined, cutLog],

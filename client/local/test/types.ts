@@ -42,8 +42,7 @@ console.log(useIntents(varve)[0]?.state, useStatus(null).state, useSource(undefi
 varve.grants().onChange(({ state: grants, error }) => console.log(grants?.shares[0]?.access === 'read', error?.code));
 
 const stock = { reduce: (sum: number) => sum + 1, initial: 0, cacheAs: 'stock' };
-await openVarve({ keep: ['job/', { prefix: 'shop/', ...stock }], maxSentBytes: 1e8 });
-await openVarve({ keep: ['job/', { prefix: 'shop/', history: true }] });
+await openVarve({ keep: ['job/', { prefix: 'shop/', history: true }], maxSentBytes: 1e8 });
 console.log(varve.source('shop/tea', eventList).state[0]?.type, useSource(varve, 'shop/tea', eventList).synced);
 await varve.discard(varve.rejected().map(({ clientSeq }) => clientSeq));
 
@@ -52,8 +51,8 @@ varve.list('shop/', eventList).onChange(({ state: feeds, changed }) => [...chang
 const hours: number | undefined = useList(varve, 'shop/', stock, [counted]).state.get('shop/tea');
 console.log(totals, hours, useSource(varve, 's', stock, []).confirmed, varve.list('shop/').confirmed);
 
-// @ts-expect-error a kept reducer needs a name
-await openVarve({ keep: [{ prefix: 'shop/', reduce: stock.reduce, initial: 0 }] });
+// @ts-expect-error a kept prefix takes no reducer
+await openVarve({ keep: [{ prefix: 'shop/', ...stock }] });
 // @ts-expect-error a list's append names the source
 await varve.list('job/').append(event);
 // @ts-expect-error an event needs a type

@@ -8,9 +8,6 @@ import { getReduced, HISTORY, keptKey, keptPositions, reducerKey } from './store
 
 // Release 0.7 kept a state for each source under a prefix, instead of the history. They show until a history replaces them.
 
-/** A tab of 0.7 may still use the states that a history has replaced. */
-const REPLACED_STATES_MS = 86_400_000;
-
 /**
  * A source's kept state, if that is newer than the one that a view has stored.
  * @type {(tx: StoreTransaction, scope: Scope, reducer: Reducer) => Promise<StoredState | undefined>}
@@ -30,13 +27,11 @@ const readKeptState = async (tx, scope, { cacheAs, initial }) => {
 
 /**
  * The names of the kept states that a complete history has replaced.
- * @param {{cacheAs: string, isComplete?: boolean, writtenAt: number}[]} positions of all that is kept for one prefix
+ * @param {{cacheAs: string, isComplete?: boolean}[]} positions of all that is kept for one prefix
  */
 const replacedStates = (positions) =>
-  positions.flatMap(({ cacheAs, writtenAt }) =>
-    cacheAs !== HISTORY && Date.now() - writtenAt > REPLACED_STATES_MS && positions.some(({ isComplete }) => isComplete)
-      ? cacheAs
-      : [],
-  );
+  positions.some(({ isComplete }) => isComplete)
+    ? positions.flatMap(({ cacheAs }) => (cacheAs === HISTORY ? [] : cacheAs))
+    : [];
 
 export { readKeptState, replacedStates };

@@ -31,8 +31,7 @@ const applyExpiry = async (tx, expired) => {
   hadAny = (await removeFromHistory(tx, source, expired)) || hadAny;
   for (const reducer of await recordsOf(tx, 'reducers', `${source}\0`)) {
     const firstVersion = (await tx.get('reducerData', reducer.key))?.firstVersion;
-    // A tab of 0.7 finds the expiry in its kept states itself.
-    if (!firstVersion || firstVersion > upToVersion || reducer.isKept) continue;
+    if (!firstVersion || firstVersion > upToVersion) continue;
     tx.put('reducers', reducer.key, { ...reducer, position: NOT_LOADED });
     tx.delete('reducerData', reducer.key);
     hadAny = true;

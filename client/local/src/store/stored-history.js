@@ -9,8 +9,8 @@ import { deleteRecords, forEachRecord, seqKey } from './tables.js';
 /** @import { StoreTransaction } from '../varve-local.js' */
 /** @import { Change } from './stored-replica.js' */
 
-// All events under a kept prefix, in chunks by source. The keys are those of a kept reducer of 0.7, so that a tab of that
-// release deletes them too, at a withdrawal, a restore or a sign-out. Chunks overlap if their prefixes do.
+// All events under a kept prefix, in chunks by source. The keys have the form of 0.7's kept reducers.
+// Chunks overlap if their prefixes do.
 
 /** @typedef {{position: number, isComplete: boolean}} HistoryProgress it is complete once it has reached the log's head */
 

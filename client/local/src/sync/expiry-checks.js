@@ -58,12 +58,7 @@ class ExpiryChecks {
 
   /** @param {AbortSignal} signal */
   async check(signal) {
-    await this.#deps.subscriptions.expiryChecks
-      .run(() => this.#check(signal))
-      .catch((error) => {
-        // A gateway of an earlier release answers 400 for a list.
-        if (error.status !== 400) throw error;
-      });
+    await this.#deps.subscriptions.expiryChecks.run(() => this.#check(signal));
   }
 
   /** @param {AbortSignal} signal */

@@ -59,7 +59,6 @@ class Gateway {
   #renewable = null; // the newest token that came with a login: a newer login lets it last longer
   lastLogin; // what the application's function has last returned
   #closing = new AbortController();
-  #plainUntil = {}; // by feature: so long, the gateway is taken to be of a release without the optional parameters
 
   constructor({ bases, log, fetch, identity, timing, cookie, login }) {
     this.#login = login;
@@ -86,18 +85,6 @@ class Gateway {
         throw problemOf(status, text, headers);
       }),
     );
-  }
-
-  /** Sends a request with optional parameters; again without them to a gateway that does not know them. */
-  async preferring(optional, send, feature = 'omissions') {
-    if (Date.now() < this.#plainUntil[feature]) return send({});
-    try {
-      return await send(optional);
-    } catch (error) {
-      if (error.status !== 400 || !Object.hasOwn(optional, error.field)) throw error;
-      this.#plainUntil[feature] = Date.now() + LIMITS.retryAfterMs;
-      return send({});
-    }
   }
 
   /** An open stream: its body. The caller watches it; `signal` ends it. */
@@ -239,7 +226,6 @@ class Gateway {
         const { token } = await ask('POST', '/v1/identity/renew', { token: before.value, ...cookie }, login);
         return (this.#token = this.#renewable = { ...before, value: token, login });
       } catch (error) {
-        // Also a gateway of an earlier release refuses it.
         if (!(error.status >= 400 && error.status < 500)) throw error;
       }
     }

@@ -80,9 +80,9 @@ class Grants {
     deps.connection.onRetryReads.add(() => this.wake());
   }
 
-  /** Whether the grants are as current as they can be, or the gateway is too old to list them. */
+  /** Whether the grants are as current as they can be. */
   get hasAnswer() {
-    return this.#fetched !== undefined || this.error?.status === 404 || Boolean(this.error && this.state);
+    return this.#fetched !== undefined || Boolean(this.error && this.state);
   }
 
   /** The readable source prefixes; undefined if they are not known. */
@@ -160,8 +160,8 @@ class Grants {
         backoff.reset();
       } catch (/** @type {any} */ error) {
         if (error.code !== 'ABORTED') this.#update(this.state, plainError(error));
-        this.#isInvalid = error.status !== 404;
-        if (this.#isInvalid) delayMs = connection.delayAfter(error, backoff);
+        this.#isInvalid = true;
+        delayMs = connection.delayAfter(error, backoff);
       }
       await this.#wake.wait(signal, delayMs === Infinity && this.isFollowed ? timing.backoffMaxMs : delayMs);
     }
@@ -176,12 +176,8 @@ class Grants {
     } = this.#deps;
     this.#isInvalid = false;
     const { awaitingGrants } = intents;
-    const release = () => intents.change(awaitingGrants.map((id) => [id, { awaitsGrants: null }]));
-    const readable = await this.#fetch().catch((error) => {
-      if (error.status === 404) release();
-      throw error;
-    });
-    release();
+    const readable = await this.#fetch();
+    intents.change(awaitingGrants.map((id) => [id, { awaitsGrants: null }]));
     await onRefreshed(readable, logIdentity);
   }
 

@@ -113,7 +113,7 @@ class Keep {
       ? (this.error ??
         invalid(
           'keep',
-          "keep: 'all' needs a gateway from 0.6 on, and a user who may not read the whole log: name the prefixes",
+          "keep: 'all' needs a user who may not read the whole log: name the prefixes",
         ))
       : undefined;
     if (error && !this.error) reporter.notify(error);

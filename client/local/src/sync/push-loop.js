@@ -79,7 +79,7 @@ class PushLoop {
     const { store, clientId } = this.#host;
     const { bufferId, logIdentity: known, former = [] } = await store.buffer();
     const ask = (id, optional) => this.#host.connection.request('GET', '/v1/origin', { parameters: { bufferId: id, clientId, ...optional } });
-    const askRestored = (id) => this.#host.gateway.preferring({ formerLog: known }, (optional) => ask(id, optional), 'cuts');
+    const askRestored = (id) => ask(id, { formerLog: known });
     const askedAt = Date.now();
     let origin = await ask(bufferId);
     if (known !== null && known !== origin.logIdentity) origin = await askRestored(bufferId);

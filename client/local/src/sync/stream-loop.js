@@ -74,7 +74,7 @@ class StreamLoop {
 
   /** Undefined unless the stream would report a change. */
   get grantsTag() {
-    return this.isOpen && this.#connection.reportsGrants ? this.#grantsTag : undefined;
+    return this.isOpen ? this.#grantsTag : undefined;
   }
 
   #changed() {
@@ -159,14 +159,9 @@ class StreamLoop {
       this.#recent = [];
       const { gateway, sent } = this.#host;
       const { selection, parts } = streamParameters(outermost(sources));
-      const open = ({ grants, confirm }) => {
-        connection.reportsGrants = grants !== undefined;
-        return gateway.preferring({ ...parts, ...sent.parameters }, (optional) =>
-          gateway.stream({ ...selection, after: this.#cursor, logIdentity, grants, confirm, ...optional }, limit.signal),
-        );
-      };
       const openedAt = Date.now();
-      const body = await gateway.preferring({ grants: this.#grantsTag ?? 'unknown' }, (some) => gateway.preferring({ confirm: true }, (more) => open({ ...some, ...more }), 'confirm'), 'grants');
+      const grants = this.#grantsTag ?? 'unknown';
+      const body = await gateway.stream({ ...selection, after: this.#cursor, logIdentity, grants, confirm: true, ...parts, ...sent.parameters }, limit.signal);
       const reader = body.getReader();
       const chunk = new ChunkOfStream();
       const parser = new SseParser({
@@ -270,9 +265,9 @@ class StreamLoop {
 }
 
 /** Whether a stream was rejected for its size. Some proxies answer a long request line with a bare 400. */
-function exceedsStreamLimit({ status, code, field }, count) {
+function exceedsStreamLimit({ status, code }, count) {
   if (status === 414 || status === 431) return true;
-  return status === 400 && count > LIMITS.releasedSources && (code === 'HTTP_400' || ['source', 'under', 'query'].includes(field));
+  return code === 'HTTP_400' && count > LIMITS.fewSources;
 }
 
 /** What one piece of a stream brought. */

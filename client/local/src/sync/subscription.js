@@ -14,13 +14,11 @@ import { mayBeTooLarge } from './pace.js';
 /** @import { Chunk, PlainError } from '../tabs/messages.js' */
 /** @import { Reporter } from '../tabs/reporter.js' */
 /** @import { Connection } from './connection.js' */
-/** @import { Gateway } from './gateway.js' */
 /** @import { Subscriptions } from './subscriptions.js' */
 
 /**
  * @typedef {object} SubscriptionDeps
  * @property {Connection} connection
- * @property {Gateway} gateway
  * @property {Reporter} reporter
  * @property {Subscriptions} subscriptions
  * @property {typeof DEFAULT_TIMING} timing
@@ -66,7 +64,7 @@ class Subscription {
   #pages = 0;
   #replayed = 0;
   #pageEvents = Number(LIMITS.pageEvents);
-  /** Set only once a gateway has reported missing events, because an older one rejects the parameter. */
+  /** Set once the gateway has reported missing events. */
   #skipsMissing = false;
   #wake = new Wakeup();
   #closed = new AbortController();
@@ -301,10 +299,7 @@ class Subscription {
   /** @type {(parameters: object) => Promise<Page>} */
   async #pullEvents(parameters) {
     const { keyPrefix, events, needs } = this.scope;
-    const page = await this.#deps.gateway.preferring(
-      keyPrefix === '' ? {} : { keyPrefix },
-      (/** @type {object} */ optional) => this.#pull('/v1/events', { ...events, ...parameters, ...optional }),
-    );
+    const page = await this.#pull('/v1/events', { ...events, ...parameters, keyPrefix: keyPrefix || undefined });
     const hasGap = page.events.some((/** @type {LogEvent} */ { type }) => type === MISSING);
     return { ...page, hasGap, events: page.events.filter(needs) };
   }

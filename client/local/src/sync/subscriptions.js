@@ -1,6 +1,5 @@
 // @ts-check
 import { refusesSource } from '../errors.js';
-import { Scope } from '../events/scope.js';
 import { coalesced } from '../listeners.js';
 import { TaskQueue } from '../task-queue.js';
 import { Subscription } from './subscription.js';
@@ -127,9 +126,7 @@ class Subscriptions {
     const lowest = new Map();
     for (const { caughtUp, scope, position } of this.#all)
       if (caughtUp) lowest.set(scope.id, Math.min(position, lowest.get(scope.id) ?? Infinity));
-    const scopes = [...lowest];
-    const sources = scopes.filter(([id]) => Scope.of(id).isWholeSource);
-    tab[tab.leads ? 'emit' : 'post']({ t: 'open', tab: tab.id, scopes, sources, viewed: [...this.viewed] });
+    tab[tab.leads ? 'emit' : 'post']({ t: 'open', tab: tab.id, scopes: [...lowest], viewed: [...this.viewed] });
     reporter.changed();
   });
 }

@@ -1,6 +1,5 @@
 // @ts-check
 import { plainError, VarveError } from '../errors.js';
-import { LIMITS } from '../limits.js';
 /** @import { Login } from '../login/login.js' */
 /** @import { WriteQueue } from '../replica/write-queue.js' */
 /** @import { Store } from '../store/store.js' */
@@ -32,7 +31,6 @@ class Sync {
   /** @type {{push?: VarveError | null, stream?: VarveError | null}} */
   #errors = {};
   #hasStarted = false;
-  #tookOverAt = 0;
 
   /**
    * @param {object} deps
@@ -72,20 +70,11 @@ class Sync {
     subscriptions.announce();
   }
 
-  /** @param {LeaderState} state */
-  follow(state) {
-    this.#setState(state);
-    // A released leader cannot push units. After losing the lead, it answers until its last request has ended.
-    if (state.keep !== undefined || Math.abs(Date.now() - this.#tookOverAt) < LIMITS.silentMs) return;
-    this.#tookOverAt = Date.now();
-    this.#deps.tab.takeOver();
-  }
-
   /**
-   * Returns whether it has changed.
+   * Takes the leading tab's state, and returns whether it has changed.
    * @param {LeaderState} state
    */
-  #setState(state) {
+  follow(state) {
     const { tab, connection, keep, feeds, subscriptions, reporter } = this.#deps;
     const before = tab.leader;
     if (JSON.stringify(state) === JSON.stringify(before)) return false;
@@ -111,12 +100,11 @@ class Sync {
       started: this.#hasStarted,
       idle: isIdle && !keep.isBehind,
       error: plainError(error ?? (leftOut.length > 0 ? leftOutError(leftOut.length) : undefined)),
-      knowsScopes: true,
       grantsTag,
       leftOut,
       ...keep.report,
     };
-    if (this.#setState(sync)) tab.post({ t: 'sync', sync });
+    if (this.follow(sync)) tab.post({ t: 'sync', sync });
   }
 
   answer() {
@@ -127,7 +115,7 @@ class Sync {
   }
 
   /** @param {Messages['open']} message */
-  opened({ tab: id, sources, scopes = sources, viewed }) {
+  opened({ tab: id, scopes, viewed }) {
     const { tab, writes } = this.#deps;
     this.stream?.opened(id, scopes, viewed);
     if (!tab.leads || id === tab.id) return;

@@ -11,13 +11,12 @@
  * @property {boolean} started the log has answered it
  * @property {boolean} idle its stream and kept prefixes are current
  * @property {PlainError | undefined} [error]
- * @property {boolean} [knowsScopes] without it, released tabs take over
  * @property {string | undefined} [grantsTag] as its stream reports it
- * @property {string[]} [keep] absent if the leader is of a release before 0.6
- * @property {string[]} [histories] the kept prefixes whose events it stores; absent before 0.8
- * @property {string[] | undefined} [serving] the kept scopes that it can sync; absent while unknown, and before 0.7
+ * @property {string[]} [keep] its kept prefixes; like the fields below, absent until a leader has reported
+ * @property {string[]} [histories] the kept prefixes whose events it stores
+ * @property {string[] | undefined} [serving] the kept scopes that it can sync; absent while unknown
  * @property {string[]} [unstored] the kept scopes that it cannot store, so that each tab must sync them itself
- * @property {string[]} [farBehind] the kept scopes that it needs many pages for; absent before 0.9
+ * @property {string[]} [farBehind] the kept scopes that it needs many pages for
  * @property {string[]} [leftOut] the scopes that its stream has no capacity for
  *
  * @typedef {{logIdentity: string | null, sources: string[], from: number, to: number, events: LogEvent[], caughtUp: boolean}} Chunk
@@ -25,7 +24,7 @@
  */
 
 /**
- * The messages between tabs, by their field `t`. Released tabs share the channel, so fields and kinds can only be added.
+ * The messages between tabs, by their field `t`. Tabs of the previous release share the channel, so keep what they read.
  * Scopes are named by their ids.
  *
  * @typedef {object} Messages
@@ -33,8 +32,8 @@
  * @property {{runs?: boolean}} hi asks the leader for its state; with `runs`, to show that its timers run
  * @property {{sync: LeaderState}} sync
  * @property {{}} who a new leader asks for `open`
- * @property {{tab: string, sources: [string, number][], scopes?: [string, number][], viewed?: string[]}} open what a tab
- *   needs streamed, from which positions, and which scopes feed its views. The first releases know only whole `sources`
+ * @property {{tab: string, scopes: [string, number][], viewed: string[]}} open what a tab
+ *   needs streamed, from which positions, and which scopes feed its views
  * @property {{tab: string}} bye
  * @property {{atMostEveryMs: number}} awake the device has slept
  * @property {{on: boolean}} simulate `simulateOffline`
@@ -56,7 +55,7 @@
  *
  * @property {Chunk} pulled from the stream
  * @property {{logIdentity: string | null, position: number, time: number}} confirmed at that time, the cluster had
- *   nothing after that position. Tabs before 0.9 send `heartbeat` instead, which proves nothing
+ *   nothing after that position
  * @property {{sources: string[]}} refused the stream has failed for these scopes
  * @property {{}} reconnected
  * @property {{logIdentity: string | null, id: string, from?: number | undefined, to: number, events?: LogEvent[] | undefined, expired?: Expired[] | undefined}} stored

@@ -165,17 +165,6 @@ async function aTabThatDoesNotLeadFollowsAList() {
   await report('ok a list in another tab');
 }
 
-/** A leading tab of an earlier release answers, and would not follow the list. */
-async function aListTakesTheLeadFromAnEarlierRelease() {
-  await new Promise((held) => navigator.locks.request('varve:mixed', () => new Promise(held)).catch(() => {}));
-  const channel = new BroadcastChannel('varve:mixed:1');
-  channel.onmessage = () => channel.postMessage({ t: 'sync', sync: { offline: false, started: true, idle: true } });
-  const varve = await openVarve({ name: 'mixed' });
-  const list = varve.list('job/');
-  await until('this tab leads and shows the list', () => varve.status.leader && list.state.size === 1);
-  await report('ok beside an earlier release');
-}
-
 async function anInsecurePageSaysSo() {
   const varve = await openVarve({ name: 'insecure' });
   const source = varve.source('s');
@@ -196,7 +185,6 @@ try {
     await offlineIsOfflineInAllTabs();
     await intentsAreTheSameInAllTabs();
     await aTabThatDoesNotLeadFollowsAList();
-    await aListTakesTheLeadFromAnEarlierRelease();
   }
   await report('END');
 } catch (error) {
