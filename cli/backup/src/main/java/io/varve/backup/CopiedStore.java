@@ -31,10 +31,6 @@ public interface CopiedStore extends AutoCloseable {
 
   /** Reads the copy's {@link #KEPT_BESIDE} events, and possibly newer ones, in order. */
   default void readKeptBeside(EventSink sink) throws IOException {
-    // Nodes before 0.4 send them in the description.
-    for (RecordedEvent event : description().getSalvagedEventsList()) {
-      sink.accept(event);
-    }
     if (description().getSalvagedFile().getBytes() > 0) {
       try (InputStream in = new BufferedInputStream(open(description().getSalvagedFile()))) {
         for (RecordedEvent event; (event = RecordedEvent.parseDelimitedFrom(in)) != null; ) {

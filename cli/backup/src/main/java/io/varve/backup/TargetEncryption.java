@@ -76,10 +76,9 @@ public final class TargetEncryption {
       }
       throw e;
     }
-    OlderVersionGuard.install(encrypted.storage());
   }
 
-  /** Names a plain file in an encrypted target, which an older version may have written. */
+  /** Names a plain file in an encrypted target, which only versions before 0.6 could add. */
   public static Optional<String> strayPlainFile(BackupTarget target) throws IOException {
     return target instanceof EncryptedTarget encrypted
         ? lastFile(encrypted.storage(), CONTENT).map(BackupTarget.Item::name)
@@ -193,7 +192,7 @@ public final class TargetEncryption {
       throw new IOException(
           "it holds unencrypted files, such as "
               + plain.get().name()
-              + ". A target is encrypted from its creation or never: use --key-file with a new one. If an older version has added them, see docs/backup-encryption.md#older-versions");
+              + ". A target is encrypted from its creation or never: use --key-file with a new one. If this one is encrypted, see docs/backup-encryption.md#when-something-goes-wrong");
     }
   }
 

@@ -145,7 +145,7 @@ class EncryptionTest {
   }
 
   @Test
-  void backupSucceedsWithArchivedKeyMarkerAndAfterCopyToDirectory() throws Exception {
+  void backupSucceedsWithArchivedKeyMarker() throws Exception {
     BackupTarget directory = storage;
     Set<String> archived = ConcurrentHashMap.newKeySet();
     storage =
@@ -182,11 +182,6 @@ class EncryptionTest {
           public void close() {}
         };
     backUp(open(keys));
-    assertThat(directory.list("backups"))
-        .extracting(BackupTarget.Item::name)
-        .containsExactly("backups/encrypted-1-notice.json");
-    // As version 0.6 leaves it.
-    directory.write("backups/encrypted-2-guard.json", new byte[] {'[', ']'});
     archived.add("encrypted-keys/" + keys.primaryId());
 
     backUp(open(keys));
@@ -198,10 +193,21 @@ class EncryptionTest {
     assertThatThrownBy(() -> open(keys))
         .as("a key that no file can confirm")
         .hasMessageEndingWith(".json is archived");
+  }
 
-    storage = directory;
-    restore(open(keys), backUp(open(keys)).backup());
-    assertThat(root.resolve("target/backups")).isRegularFile();
+  /** Up to 0.9, a directory got the regular file {@code backups}, and a bucket these manifests. */
+  @ParameterizedTest
+  @CsvSource({"backups", "backups/encrypted-1-notice.json", "backups/encrypted-2-guard.json"})
+  void targetWithAnEarlierReleasesGuardFileStillWorks(String guard) throws Exception {
+    Backup first = backUp(open(keys)).backup();
+    storage.write(guard, new byte[] {'[', ']'});
+
+    Backup second = backUp(open(keys)).backup();
+
+    assertThat(new Backups(open(keys)).names()).containsExactly(first.name(), second.name());
+    restore(open(keys), second);
+    assertThatThrownBy(() -> TargetEncryption.open(storage, Optional.empty()))
+        .hasMessageContaining("it is encrypted");
   }
 
   @Test
@@ -393,12 +399,12 @@ class EncryptionTest {
     }
   }
 
-  /** Runs an action before each listing and write. Leaves out the guard against older versions. */
+  /** Runs an action before each listing and write. */
   private record Intercepted(BackupTarget target, Runnable before) implements BackupTarget {
     @Override
     public List<Item> list(String folder) throws IOException {
       before.run();
-      return folder.equals(Backups.MANIFESTS) ? List.of() : target.list(folder);
+      return target.list(folder);
     }
 
     @Override
@@ -409,9 +415,7 @@ class EncryptionTest {
     @Override
     public void write(String name, byte[] content) throws IOException {
       before.run();
-      if (!name.startsWith(Backups.MANIFESTS)) {
-        target.write(name, content);
-      }
+      target.write(name, content);
     }
 
     @Override

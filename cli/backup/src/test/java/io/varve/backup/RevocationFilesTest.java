@@ -9,6 +9,7 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreSummary;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -116,17 +117,20 @@ class RevocationFilesTest {
             .setHead(4)
             .setUnconfirmedFrom(3)
             .setSummary(StoreSummary.getDefaultInstance());
-    List<String> records = List.of("1", "2", "lost-3", "lost-4");
-    records.forEach(data ->
-        isolated
-            .addSalvagedEventsBuilder()
-            .setPosition(isolated.getSalvagedEventsCount())
-            .setData(ByteString.copyFromUtf8(data)));
+    ByteString.Output records = ByteString.newOutput();
+    long position = 0;
+    for (String data : List.of("1", "2", "lost-3", "lost-4")) {
+      RecordedEvent.newBuilder()
+          .setPosition(++position)
+          .setData(ByteString.copyFromUtf8(data))
+          .build()
+          .writeDelimitedTo(records);
+    }
+    Path files = Files.createDirectory(directory.resolve("copy"));
+    Files.write(files.resolve("salvaged"), records.toByteString().toByteArray());
+    isolated.getSalvagedFileBuilder().setName("salvaged").setBytes(records.size());
     Backup salvaged =
-        SmallStore.backUp(
-                new SmallStore.LocalCopy(directory.resolve("no-files"), isolated.build()),
-                target,
-                Instant.EPOCH)
+        SmallStore.backUp(new SmallStore.LocalCopy(files, isolated.build()), target, Instant.EPOCH)
             .backup();
 
     assertThat(lackedBy(salvaged)).containsExactly("3");

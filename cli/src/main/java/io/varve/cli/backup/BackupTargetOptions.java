@@ -44,7 +44,6 @@ final class BackupTargetOptions {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  /** Has no environment variable, which older versions would ignore and write plain text. */
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
@@ -88,7 +87,7 @@ final class BackupTargetOptions {
                   .println(
                       "Warning: this encrypted target also holds plain text, such as "
                           + Printable.line(file)
-                          + ". See docs/backup-encryption.md#older-versions"));
+                          + ". See docs/backup-encryption.md#when-something-goes-wrong"));
     } catch (IOException e) {
       target.close();
       throw e;

@@ -20,7 +20,6 @@ import io.varve.client.FailedPreconditionException;
 import io.varve.client.Index;
 import io.varve.client.IndexStatus;
 import io.varve.client.PermissionDeniedException;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.IndexMessages;
 import io.varve.node.groups.GroupImages;
@@ -365,7 +364,7 @@ public final class LogRestoreCommand extends ClientCommand {
             "The index " + index.name() + " is building: see 'varve index list --log " + as + "'.");
       }
       return true;
-    } catch (PermissionDeniedException | FailedPreconditionException | UnimplementedException e) {
+    } catch (PermissionDeniedException | FailedPreconditionException e) {
       output.remark(
           "Warning: could not create the index "
               + index.name()

@@ -43,8 +43,7 @@ final class RestoreReport {
 
   private static String devicesText(Backup backup, RestorePoint until) {
     return until.isChosen()
-        ? "\nDevices do not resend the events that were cut, and offer them as rejected. Devices"
-            + " before 0.9 report them as lost, but resend those that are newer than the backup."
+        ? "\nDevices do not resend the events that were cut, and offer them as rejected."
         : "\nDevices resend their own events that are newer than the backup. To prevent that,"
             + " restore with --until-time "
             + Json.time(backup.takenAtTheEarliest())

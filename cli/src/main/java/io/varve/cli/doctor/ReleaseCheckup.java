@@ -36,11 +36,9 @@ final class ReleaseCheckup {
     return Finding.ok("release", "", seen);
   }
 
-  /** Includes the format level, because 0.2 and 0.3 report the same version. */
+  /** Includes the format level, in which two builds of one version can differ. */
   private static String release(SurveyedNode node) {
-    // 0.1 sends no report, and so no clock.
-    String unknown = node.report().clock().isPresent() ? "an unpacked build" : "an older release";
-    return (node.report().version().isEmpty() ? unknown : node.report().version())
+    return (node.report().version().isEmpty() ? "an unpacked build" : node.report().version())
         + node.member(node.id())
             .map(self -> " (format level " + self.formatLevel() + ")")
             .orElse("");

@@ -53,7 +53,7 @@ final class ThreadDump {
   /** Compares start times: with a container or tunnel, the PID may be another local process's. */
   private static boolean isHere(NodeReport node) {
     if (node.processId() <= 0 || node.started().isEmpty()) {
-      return false; // An older release. To jcmd, 0 means every JVM.
+      return false; // To jcmd, 0 means every JVM.
     }
     return ProcessHandle.of(node.processId())
         .flatMap(process -> process.info().startInstant())

@@ -211,16 +211,13 @@ public final class GroupSkipCommand extends OneGroupCommand {
   }
 
   private String preview(Parked parked) {
-    return events(parked, upTo(parked), true)
+    return events(parked, upTo(parked), /* atMost= */ true)
         + ", which failed with: "
         + Printable.line(parked.error());
   }
 
   /** Prints one skip at once, so that an interrupted command leaves a record. */
-  private void report(Output output, Parked parked, long reported) {
-    // An older leader reports 0, and may have skipped less than requested.
-    long last = reported == 0 ? upTo(parked) : reported;
-    boolean atMost = reported == 0 && last > parked.version();
+  private void report(Output output, Parked parked, long last) {
     printOutcome(
         output,
         "skipped",
@@ -228,12 +225,9 @@ public final class GroupSkipCommand extends OneGroupCommand {
           out.writeStringField("source", parked.source());
           out.writeNumberField("upToVersion", last);
           out.writeStringField("log", parked.log());
-          if (atMost) {
-            out.writeBooleanField("atMost", true);
-          }
         },
         "skipped "
-            + events(parked, last, atMost)
+            + events(parked, last, /* atMost= */ false)
             + (last < upTo(parked) ? "; later versions will be delivered" : ""));
     output.flush();
   }

@@ -9,7 +9,6 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Filter;
 import io.varve.client.GroupUpdate;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import java.io.IOException;
 import java.util.Map;
@@ -53,14 +52,7 @@ public final class GroupUpdateCommand extends OneGroupCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    GroupUpdate.Result result;
-    try {
-      result = groups(client).update(name(), update());
-    } catch (UnimplementedException e) {
-      throw new UnimplementedException(
-          e.getMessage()
-              + ". Upgrade all nodes, or pass all settings to 'varve group create --update'");
-    }
+    GroupUpdate.Result result = groups(client).update(name(), update());
     SettingChanges changes = new SettingChanges(result.previous(), result.current());
     Map<String, Long> positions = result.filterAppliesAfter();
     StringBuilder text = new StringBuilder(changes.text());

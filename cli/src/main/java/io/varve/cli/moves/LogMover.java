@@ -18,7 +18,6 @@ import static io.varve.proto.v1.MoveStep.MOVE_STEP_SEAL;
 
 import io.varve.cli.command.CommandException;
 import io.varve.client.FailedPreconditionException;
-import io.varve.client.InvalidArgumentException;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.DescribeMoveResponse;
 import io.varve.proto.v1.LogMove;
@@ -146,12 +145,8 @@ public record LogMover(MoveSide source, MoveSide target, boolean force) {
 
   /** Ends the source's warning about the copy of an aborted move, if it has one. */
   static void confirmDiscard(MoveSide source, LogMove move) {
-    try {
-      if (MoveStatus.isAborted(move)) {
-        source.advance(step(MOVE_STEP_CONFIRM_DISCARD, move.getNumber()));
-      }
-    } catch (InvalidArgumentException e) {
-      // A leader before 0.5 knows neither this step nor the warning.
+    if (MoveStatus.isAborted(move)) {
+      source.advance(step(MOVE_STEP_CONFIRM_DISCARD, move.getNumber()));
     }
   }
 

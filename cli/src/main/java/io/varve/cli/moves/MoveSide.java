@@ -138,10 +138,7 @@ public final class MoveSide {
     return call(MoveServiceGrpc.getAdvanceMoveMethod(), step.setLog(log).build()).getMove();
   }
 
-  /**
-   * The prefix groups that deliver a log of this name. Unlike {@link #describe}, works with older
-   * nodes.
-   */
+  /** The prefix groups that deliver a log of this name. */
   public List<Group> prefixGroups() {
     return groups().stream().filter(group -> !group.getName().getLogPrefix().isEmpty()).toList();
   }

@@ -1,7 +1,6 @@
 package io.varve.cli.moves;
 
 import io.varve.cli.text.UnitText;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
 import io.varve.node.moves.MoveStatus;
@@ -18,19 +17,15 @@ import java.util.TreeMap;
 public final class Moves {
   private Moves() {}
 
-  /** The sealed, released and arriving logs, by name; none on nodes that predate moves. */
+  /** The sealed, released and arriving logs, by name. */
   public static SortedMap<String, LogMove> unfinished(VarveClient client) {
-    try {
-      return new TreeMap<>(
-          MoveSide.await(
-                  NodeCalls.call(
-                      client,
-                      MoveServiceGrpc.getListMovesMethod(),
-                      ListMovesRequest.getDefaultInstance()))
-              .getMovesMap());
-    } catch (UnimplementedException e) {
-      return new TreeMap<>();
-    }
+    return new TreeMap<>(
+        MoveSide.await(
+                NodeCalls.call(
+                    client,
+                    MoveServiceGrpc.getListMovesMethod(),
+                    ListMovesRequest.getDefaultInstance()))
+            .getMovesMap());
   }
 
   /** The other cluster's id; empty for a log that arrives from a backup. */

@@ -306,8 +306,8 @@ public final class EraseCommand extends EventsCommand {
     return switch (expired) {
       case NONE -> "";
       case COVERED ->
-          "\nThe erasure also covers expired events. Devices before version 0.4, and handlers that"
-              + " delete by position, keep their copies of those.";
+          "\nThe erasure also covers expired events. Handlers that delete by position keep their"
+              + " copies of those.";
       case UNIDENTIFIED ->
           "\nExpired events may match too. They are purged from the members, but older backups,"
               + " projections and snapshots may still hold them; a restore names this erasure as one to repeat.";

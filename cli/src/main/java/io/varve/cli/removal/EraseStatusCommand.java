@@ -56,7 +56,7 @@ public final class EraseStatusCommand extends ClientCommand {
       names = "--log",
       paramLabel = "NAME",
       description = "Has no effect: the status covers all logs.")
-  @SuppressWarnings("unused") // 0.3 accepts 'erase --log NAME status'.
+  @SuppressWarnings("unused") // Scripts can pass the same --log to every erase command.
   private String log = "";
 
   public EraseStatusCommand(GlobalOptions globals, Console console) {

@@ -12,7 +12,6 @@ import io.varve.cli.text.Counts;
 import io.varve.client.IndexStatus;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.Rule;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.json.RuleJson;
 import io.varve.client.internal.text.Printable;
@@ -142,7 +141,7 @@ public final class RuleSetCommand extends EventsCommand {
                   "\n  index "
                       + Printable.line(index.name() + ": " + IndexText.fields(index.definition())))
               .collect(Collectors.joining());
-    } catch (PermissionDeniedException | UnimplementedException e) {
+    } catch (PermissionDeniedException e) {
       return rule + "\nThe log's indexes cannot be listed: " + e.getMessage();
     }
   }

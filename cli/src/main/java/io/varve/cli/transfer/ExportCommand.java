@@ -18,7 +18,6 @@ import io.varve.client.Paged;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.internal.json.EventJson;
@@ -165,8 +164,6 @@ public final class ExportCommand extends EventsCommand {
       }
     } catch (PermissionDeniedException e) {
       output.remark(warning + ", and this token cannot list them.");
-    } catch (UnimplementedException e) {
-      // A node that predates them has none.
     }
   }
 

@@ -10,7 +10,6 @@ import io.varve.cli.transfer.formats.Entry;
 import io.varve.client.ErrorCode;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
-import io.varve.proto.features.Capability;
 import io.varve.sources.Origins;
 import java.io.IOException;
 import java.util.Locale;
@@ -64,9 +63,6 @@ final class ImportRun {
    * @throws CommandException if an entry is refused; the message says what has committed
    */
   ImportResult append(Entries entries, String buffer, DoubleSupplier done) {
-    if (keepRecorded) {
-      requireRecordedTimes();
-    }
     OriginProgress before = client.originProgress(Origins.IMPORT_CLIENT, buffer);
     ProgressBar progress = new ProgressBar(output);
     // Resend the last committed entry: the log compares it, and so detects a different file
@@ -119,18 +115,6 @@ final class ImportRun {
                 "\nEarlier runs under this name had imported or skipped the %s up to number %,d. Changes to those are ignored; --dry-run counts what the whole file skips.",
                 noun,
                 entries));
-  }
-
-  /** Nodes of early releases would silently ignore the times. */
-  private void requireRecordedTimes() {
-    int level = client.describe().formatLevel();
-    if (!Capability.RECORDED_TIMES.isIn(level)) {
-      throw new CommandException(
-          ExitCode.REFUSED,
-          ErrorCode.FAILED_PRECONDITION.name(),
-          Capability.RECORDED_TIMES.inactiveMessage(level),
-          "");
-    }
   }
 
   private Optional<Entry> next(Entries entries, OriginImport importing) {

@@ -14,7 +14,6 @@ import io.varve.client.ClusterDescription;
 import io.varve.client.ErrorCode;
 import io.varve.client.LogDescription;
 import io.varve.client.LogMovedException;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import java.util.ArrayList;
@@ -133,8 +132,6 @@ public final class VerifyCommand extends EventsCommand {
                 .filter(member -> member.id().equals(cluster.nodeId()))
                 .findFirst()
                 .flatMap(ClusterDescription.Member::diverged);
-      } catch (UnimplementedException e) {
-        // The node's hashes can still be compared.
       } catch (VarveException e) {
         failure = String.valueOf(e.getMessage());
       }

@@ -36,7 +36,7 @@ class BackupEncryptionTest {
   }
 
   /** Returns the content of every file under a directory. */
-  static Map<Path, String> contents(Path directory) throws IOException {
+  private static Map<Path, String> contents(Path directory) throws IOException {
     Map<Path, String> contents = new HashMap<>();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -130,6 +130,20 @@ class BackupEncryptionTest {
           .isEqualTo("Warning: --scratch is ignored before 'list'");
       assertThat(contents(root)).isEqualTo(before);
     }
+  }
+
+  @Test
+  void plainFilesInAnEncryptedTargetAreReportedAndStopBackups(Cli cli) throws Exception {
+    run(cli, 0, "backup keygen --out ~/key");
+    run(cli, 0, "backup ~/target --key-file ~/key");
+    run(cli, 0, "backup ~/plain");
+    Files.move(root.resolve("plain/files"), root.resolve("target/files"));
+
+    Cli.Result verified = run(cli, 0, "backup verify ~/target --key-file ~/key");
+    assertThat(verified.out()).contains("sound");
+    assertThat(verified.err()).contains("also holds plain text");
+    assertThat(run(cli, 1, "backup ~/target --key-file ~/key").err())
+        .contains("it holds unencrypted files");
   }
 
   @Test

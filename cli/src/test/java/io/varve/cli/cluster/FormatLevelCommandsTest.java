@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests features of the newest format level on a new cluster, which starts at that level. */
+/** Tests features that need a format level. A new cluster starts at the newest. */
 @Timeout(120)
 class FormatLevelCommandsTest {
   private static final String EVENT =
@@ -31,6 +31,23 @@ class FormatLevelCommandsTest {
   @AfterEach
   void stop() {
     cluster.close();
+  }
+
+  @Test
+  void importOfRecordedTimesIsRefusedAtTheFirstLevel(@TempDir Path data) {
+    try (TestCluster first =
+        TestCluster.whole(data, 1, config -> config.raftBuilder().storeBuilder().formatLevel(1))) {
+      Cli ofFirst = new Cli().with("VARVE_TARGET", first.start().awaitReady().target());
+
+      Cli.Result refused =
+          ofFirst
+              .input(EVENT.formatted(1, "2020-01-01T00:00:00Z"))
+              .run("import", "--as", "copy", "--keep-recorded", "--void-invalid");
+
+      assertThat(refused.exit()).isOne();
+      assertThat(refused.err()).contains("varve cluster activate");
+      assertThat(ofFirst.run("read", "--json").json()).isEmpty();
+    }
   }
 
   @Test

@@ -9,8 +9,6 @@ import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
-import io.varve.client.SharesPage;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.gateway.http.Caller;
 import io.varve.gateway.http.HeldShares;
@@ -289,12 +287,6 @@ public final class ShareCache {
     private CompletableFuture<HeldShares> load(ListSharesOptions options, List<Share> found) {
       return client
           .listSharesPageAsync(options)
-          // A node that predates shares has none.
-          .exceptionallyCompose(failure ->
-              Problems.unwrap(failure) instanceof UnimplementedException
-                  ? CompletableFuture.completedFuture(
-                      new SharesPage(List.of(), 0, Optional.empty()))
-                  : CompletableFuture.failedFuture(failure))
           .thenCompose(page -> {
             page.shares().stream()
                 .filter(share -> shareable.covers(share.prefix()))

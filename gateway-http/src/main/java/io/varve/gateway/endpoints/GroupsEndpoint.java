@@ -91,7 +91,7 @@ final class GroupsEndpoint {
           OptionalLong last = groups.skipUpTo(name(exchange), source, upToVersion);
           return out -> {
             out.writeBooleanField("skipped", last.isPresent());
-            if (last.orElse(0) > 0) {
+            if (last.isPresent()) {
               out.writeNumberField("upToVersion", last.getAsLong());
             }
           };

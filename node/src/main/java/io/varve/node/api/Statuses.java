@@ -80,7 +80,7 @@ final class Statuses {
       case UNIMPLEMENTED ->
           Errors.of(
               ErrorCode.ERROR_CODE_UNIMPLEMENTED,
-              "the leader runs an older release, which cannot change the cluster");
+              "the leader runs an older release, which does not support this call");
       case DEADLINE_EXCEEDED -> Errors.of(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, why);
       default -> Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, why);
     };

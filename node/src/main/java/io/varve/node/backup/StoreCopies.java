@@ -4,14 +4,12 @@ import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.DataLayout;
 import io.varve.node.raft.Salvage;
 import io.varve.node.read.MessageSink;
-import io.varve.node.records.MoveRecord;
 import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.StoreCopy;
-import io.varve.sources.SystemSource;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +87,6 @@ public final class StoreCopies implements AutoCloseable {
           ErrorCode.ERROR_CODE_UNAVAILABLE,
           "no majority confirmed the newest event; a local copy does not need a majority");
     }
-    requireMovesRecorded(asked);
     Path files = directory.resolve(Long.toString(number.incrementAndGet()));
     try {
       cluster.copyStore(files);
@@ -107,17 +104,6 @@ public final class StoreCopies implements AutoCloseable {
     } catch (RuntimeException e) {
       FileTrees.delete(files);
       throw e;
-    }
-  }
-
-  /** Versions before 0.4 omit moves from the target, so a restore would serve a moved log. */
-  private void requireMovesRecorded(BeginCopy asked) {
-    if (asked.getSalvagedFilter().getAnyOfList().stream()
-            .noneMatch(item -> item.getSource().equals(SystemSource.MOVES.source()))
-        && MoveRecord.ALL.all(cluster.reader(), "").anyMatch(MoveRecord::involvesAnotherCluster)) {
-      throw new ErrorException(
-          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          "a log has moved between clusters, which this backup would not record: back up with Varve 0.4 or later");
     }
   }
 

@@ -16,7 +16,6 @@ import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,10 +35,7 @@ import org.slf4j.LoggerFactory;
 final class LeaderWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatchdog.class);
 
-  /**
-   * Assumed for a follower that replicates but reports no delay: all followers run a release before
-   * 0.6, or the leader's network is too slow for probes.
-   */
+  /** Assumed for a follower that replicates, if the network is too slow for its probes. */
   private static final Duration UNKNOWN_DELAY = Duration.ofMillis(250);
 
   /** A follower that has not replied to Raft for this long cannot take over. */
@@ -77,7 +73,8 @@ final class LeaderWatchdog {
 
   /** Runs one check, with the responses to a probe that has just ended. */
   void check(RaftMember member, Map<String, ProbeResponse> answers) {
-    delays.putAll(reportedDelays(answers));
+    answers.forEach(
+        (id, peer) -> delays.put(id, Duration.ofMillis(peer.getSpeed().getDelayMillis())));
     List<String> voters = member.configuration().voters();
     Duration current =
         majorityRoundTrip(
@@ -106,26 +103,12 @@ final class LeaderWatchdog {
     }
   }
 
-  /** The shortest round trip that any voter has to a majority. */
+  /** The shortest round trip that any voter has to a majority. A starting one reports none. */
   static Duration bestRoundTrip(Duration own, Map<String, ProbeResponse> answers) {
     return answers.values().stream()
         .filter(peer -> Members.votes(peer) && peer.getSpeed().hasRoundTripMillis())
         .map(peer -> Duration.ofMillis(peer.getSpeed().getRoundTripMillis()))
         .reduce(own, Comparators::min);
-  }
-
-  /** A release before 0.6 reports none, and counts like the slowest voter that does. */
-  static Map<String, Duration> reportedDelays(Map<String, ProbeResponse> answers) {
-    Optional<Speed> slowest =
-        answers.values().stream()
-            .filter(peer -> Members.votes(peer) && peer.hasSpeed())
-            .map(ProbeResponse::getSpeed)
-            .max(Comparator.comparingLong(Speed::getDelayMillis));
-    Map<String, Duration> reported = new HashMap<>();
-    answers.forEach((id, peer) ->
-        (peer.hasSpeed() ? Optional.of(peer.getSpeed()) : slowest)
-            .ifPresent(speed -> reported.put(id, Duration.ofMillis(speed.getDelayMillis()))));
-    return reported;
   }
 
   private Duration leaderProbeTime(RaftMember member, Map<String, ProbeResponse> answers) {
@@ -141,9 +124,9 @@ final class LeaderWatchdog {
    * How long requests take to reach this leader, at best. It cannot time that itself: they wait
    * while its process is paused or its client port is blocked.
    */
-  static Duration timeToReachLeader(Map<String, ProbeResponse> answers) {
+  private static Duration timeToReachLeader(Map<String, ProbeResponse> answers) {
     return answers.values().stream()
-        .filter(peer -> Members.votes(peer) && peer.hasSpeed())
+        .filter(Members::votes)
         .map(peer -> Duration.ofMillis(peer.getSpeed().getLeaderProbeMillis()))
         .min(Comparator.naturalOrder())
         .orElse(Duration.ZERO);

@@ -90,7 +90,7 @@ final class FoundingSteps {
   /** The highest format level that all founding members support. */
   private int formatLevel(Collection<ProbeResponse> answers) {
     return answers.stream()
-        .mapToInt(FormatLevels::known)
+        .mapToInt(ProbeResponse::getFormatLevel)
         .reduce(FormatLevels.known(config), Math::min);
   }
 

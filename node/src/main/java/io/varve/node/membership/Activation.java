@@ -79,11 +79,11 @@ public final class Activation {
       ProbeResponse answer = answers.get(member.id());
       if (answer == null) {
         missing.add(member.id() + " does not answer");
-      } else if (FormatLevels.known(answer) < level) {
+      } else if (answer.getFormatLevel() < level) {
         missing.add(
             member.id()
                 + " runs an older release, which supports level "
-                + FormatLevels.known(answer));
+                + answer.getFormatLevel());
       }
     }
     if (!missing.isEmpty()) {

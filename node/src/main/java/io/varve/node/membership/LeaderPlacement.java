@@ -22,19 +22,17 @@ public final class LeaderPlacement {
 
   /**
    * The id of the voter that stands at once when the leader's process has died. All of them must
-   * come to the same result, so distance counts only if none runs a release that ignores it.
+   * come to the same result.
    *
    * @param voters those that report the loss; at least one
    */
   public static String candidate(Collection<ProbeResponse> voters) {
-    boolean byDistance = voters.stream().allMatch(one -> one.getLeaderLoss().hasRoundTripMillis());
     return voters.stream()
         .max(
             Comparator.comparingLong((ProbeResponse one) -> one.getLeaderLoss().getLastTerm())
                 .thenComparingLong(one -> one.getLeaderLoss().getLastIndex())
                 .thenComparing(one -> !one.getLeaderLoss().getSlow())
-                .thenComparingLong(
-                    one -> byDistance ? -one.getLeaderLoss().getRoundTripMillis() : 0)
+                .thenComparingLong(one -> -one.getLeaderLoss().getRoundTripMillis())
                 .thenComparing(ProbeResponse::getNodeId))
         .orElseThrow()
         .getNodeId();

@@ -90,11 +90,8 @@ public final class PeerClocks {
                     Stream.concat(Stream.of(roundTrip), before.stream())
                         .limit(ROUND_TRIPS_KEPT)
                         .toList());
-            // Older releases report no time.
-            if (answer.getClockMillis() != 0) {
-              observe(peer, answer.getClockMillis());
-              answered(peer, roundTrip, answer.getClockMillis());
-            }
+            observe(peer, answer.getClockMillis());
+            answered(peer, roundTrip, answer.getClockMillis());
           }
 
           @Override
@@ -105,11 +102,9 @@ public final class PeerClocks {
         MoreExecutors.directExecutor());
   }
 
-  /** Records a peer's reported time; 0 means none. */
+  /** Records a peer's reported time. */
   public void observe(String peer, long millis) {
-    if (millis != 0) {
-      readings.put(peer, new Reading(millis, time.nanoTime()));
-    }
+    readings.put(peer, new Reading(millis, time.nanoTime()));
   }
 
   /** A lower bound on a peer's current time, independent of the local wall clock. */

@@ -83,7 +83,7 @@ public final class SharedSettings {
   public boolean sameMembers(Collection<ProbeResponse> answers) {
     return answers.stream()
         .map(ProbeResponse::getSettingsMap)
-        .allMatch(theirs -> theirs.isEmpty() || members(theirs).equals(members(own)));
+        .allMatch(theirs -> members(theirs).equals(members(own)));
   }
 
   private static Set<String> members(Map<String, String> settings) {
@@ -108,8 +108,7 @@ public final class SharedSettings {
     if (!membersCount.getAsBoolean()) {
       keys.removeIf(key -> key.startsWith(MEMBERS));
     }
-    for (String key :
-        theirs.isEmpty() ? Set.<String>of() : keys) { // Older releases report no settings.
+    for (String key : keys) {
       String here = own.get(key);
       String there = theirs.get(key);
       if (here != null && there != null) {

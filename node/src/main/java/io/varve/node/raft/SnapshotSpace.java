@@ -15,9 +15,7 @@ public final class SnapshotSpace {
 
   /** Takes a round of probe responses. A peer that is silent keeps its last value. */
   public void learn(Map<String, ProbeResponse> answers) {
-    answers.forEach((id, answer) ->
-        bytesByPeer.put(
-            id, answer.hasSnapshotSpaceBytes() ? answer.getSnapshotSpaceBytes() : Long.MAX_VALUE));
+    answers.forEach((id, answer) -> bytesByPeer.put(id, answer.getSnapshotSpaceBytes()));
     responding = Set.copyOf(answers.keySet());
   }
 

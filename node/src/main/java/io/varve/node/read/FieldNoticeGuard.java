@@ -36,7 +36,7 @@ public final class FieldNoticeGuard {
         "position "
             + stoppedAt
             + " has the notice of a field erasure, which this reader would mistake for the erasure"
-            + " of whole events: upgrade its Varve client to 0.9 or newer. A program that calls gRPC"
-            + " itself must set knows_field_erasures");
+            + " of whole events: upgrade its Varve client. A program that calls gRPC itself must"
+            + " set knows_field_erasures");
   }
 }

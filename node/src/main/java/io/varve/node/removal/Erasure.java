@@ -120,13 +120,13 @@ public final class Erasure {
     if (log.timerState().isPresent() && !request.getIncludesTimers()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          "this log has timers, which hold copies of events: erase with a client of version 0.5 or newer");
+          "this log has timers, which hold copies of events: upgrade the Varve client. A program that calls gRPC itself must set includes_timers");
     }
 
     if (log.sharesFrom().isPresent() && !request.getIncludesShares()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          "this log has shares, which name users: erase with a client of version 0.6 or newer");
+          "this log has shares, which name users: upgrade the Varve client. A program that calls gRPC itself must set includes_shares");
     }
     RelatedRecords all = RelatedRecords.of(log, request.getPositionsList());
     return erase(

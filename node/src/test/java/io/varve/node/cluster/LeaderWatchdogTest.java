@@ -3,10 +3,14 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.raft.RaftMember;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.Speed;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +25,18 @@ class LeaderWatchdogTest extends WithOwnCluster {
   @AfterEach
   void release() {
     released.complete(null);
+  }
+
+  @Test
+  void bestRoundTripIgnoresVotersThatHaveNotMeasuredOne() {
+    Duration own = Duration.ofMillis(70);
+    ProbeResponse starting =
+        ProbeResponse.newBuilder().setRole(MemberRole.MEMBER_ROLE_FOLLOWER).build();
+    ProbeResponse near =
+        starting.toBuilder().setSpeed(Speed.newBuilder().setRoundTripMillis(2)).build();
+
+    assertThat(LeaderWatchdog.bestRoundTrip(own, Map.of("n2", starting))).isEqualTo(own);
+    assertThat(LeaderWatchdog.bestRoundTrip(own, Map.of("n2", starting, "n3", near))).hasMillis(2);
   }
 
   private String start() {

@@ -77,7 +77,9 @@ final class SimulatedPeerCalls implements PeerCalls {
       } else {
         silent.add(other);
         if (process.has(FormationBug.A_MAJORITY_FOUNDS)) {
-          answers.put(other, ProbeResponse.newBuilder().setNodeId(other).setEmpty(true).build());
+          answers.put(
+              other,
+              process.requests().probe().toBuilder().setNodeId(other).setEmpty(true).build());
         }
       }
     }

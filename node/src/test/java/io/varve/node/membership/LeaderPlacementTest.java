@@ -64,11 +64,10 @@ class LeaderPlacementTest {
   }
 
   @Test
-  void distanceIsIgnoredIfAnyVoterRunsOlderRelease() {
-    near.getLeaderLossBuilder().clearRoundTripMillis();
-    near.getSpeedBuilder().clearRoundTripMillis();
+  void voterThatHasNotMeasuredItsDistanceIsNotPreferred() {
+    near.clearSpeed();
 
-    assertChosen("remote");
+    assertThat(LeaderPlacement.successor(both().stream())).contains("remote");
   }
 
   @Test

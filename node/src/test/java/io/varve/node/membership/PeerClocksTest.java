@@ -71,7 +71,6 @@ class PeerClocksTest {
 
   @Test
   void peerWithoutRecentTimestampHasNoOffsetMetric() {
-    clocks.measure("n2", answered(ProbeResponse.getDefaultInstance()));
     SettableFuture<ProbeResponse> failed = SettableFuture.create();
     clocks.measure("n2", failed);
     failed.setException(new IllegalStateException("away"));
@@ -103,12 +102,6 @@ class PeerClocksTest {
     long shown = START + elapsedMillis + aheadMillis;
     elapsedMillis += roundTripMillis;
     answer.set(ProbeResponse.newBuilder().setClockMillis(shown).build());
-  }
-
-  private static SettableFuture<ProbeResponse> answered(ProbeResponse response) {
-    SettableFuture<ProbeResponse> answer = SettableFuture.create();
-    answer.set(response);
-    return answer;
   }
 
   private List<String> messages() {

@@ -96,7 +96,6 @@ class SharedSettingsTest {
 
   @Test
   void missingOrUnknownSettingsOfOtherReleasesAreIgnored() {
-    ProbeResponse silent = ProbeResponse.getDefaultInstance();
     ProbeResponse newer =
         ProbeResponse.newBuilder()
             .putAllSettings(own.own())
@@ -104,9 +103,9 @@ class SharedSettingsTest {
             .removeSettings("founding.dedupWindow")
             .build();
 
-    own.compare(Map.of("n2", silent, "n3", newer));
+    own.compare(Map.of("n3", newer));
 
     assertThat(own.differences()).isEmpty();
-    assertThat(own.sameMembers(List.of(silent, newer))).isTrue();
+    assertThat(own.sameMembers(List.of(newer))).isTrue();
   }
 }

@@ -1,7 +1,6 @@
 package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,12 +27,7 @@ import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
-import io.varve.client.internal.NodeCalls;
 import io.varve.proto.v1.AdvanceMoveRequest;
-import io.varve.proto.v1.BackupServiceGrpc;
-import io.varve.proto.v1.BeginCopy;
-import io.varve.proto.v1.CopyStoreRequest;
-import io.varve.proto.v1.CopyStoreResponse;
 import io.varve.proto.v1.MoveStep;
 import io.varve.statemachine.ByteReader;
 import java.io.IOException;
@@ -44,7 +38,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -583,33 +576,6 @@ class LogMoveTest {
     assertThat(target.client.erasures().status().copies()).isEmpty();
     log.written.forEach(event -> target.destroyed.add(event.marker()));
     new RemovalOperations(target).purge();
-  }
-
-  @Test
-  void backupThatWouldNotRecordAMoveIsRefused() {
-    Callable<CopyStoreResponse> ofVersion03 =
-        () -> {
-          var call =
-              BackupServiceGrpc.newBlockingV2Stub(
-                      NodeCalls.channel(source.client, source.nodes.target()))
-                  .copyStore();
-          try {
-            assertThat(
-                    call.write(
-                        CopyStoreRequest.newBuilder()
-                            .setBegin(BeginCopy.getDefaultInstance())
-                            .build()))
-                .isTrue();
-            return call.read();
-          } finally {
-            call.cancel("done", null);
-          }
-        };
-    assertThatCode(ofVersion03::call).doesNotThrowAnyException();
-
-    move("--yes").done();
-
-    assertThatThrownBy(ofVersion03::call).hasMessageContaining("Varve 0.4 or later");
   }
 
   @Test

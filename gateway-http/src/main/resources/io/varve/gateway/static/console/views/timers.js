@@ -1,6 +1,5 @@
 // @ts-check
 // The pending timers of the chosen log, or of one source.
-import { ProblemError } from '../api.js';
 import { h, label, link, replace, time } from '../dom.js';
 import { preview } from '../events.js';
 import { table } from '../table.js';
@@ -31,9 +30,7 @@ export function pendingTimers({ api, query, signal, fail }, source, whenEmpty) {
         h('div', { class: 'card' }, table(['Timer due', 'Source', 'Name', 'Type', 'Data'], timers.map(row), whenEmpty ?? '')),
         more ? h('nav', { class: 'pager row', 'aria-label': 'Pages of timers' }, h('a', { class: 'button', href: link('timers', { source, after: next }) }, 'Later timers →')) : null);
     } catch (error) {
-      // A source's page must also work with nodes that predate timers.
-      const optional = whenEmpty === null && error instanceof ProblemError && error.problem.code === 'UNIMPLEMENTED';
-      if (!signal.aborted && !optional) replace(element, fail(error, load));
+      if (!signal.aborted) replace(element, fail(error, load));
     }
   }
 

@@ -7,11 +7,8 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.varve.cli.Cli;
-import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeGroupRequest;
 import io.varve.proto.v1.DescribeGroupResponse;
-import io.varve.proto.v1.DescribeRequest;
-import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GroupServiceGrpc;
 import io.varve.proto.v1.ListGroupsRequest;
 import io.varve.proto.v1.ListGroupsResponse;
@@ -24,15 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Group commands against a mock of a leader at format level 4. */
-class OlderLeaderTest {
+/** {@code varve group skip} against a mock, in which a source is resumed during the command. */
+class GroupSkipRaceTest {
   private Server node;
 
   @BeforeEach
   void start() throws IOException {
     node =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new MockCluster())
             .addService(new MockGroups())
             .build()
             .start();
@@ -50,20 +46,6 @@ class OlderLeaderTest {
   }
 
   @Test
-  void newFeaturesAreRefusedWithAdvice() {
-    assertThat(run("group update g --attempts=2").err())
-        .contains("older release", "create --update");
-    assertThat(run("group create g --retry-parked=5m").err())
-        .contains("requires format level 5, and the cluster is at 4");
-  }
-
-  @Test
-  void skippedRangeIsAnUpperBound() {
-    assertThat(run("group skip g --source=parked --up-to-version=9 --yes").lines())
-        .containsExactly("g: skipped versions 2 to at most 9 of parked");
-  }
-
-  @Test
   void sourceThatWasResumedMeanwhileIsNotReportedAsSkipped() {
     Cli.Result result = run("group skip g --all --yes");
 
@@ -75,13 +57,6 @@ class OlderLeaderTest {
   private static <T> void respond(StreamObserver<T> observer, T response) {
     observer.onNext(response);
     observer.onCompleted();
-  }
-
-  private static final class MockCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
-    @Override
-    public void describe(DescribeRequest request, StreamObserver<DescribeResponse> observer) {
-      respond(observer, DescribeResponse.newBuilder().setFormatLevel(4).build());
-    }
   }
 
   private static final class MockGroups extends GroupServiceGrpc.GroupServiceImplBase {
@@ -106,9 +81,13 @@ class OlderLeaderTest {
 
     @Override
     public void skipEvents(SkipEventsRequest request, StreamObserver<SkipEventsResponse> observer) {
+      boolean parked = request.getSource().equals("parked");
       respond(
           observer,
-          SkipEventsResponse.newBuilder().setSkipped(request.getSource().equals("parked")).build());
+          SkipEventsResponse.newBuilder()
+              .setSkipped(parked)
+              .setUpToVersion(parked ? 2 : 0)
+              .build());
     }
   }
 }
