@@ -38,7 +38,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # Released versions are built from the history.
+          # The previous release is built from the history.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-node@v5
@@ -53,7 +53,7 @@ jobs:
           path: |
             /root/.m2/repository
             .varve/released
-          key: ${{ matrix.steps }}-${{ hashFiles('**/pom.xml', 'tests/released/build') }}
+          key: ${{ matrix.steps }}-${{ hashFiles('**/pom.xml', 'tests/released/build', 'tests/released/previous') }}
       - run: .ci/run ${{ matrix.steps }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -76,23 +76,6 @@
 
   <profiles>
     <profile>
-      <!-- Each release takes minutes to build. -->
-      <id>sample</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <varve.faults.releases>newest</varve.faults.releases>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- This tier's nodes run in-process, so its classes can share the machine. -->
       <id>integration</id>
       <properties>

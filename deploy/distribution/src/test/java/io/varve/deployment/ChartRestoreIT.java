@@ -3,6 +3,7 @@ package io.varve.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
+import io.varve.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChartRestoreIT {
-  private static final String RELEASED = "ffc1fc0";
   private static final String VALUES = " --values varve.yaml";
   private static final String RESTORE = VALUES + " --set restore.from=/backups/varve";
   private static final String WAIT = " --wait --timeout 5m";
@@ -55,7 +55,7 @@ class ChartRestoreIT {
   void volumeRestoredByReleasedChartSurvivesUpgradesAndUninstall() {
     operator.type(
         "git -C '%s' archive --prefix released/ %s k8s | tar --extract"
-            .formatted(Checkout.ROOT, RELEASED));
+            .formatted(Checkout.ROOT, Releases.previousCommit()));
     operator.step("helm install old released/k8s/chart" + RESTORE + WAIT);
 
     assertVolumeIsKept("old");

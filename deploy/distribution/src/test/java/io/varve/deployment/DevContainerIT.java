@@ -39,7 +39,6 @@ import org.testcontainers.containers.wait.strategy.Wait;
 @Timeout(1_200)
 class DevContainerIT {
   private static final String IMAGE = "varve-dev-under-test:latest";
-  private static final String RELEASE = Releases.newestCommit();
   private static final int APPENDS = 20;
 
   private static final String JAVA_WRITER =
@@ -132,9 +131,12 @@ class DevContainerIT {
     String node = Files.writeString(project.resolve("writer.mjs"), NODE_WRITER).toString();
     String python = Files.writeString(project.resolve("writer.py"), PYTHON_WRITER).toString();
     String interpreter = PythonPackage.DEBIAN.interpreter();
-    Path released = Release.of(RELEASE).distribution().orElseThrow();
+    Path released = Release.previous().distribution().orElseThrow();
     Programs.run(
-        List.of(Checkout.file("tests/released/build").toString(), RELEASE, "clients"));
+        List.of(
+            Checkout.file("tests/released/build").toString(),
+            Releases.previousCommit(),
+            "clients"));
     String clients = released + "-clients/client";
     return List.of(
         List.of("java", "-cp", Checkout.file("deploy/target/varve") + "/lib/*", java),

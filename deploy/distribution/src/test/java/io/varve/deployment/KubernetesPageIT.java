@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.Checkout;
+import io.varve.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 @SuppressWarnings("try") // tunnels are only held open
 class KubernetesPageIT {
-  private static final String RELEASED = "f9b5774";
-
   private static final String UPGRADE = "helm upgrade varve k8s/chart --reset-then-reuse-values ";
   private static final String IN_A_NODE = "kubectl exec varve-0 -- varve ";
 
@@ -304,7 +303,7 @@ class KubernetesPageIT {
     operator.enter("shop");
     operator.type(
         "mv k8s next; git -C '%s' archive %s k8s | tar --extract"
-            .formatted(Checkout.ROOT, RELEASED));
+            .formatted(Checkout.ROOT, Releases.previousCommit()));
     overlay("mine", released, "production");
     operator.step(
         "./varve certs --out secrets --host 'varve,*.varve-nodes'; cp -r secrets/client .");

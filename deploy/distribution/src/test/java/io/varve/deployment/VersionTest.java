@@ -69,6 +69,11 @@ class VersionTest {
   }
 
   @Test
+  void previousReleaseIsTheNewestWithADataSet() {
+    assertThat(Releases.newestDataSet()).hasFileName(Releases.previousCommit());
+  }
+
+  @Test
   void changelogStartsWithThisVersion() throws IOException {
     assertThat(Files.readAllLines(Checkout.file("CHANGELOG.md")))
         .filteredOn(line -> line.startsWith("## "))

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.WindowType;
 
-/** Tests a tab beside a frozen one, and beside those of 0.5, which has no replica, and 0.6. */
+/** Tests a tab beside a frozen one, and beside one of the previous release. */
 @Tag("system")
 class MixedTabsTest {
   private static final String SOURCE = "canvas/t-mixed";
@@ -63,12 +63,8 @@ class MixedTabsTest {
   }
 
   private void loadRelease() throws IOException {
-    loadRelease("836df55");
-  }
-
-  private void loadRelease(String commit) throws IOException {
     Path jar =
-        FileTrees.children(Release.of(commit).distribution().orElseThrow().resolve("lib")).stream()
+        FileTrees.children(Release.previous().distribution().orElseThrow().resolve("lib")).stream()
             .filter(file -> file.getFileName().toString().startsWith("varve-gateway-http-"))
             .findFirst()
             .orElseThrow();
@@ -89,30 +85,14 @@ class MixedTabsTest {
     assertThat(site.events(SOURCE)).extracting(Event::key).containsExactly(keys);
   }
 
-  @Test
-  void currentTabLeadsAndServesTabOfOlderRelease() throws IOException {
-    loadRelease();
-    browser.run(
-        """
-        window.tabs = [await openTab(released), await openTab(current)];
-        window.views = tabs.map((tab) => tab.source(source));
-        """);
-    await("tabs[1].status.leader && !tabs[0].status.leader");
-    browser.run(
-        "await tabs[1].append(unit('a', 'b')); await views[0].append({ type: 'T', key: 'c' });");
-
-    await("views.every(({ state }) => state.size === 3 && state.get('c').version === 3)");
-    assertLog("a", "b", "c");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"released", "current"})
   void replicaViewsStayLiveAcrossMixedVersionTabs(String leader) throws IOException {
-    loadRelease("38875f8");
+    loadRelease();
     browser.run(
         """
         const counter = { reduce: (count) => count + 1, initial: 0, cacheAs: 'count' };
-        const open = (library) => library.openVarve({ keep: [library === current ? { prefix: 'canvas/', ...counter } : 'canvas/'] });
+        const open = (library) => library.openVarve({ keep: [{ prefix: 'canvas/', history: true }] });
         const first = window[args[0]];
         window.tabs = [await open(first), await open(first === current ? released : current)];
         window.views = tabs.map((tab) => [tab.source(source), tab.list('canvas/'), tab.source(source, counter)]);
@@ -131,21 +111,17 @@ class MixedTabsTest {
   }
 
   @Test
-  void downgradedPageNeitherSplitsNorDiscardsAtomicBatch() throws IOException {
+  void downgradedPageSendsUnsentAtomicBatches() throws IOException {
     loadRelease();
     browser.run(
         """
         const before = await openTab(current, 'before');
         for (const keys of ['a', 'bc', 'd']) await before.append(unit(...keys));
         await before.close();
-        const old = await openTab(released);
-        await old.drained().catch(() => {});
-        await old.close();
+        await (await openTab(released)).drained();
         """);
-    assertLog("a", "d");
 
-    browser.run("const tab = await openTab(current); await tab.retry(); await tab.drained();");
-    assertLog("a", "d", "b", "c");
+    assertLog("a", "b", "c", "d");
   }
 
   @Test

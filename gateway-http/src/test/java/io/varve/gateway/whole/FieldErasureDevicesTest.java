@@ -12,7 +12,6 @@ import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
-import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -127,41 +126,6 @@ class FieldErasureDevicesTest extends WholeGatewayTest {
         await offline.close();
         """;
     return outputOf("node", "--input-type=module", "-e", script, gateway.uri().toString(), source);
-  }
-
-  @Test
-  @Tag("system")
-  void releasedJavaBufferKeepsItsEventsAndGoesOn() throws Exception {
-    String source = fresh("canvas/");
-    Files.writeString(
-        directory.resolve("Device.java"),
-        """
-        public class Device {
-          public static void main(String[] arguments) throws Exception {
-            try (var buffer = io.varve.client.localfirst.LocalBuffer.builder()
-                .gateway(java.net.URI.create(arguments[0])).directory(java.nio.file.Path.of("device")).open()) {
-              var source = buffer.source(arguments[1]);
-              source.caughtUp().get();
-              System.out.println("keys " + source.state().keySet());
-            }
-          }
-        }
-        """);
-    String[] device = {
-      Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-      "-cp",
-      Release.of("34a0aa8").distribution().orElseThrow().resolve("lib") + "/*",
-      "Device.java",
-      gateway.uri().toString(),
-      source
-    };
-    long erased = append(paid(source, "a", ADA));
-    assertThat(outputOf(device)).contains("keys [a]");
-
-    eraseName(erased);
-    append(paid(source, "b", BOB));
-
-    assertThat(outputOf(device)).contains("keys [a, b]");
   }
 
   private String outputOf(String... command) throws Exception {

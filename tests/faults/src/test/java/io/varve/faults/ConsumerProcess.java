@@ -9,7 +9,6 @@ import io.varve.client.groups.GroupConsumer;
 import io.varve.testing.GroupChecker;
 import io.varve.testing.GroupChecker.Item;
 import io.varve.testing.processes.QuickJava;
-import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -36,14 +35,8 @@ final class ConsumerProcess implements AutoCloseable {
   }
 
   /** Starts a Java consumer. Arguments: the target, the group and the log for reactions. */
-  static ConsumerProcess inJava(Release release, Path facts, List<String> arguments)
-      throws IOException {
+  static ConsumerProcess inJava(Path facts, List<String> arguments) throws IOException {
     List<String> program = QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx128m"));
-    int classPath = program.indexOf("-cp") + 1;
-    release
-        .distribution()
-        .ifPresent(
-            there -> program.set(classPath, there.resolve("lib") + "/*:" + program.get(classPath)));
     program.add(ConsumerProcess.class.getName());
     return new ConsumerProcess(program, facts, arguments);
   }

@@ -13,6 +13,7 @@ import io.varve.testing.GroupChecker;
 import io.varve.testing.GroupChecker.Item;
 import io.varve.testing.TypeScriptPackage;
 import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.NodeBug;
 import io.varve.testing.processes.ProcessCluster;
 import io.varve.testing.processes.ProcessCluster.Leader;
 import io.varve.testing.processes.ProcessCluster.Options;
@@ -30,7 +31,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,15 +61,20 @@ class GroupsUnderFaultsTest {
     typeScript = TypeScriptPackage.build(clone);
   }
 
-  @BeforeEach
-  void start() {
-    cluster = clusters.create(Options.plain()).start();
+  private void start(Release ofNodes) throws IOException {
+    cluster = clusters.create(Options.plain());
+    cluster.nodes().forEach(ofNodes::install);
+    cluster.start();
     client = VarveClient.builder().target(cluster.target()).deadline(LIMIT).build();
     client.logs().create(REACTIONS);
     Duration pause = Duration.ofMillis(50);
     client
         .groups()
         .create(GROUP, GroupSettings.defaults().withAttempts(1_000).withBackoff(pause, pause));
+    List<String> arguments = List.of(cluster.target(), GROUP, REACTIONS);
+    consumers.add(ConsumerProcess.inJava(directory.resolve("java"), arguments));
+    consumers.add(
+        ConsumerProcess.inTypeScript(typeScript, directory.resolve("typescript"), arguments));
   }
 
   @AfterEach
@@ -78,16 +83,9 @@ class GroupsUnderFaultsTest {
     client.close();
   }
 
-  private void startConsumers(Release ofJava) throws Exception {
-    List<String> arguments = List.of(cluster.target(), GROUP, REACTIONS);
-    consumers.add(ConsumerProcess.inJava(ofJava, directory.resolve("java"), arguments));
-    consumers.add(
-        ConsumerProcess.inTypeScript(typeScript, directory.resolve("typescript"), arguments));
-  }
-
   @Test
   void sourcesStayInOrderAndReactionsCommitOnce() throws Exception {
-    startConsumers(Release.THIS);
+    start(Release.THIS);
     for (int round = 0; round < ROUNDS; round++) {
       for (ConsumerProcess victim : consumers) {
         awaitBusy();
@@ -103,20 +101,19 @@ class GroupsUnderFaultsTest {
   @Tag("sample")
   @Test
   void handlersOfASourceDoNotOverlapOnTransferOrKill() throws Exception {
-    startConsumers(Release.THIS);
+    start(Release.THIS);
     assertThat(overlapsThroughLeaderChanges(3, 1)).isEmpty();
   }
 
   @Test
   void handlersOfASourceNeverOverlapThroughLeaderChanges() throws Exception {
-    startConsumers(Release.THIS);
+    start(Release.THIS);
     assertThat(overlapsThroughLeaderChanges(10, 3)).isEmpty();
   }
 
-  /** Also shows that the check finds overlaps. */
   @Test
-  void olderConsumerKeepsOrderButOverlapsHandlersOnLeaderChange() throws Exception {
-    startConsumers(Release.of("ffc1fc0"));
+  void checkFindsOverlapsIfANewLeaderForgetsOpenDeliveries() throws Exception {
+    start(Release.with(NodeBug.GROUP_FORGETS_OPEN_DELIVERIES));
     assertThat(overlapsThroughLeaderChanges(10, 0)).isNotEmpty();
   }
 

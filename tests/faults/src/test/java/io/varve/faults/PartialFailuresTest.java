@@ -20,7 +20,6 @@ import io.varve.testing.processes.NodeProcess;
 import io.varve.testing.processes.ProcessCluster;
 import io.varve.testing.processes.ProcessCluster.Leader;
 import io.varve.testing.processes.ProcessCluster.Options;
-import io.varve.testing.processes.Release;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,9 +87,6 @@ class PartialFailuresTest {
   @BeforeAll
   void start() {
     cluster = CLUSTERS.create(OPTIONS);
-    Optional.ofNullable(System.getProperty("varve.faults.nodes"))
-        .map(Release::of)
-        .ifPresent(release -> cluster.nodes().forEach(release::install));
     cluster.start();
     load = new FixedRateLoad(cluster, history);
     load.assertRecovers("startup", Bound.AFTER_OUTAGE);

@@ -27,7 +27,6 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
-import io.varve.testing.Releases;
 import io.varve.testing.processes.AdminPort;
 import io.varve.testing.processes.Attempt;
 import io.varve.testing.processes.Clusters;
@@ -39,22 +38,20 @@ import io.varve.testing.processes.ProcessCluster.Options;
 import io.varve.testing.processes.Release;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Upgrades nodes one at a time under load; long runs also roll back. Nothing may be lost, replicas
  * must not diverge, and no call of the old or new Java client may fail or take 5 s.
  *
- * <p>It starts from each release, or those in {@code varve.faults.releases}, and from this build
- * limited to the first format level. If the release supports tenants, a {@link TenantWorkload} runs
- * at every stage.
+ * <p>It starts from the previous release, and from this build limited to the first format level. If
+ * that level supports tenants, a {@link TenantWorkload} runs at every stage.
  */
 @Tag("faults")
 class RollingUpgradeTest {
@@ -68,11 +65,25 @@ class RollingUpgradeTest {
   private static final Timestamp LONG_AGO =
       Timestamp.newBuilder().setSeconds(1_000_000_000).build();
 
-  /** The format level at which each release bootstraps a cluster. */
-  private static final Map<String, Integer> LEVELS =
-      Map.of(
-          "", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4, "6967b4a", 5, "836df55", 6, "38875f8", 7,
-          "1f4b67e", 8, "34a0aa8", 9, "eb6bf4c", 10);
+  /** What a cluster runs before the upgrade. */
+  enum Start {
+    PREVIOUS_RELEASE(10),
+    FIRST_FORMAT(Capability.FIRST_LEVEL);
+
+    /** The format level at which it bootstraps a cluster. */
+    private final int level;
+
+    Start(int level) {
+      this.level = level;
+    }
+
+    Release release() {
+      return switch (this) {
+        case PREVIOUS_RELEASE -> Release.previous();
+        case FIRST_FORMAT -> Release.with(NodeBug.KNOWS_ONLY_THE_FIRST_FORMAT);
+      };
+    }
+  }
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -83,24 +94,19 @@ class RollingUpgradeTest {
   private int indexesBuilt;
   private int fieldsErased;
 
-  /** Returns the commits to upgrade from. The empty string means this build at format level 1. */
-  static List<String> released() {
-    String commits =
-        System.getProperty("varve.faults.releases", "," + String.join(",", Releases.commits()));
-    return List.of(commits.replace("newest", Releases.newestCommit()).split(",", -1));
-  }
-
-  private static Release release(String commit) {
-    return commit.isEmpty()
-        ? Release.with(NodeBug.KNOWS_ONLY_THE_FIRST_FORMAT)
-        : Release.of(commit);
-  }
-
   @Tag("sample")
-  @ParameterizedTest
-  @MethodSource("released")
-  void rollingUpgradeAndActivationLoseNoAppendsAndFailNoCalls(String commit) throws Exception {
-    Release old = release(commit);
+  @Test
+  void upgradeFromThePreviousReleaseLosesNoAppendsAndFailsNoCalls() throws Exception {
+    upgradeAndActivate(Start.PREVIOUS_RELEASE);
+  }
+
+  @Test
+  void upgradeFromTheFirstFormatLosesNoAppendsAndFailsNoCalls() throws Exception {
+    upgradeAndActivate(Start.FIRST_FORMAT);
+  }
+
+  private void upgradeAndActivate(Start start) throws Exception {
+    Release old = start.release();
     ProcessCluster cluster = clusters.create(Options.plain());
     cluster.nodes().forEach(old::install);
     cluster.start();
@@ -111,19 +117,19 @@ class RollingUpgradeTest {
         VarveClient client = VarveClient.builder().target(cluster.target()).build();
         SteadyCallers newer = new SteadyCallers(client)) {
       Runnable workload =
-          Capability.LOGS.isIn(LEVELS.get(commit)) ? new TenantWorkload(cluster, client) : () -> {};
+          Capability.LOGS.isIn(start.level) ? new TenantWorkload(cluster, client) : () -> {};
       workload.run();
-      replace(cluster, load, workload, Release.THIS, LEVELS.get(commit));
+      replace(cluster, load, workload, Release.THIS, start.level);
       if (TestScale.isLong()) {
-        replace(cluster, load, workload, old, LEVELS.get(commit));
-        replace(cluster, load, workload, Release.THIS, LEVELS.get(commit));
+        replace(cluster, load, workload, old, start.level);
+        replace(cluster, load, workload, Release.THIS, start.level);
       }
       int level = client.describe().formatLevel();
       activate(cluster, level);
       workload.run();
       load.awaitMore(50, LIMIT);
-      assertThat(level).as("the format level until it is activated").isEqualTo(LEVELS.get(commit));
-      if (!commit.isEmpty() && level < Capability.NEWEST_LEVEL) {
+      assertThat(level).as("the format level until it is activated").isEqualTo(start.level);
+      if (start == Start.PREVIOUS_RELEASE && level < Capability.NEWEST_LEVEL) {
         assertDowngradeIsRefused(cluster, cluster.node(2), old);
       }
       load.stop();
@@ -347,15 +353,14 @@ class RollingUpgradeTest {
   }
 
   @ParameterizedTest
-  @MethodSource("released")
-  void olderNodeReplicatesMembershipRecordsOfNewerLeader(String commit) throws Exception {
+  @EnumSource
+  void olderNodeReplicatesMembershipRecordsOfNewerLeader(Start start) throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS);
-    release(commit).install(cluster.node(3));
+    start.release().install(cluster.node(3));
     cluster.start();
     ensureNewerNodeLeads(cluster);
-    // A client's first call goes to any of its targets, and the oldest releases lack this one.
-    String newer = "127.0.0.1:" + cluster.node(1).clientPort();
-    try (VarveClient client = VarveClient.builder().target(newer).deadline(LIMIT).build()) {
+    try (VarveClient client =
+        VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
       client.admin().addListener("n4", Ports.reserveAddress(), Ports.reserveAddress());
       client.admin().removeMember("n4");
       assertThat(client.describe())
@@ -385,7 +390,7 @@ class RollingUpgradeTest {
     Release hasty = Release.with(NodeBug.TAKES_TIMES_WITHOUT_ACTIVATION);
     hasty.install(cluster.node(1));
     hasty.install(cluster.node(2));
-    release(TestScale.isLong() ? "db38e40" : "").install(cluster.node(3));
+    Start.FIRST_FORMAT.release().install(cluster.node(3));
     cluster.start();
     ensureNewerNodeLeads(cluster);
     tryBackdatedAppends(cluster);

@@ -3,7 +3,6 @@ package io.varve.readmodels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Eventually;
-import io.varve.testing.Releases;
 import io.varve.testing.databases.PostgresServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,8 +40,7 @@ class MixedReleasesTest {
   @ParameterizedTest
   @MethodSource("io.varve.readmodels.ReadModelsTest#clients")
   void eachEventCountsOnce(Client client) throws Exception {
-    List<String> released =
-        named(OLD, new ReleasedClients(Releases.newestCommit()).command(client, builds));
+    List<String> released = named(OLD, new ReleasedClients().command(client, builds));
     Path output = directory.resolve("services.log");
     try (ShopLog log = new ShopLog(directory, new Random(1));
         ShopDatabase database =

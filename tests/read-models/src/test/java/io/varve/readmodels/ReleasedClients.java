@@ -2,6 +2,7 @@ package io.varve.readmodels;
 
 import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
+import io.varve.testing.Releases;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +12,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs today's services on the client libraries of a release, which is built on first use. */
+/** Runs today's services on the client libraries of the previous release, built on first use. */
 final class ReleasedClients {
   private final Path clients;
 
-  ReleasedClients(String commit) {
+  ReleasedClients() {
     String build = Checkout.file("tests/released/build").toString();
-    List<String> output = Programs.run(List.of(build, commit, "clients")).lines().toList();
+    List<String> output =
+        Programs.run(List.of(build, Releases.previousCommit(), "clients")).lines().toList();
     clients = Path.of(output.get(output.size() - 1), "client");
   }
 
@@ -35,7 +37,7 @@ final class ReleasedClients {
   }
 
   /** This class path, with the release's jars instead of this build's product. */
-  String classPath() {
+  private String classPath() {
     Stream<String> kept =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry ->

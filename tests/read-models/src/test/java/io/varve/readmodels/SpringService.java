@@ -15,7 +15,6 @@ import java.lang.invoke.MethodHandles;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.description.annotation.AnnotationDescription;
 import net.bytebuddy.dynamic.DynamicType;
@@ -127,11 +126,8 @@ record SpringService(ConfigurableApplicationContext context, Class<?> readModel)
             .define("name", release.name())
             .defineArray("sources", "product/", "order/")
             .define("generation", release.generation())
-            .define("skipExpired", release.skipExpired());
-    // The starter of 0.8 always parks.
-    if (Stream.of(ReadModel.class.getMethods()).anyMatch(one -> one.getName().equals("park"))) {
-      settings = settings.define("park", false);
-    }
+            .define("skipExpired", release.skipExpired())
+            .define("park", false);
     DynamicType.Builder<Shop> shop =
         new ByteBuddy().subclass(Shop.class).annotateType(settings.build());
     if (release.refunds() == Release.Refunds.HANDLED) {

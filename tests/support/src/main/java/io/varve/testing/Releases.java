@@ -9,7 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The released versions of Varve: those that have a set of data in {@code tests/released}.
+ * The released versions of Varve. Each has a data set in {@code tests/released}, but tests run only
+ * the programs of the previous one.
  */
 public final class Releases {
   public static final String V0_9 = "eb6bf4c";
@@ -19,16 +20,16 @@ public final class Releases {
   /** Returns the data set directories, oldest first, each named after its release's commit. */
   public static List<Path> dataSets() {
     // Commit hashes have no order, so the manual's version table decides.
-    String page = upgradePage();
+    String page = read("docs/upgrade.md");
     return FileTrees.children(Checkout.file("tests/released")).stream()
         .filter(Files::isDirectory)
         .sorted(Comparator.comparingInt(set -> page.indexOf("| `" + set.getFileName() + "` |")))
         .toList();
   }
 
-  private static String upgradePage() {
+  private static String read(String file) {
     try {
-      return Files.readString(Checkout.file("docs/upgrade.md"));
+      return Files.readString(Checkout.file(file));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -39,16 +40,13 @@ public final class Releases {
   }
 
   /** Returns the commit of the release before this build. */
-  public static String newestCommit() {
-    return commits().getLast();
+  public static String previousCommit() {
+    return read("tests/released/previous").strip();
   }
 
   /** Whether a data set is that of the release {@code commit}, or of a later one. */
   public static boolean isFrom(String commit, Path set) {
-    return dataSets().indexOf(set) >= commits().indexOf(commit);
-  }
-
-  public static List<String> commits() {
-    return dataSets().stream().map(set -> set.getFileName().toString()).toList();
+    List<Path> sets = dataSets();
+    return sets.indexOf(set) >= sets.indexOf(set.resolveSibling(commit));
   }
 }

@@ -12,7 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 
-/** One instance of a service that projects all tenants. It uses only the API of version 0.4. */
+/** One instance of a service that projects all tenants. */
 final class ShopInstance {
   static final String PREFIX = "tenant-";
   static final String POISON = "Poison";

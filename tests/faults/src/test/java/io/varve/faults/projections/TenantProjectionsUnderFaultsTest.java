@@ -13,7 +13,6 @@ import io.varve.testing.Eventually;
 import io.varve.testing.databases.PostgresServer;
 import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.ProcessCluster;
-import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -81,7 +80,7 @@ class TenantProjectionsUnderFaultsTest {
   void tablesEqualAReplayThroughKillsAFailoverErasuresAndARebuild() throws Exception {
     begin(1_000);
     for (int i = 0; i < 3; i++) {
-      startInstance(1, Optional.empty());
+      startInstance(1);
     }
     List<String> poisoned = logs.subList(0, 10);
     poisoned.forEach(log -> append(log, "customer", ShopInstance.POISON));
@@ -92,7 +91,7 @@ class TenantProjectionsUnderFaultsTest {
         () -> lines.rows("SELECT source FROM varve_parked").size() == poisoned.size());
 
     instances.get(0).destroyForcibly();
-    startInstance(1, Optional.empty());
+    startInstance(1);
     appendSome(300);
     var leader = cluster.awaitLeader(LONG).node();
     leader.kill();
@@ -140,37 +139,14 @@ class TenantProjectionsUnderFaultsTest {
     assertThat(lines.rows("SELECT source FROM varve_parked WHERE generation = 2")).isEmpty();
   }
 
-  @Test
-  void releasedRunnerBesideANewOneAppliesNothingTwice() throws Exception {
-    Optional<Path> released = Release.of("6967b4a").distribution();
-    begin(5);
-    startInstance(1, released);
-    lines.awaitReplay(LONG);
-
-    startInstance(1, Optional.empty());
-    Eventually.holds(
-        "the new runner to take a turn",
-        LONG,
-        () -> {
-          appendSome(20);
-          return !lines.rows("SELECT runner FROM varve_lease WHERE renewals > 0").isEmpty();
-        });
-    appendSome(1_000);
-
-    lines.awaitReplay(LONG);
-  }
-
-  private void startInstance(int generation, Optional<Path> release) throws IOException {
+  private void startInstance(int generation) throws IOException {
     List<String> command =
         ProcessCluster.varve(
             List.of("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
             cluster.target(),
             database.getJdbcUrl(),
             "" + generation);
-    int classPath = command.indexOf("-cp") + 1;
-    release.ifPresent(
-        home -> command.set(classPath, home.resolve("lib") + "/*:" + command.get(classPath)));
-    command.set(classPath + 1, ShopInstance.class.getName());
+    command.set(command.indexOf("-cp") + 2, ShopInstance.class.getName());
     instances.add(
         new ProcessBuilder(command)
             .redirectErrorStream(true)

@@ -31,8 +31,6 @@ import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfigFile;
 import io.varve.proto.v1.MoveStep;
 import io.varve.testing.Eventually;
-import io.varve.testing.processes.ProcessCluster;
-import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -57,8 +55,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients, gateways and devices while their log moves between two real clusters. */
 @Tag("integration")
@@ -248,36 +244,6 @@ class ClientsFollowMovesTest {
     }
   }
 
-  @Tag("system")
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void releasedClientsGetAClearErrorAndDeleteNothing(boolean releasedGateway) throws Exception {
-    Path release = Release.of("ffc1fc0").distribution().orElseThrow();
-    URI gateway = releasedGateway ? releasedGateway(release) : gateway("[]");
-    Path output = directory.resolve("probe.log");
-    List<String> command =
-        ProcessCluster.varve(
-            List.of(),
-            first.nodes.target(),
-            LOG,
-            gateway.toString(),
-            directory.resolve("device").toString());
-    int classPath = command.indexOf("-cp") + 1;
-    command.set(classPath, release.resolve("lib") + "/*:" + command.get(classPath));
-    command.set(classPath + 1, MovedLogProbe.class.getName());
-    Process probe = start(command, output, MovedLogProbe.READY);
-    assertThat(output).content().contains(release.toRealPath().toString());
-
-    move(first, second);
-    probe.getOutputStream().close();
-    assertThat(probe.waitFor()).as(Files.readString(output)).isZero();
-
-    device(gateway(otherClusters())).landed().join();
-    assertThat(World.read(log, ReadOptions.builder().source("notes")))
-        .map(Event::key)
-        .containsExactly("a", "b");
-  }
-
   /** Moves the log, and checks what a new client sees while it is open in neither cluster. */
   private void move(World from, World to) {
     InterceptedCalls.mover(
@@ -340,43 +306,21 @@ class ClientsFollowMovesTest {
     return "[{targets: '" + second.nodes.target() + "'}]";
   }
 
-  private Path gatewayFile(String more) throws IOException {
+  private Path gatewayFile(String otherClusters) throws IOException {
     return Files.writeString(
         directory.resolve("gateway.yaml"),
-        "{targets: '%s', otherLogs: %s, listen: '127.0.0.1:0', deadline: 20s, drain: 1ms, identity: {mode: open, logs: %s}%s}"
-            .formatted(first.nodes.target(), PREFIX, PREFIX, more));
+        "{targets: '%s', otherLogs: %s, listen: '127.0.0.1:0', deadline: 20s, drain: 1ms, identity: {mode: open, logs: %s}, otherClusters: %s}"
+            .formatted(first.nodes.target(), PREFIX, PREFIX, otherClusters));
   }
 
   private URI gateway(String otherClusters) throws IOException {
     return closeLater(
             Gateway.start(
                 GatewayConfigFile.load(
-                    gatewayFile(", otherClusters: " + otherClusters),
+                    gatewayFile(otherClusters),
                     GatewayConfigFile.overrides(),
                     MemoryBudget.ofGateway(1L << 30))))
         .uri();
-  }
-
-  private URI releasedGateway(Path release) throws IOException {
-    Path output = directory.resolve("gateway.log");
-    start(
-        List.of(release.resolve("varve").toString(), "gateway", "--config=" + gatewayFile("")),
-        output,
-        "ready http=");
-    return URI.create(
-        Files.readString(output).replaceFirst("(?s).*ready http=(\\S+).*", "http://$1"));
-  }
-
-  private Process start(List<String> command, Path output, String ready) throws IOException {
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    toClose.push(() -> process.destroyForcibly().waitFor());
-    Eventually.holds(() -> !process.isAlive() || Files.readString(output).contains(ready));
-    assertThat(output).content().contains(ready);
-    return process;
   }
 
   private static HttpResponse<Stream<String>> get(URI gateway, String path) throws Exception {

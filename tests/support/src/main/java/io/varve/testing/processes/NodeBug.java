@@ -47,6 +47,7 @@ import net.bytebuddy.dynamic.DynamicType;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.FixedValue;
 import net.bytebuddy.implementation.MethodCall;
+import net.bytebuddy.implementation.StubMethod;
 import net.bytebuddy.pool.TypePool;
 
 /**
@@ -205,6 +206,17 @@ public enum NodeBug {
           "io.varve.node.groups.GroupEvents",
           "io.varve.node.groups.GroupKey",
           type -> type.method(named("includes")).intercept(FixedValue.value(false)));
+    }
+  },
+
+  /** A new leader redelivers at once what its predecessor's consumers are still handling. */
+  GROUP_FORGETS_OPEN_DELIVERIES {
+    @Override
+    void install() throws ReflectiveOperationException {
+      alter(
+          "io.varve.node.groups.Lane",
+          "io.varve.node.groups.GroupKey",
+          type -> type.method(named("setDelivery")).intercept(StubMethod.INSTANCE));
     }
   },
 

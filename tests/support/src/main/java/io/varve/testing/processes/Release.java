@@ -2,6 +2,7 @@ package io.varve.testing.processes;
 
 import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
+import io.varve.testing.Releases;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import net.bytebuddy.ByteBuddy;
 
 /**
- * The version that a node runs: this build, a release, or this build with a seeded bug.
+ * The version that a node runs: this build, the previous release, or this build with a seeded bug.
  *
  * @param name the display name
  * @param distribution the release's directory; empty for this build
@@ -25,8 +26,9 @@ public record Release(String name, Optional<Path> distribution, Optional<NodeBug
     return new Release(difference.name(), Optional.empty(), Optional.of(difference));
   }
 
-  /** Returns a released version, building it from the Git history on first use. */
-  public static Release of(String commit) {
+  /** Returns the previous release, building it from the Git history on first use. */
+  public static Release previous() {
+    String commit = Releases.previousCommit();
     String directory =
         Programs.run(List.of(Checkout.file("tests/released/build").toString(), commit))
             .lines()
