@@ -168,7 +168,6 @@ class Parts {
     const subscriptions = (this.subscriptions = new Subscriptions({
       ...common,
       connection,
-      gateway,
       writes,
       onProgress: (scope) => this.feeds.progressed(scope),
       onDenied: () => login.denied(),
