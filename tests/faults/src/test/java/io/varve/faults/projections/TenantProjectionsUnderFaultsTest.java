@@ -20,7 +20,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -109,7 +108,7 @@ class TenantProjectionsUnderFaultsTest {
     // Nothing is appended, so only the stored checkpoints show the loss.
     lines.awaitReplay(LONG);
 
-    startInstance(2, Optional.empty());
+    startInstance(2);
     try (LogsRunner<Connection> rebuilt = ShopInstance.start(client, database, 2)) {
       AtomicBoolean switched = new AtomicBoolean();
       instances.get(1).destroyForcibly();
