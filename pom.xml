@@ -29,6 +29,7 @@
     <module>cli</module>
     <module>client/kafka-connect</module>
     <module>client/pekko</module>
+    <module>tests/pekko-2</module>
     <module>tests/faults</module>
     <module>tests/read-models</module>
     <module>deploy/netty</module>
@@ -59,7 +60,6 @@
     <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <h2.version>2.6.260</h2.version>
-    <h2-mvstore.version>2.5.252</h2-mvstore.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson-3.version>3.3.1</jackson-3.version>
@@ -88,8 +88,11 @@
     <mariadb.version>4.0.0</mariadb.version>
     <sqlite.version>3.55.0.0</sqlite.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
+    <!-- The newest for which Pekko Projections and the TCK resolve. tests/pekko-2 runs the same jar on Pekko 2. -->
     <pekko.version>1.7.0</pekko.version>
     <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
+    <pekko-2.version>2.1.0</pekko-2.version>
+    <pekko-2-jdbc.version>2.0.0</pekko-2-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
@@ -366,7 +369,7 @@
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
-        <version>${h2-mvstore.version}</version>
+        <version>${h2.version}</version>
       </dependency>
       <!-- Databases for tests of projections. -->
       <dependency>

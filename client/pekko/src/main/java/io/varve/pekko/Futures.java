@@ -3,27 +3,12 @@ package io.varve.pekko;
 import io.varve.client.LogIdentityMismatchException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import scala.concurrent.Future;
-import scala.concurrent.Promise;
 
-/** Passes the client's results and failures to Pekko. */
+/** Helpers for the client's futures. */
 final class Futures {
   static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private Futures() {}
-
-  static <T> Future<T> toScala(CompletionStage<T> stage) {
-    Promise<T> promise = Promise.apply();
-    stage.whenComplete((value, failure) -> {
-      if (failure == null) {
-        promise.success(value);
-      } else {
-        promise.failure(explain(failure));
-      }
-    });
-    return promise.future();
-  }
 
   /** Unwraps a failure, and adds the remedy where the client's own does not apply. */
   static Throwable explain(Throwable failure) {

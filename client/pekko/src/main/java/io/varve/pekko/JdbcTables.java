@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.query.Offset;
 
@@ -78,10 +80,7 @@ final class JdbcTables {
       tags = new Table(events.database(), journal.getConfig("tables.event_tag"));
       tagColumn = "tag";
       split = List::of;
-      from =
-          "%s e JOIN %s t ON t.%s = e.%s"
-              .formatted(
-                  events.name(), tags.name(), tags.column("eventId"), events.column("ordering"));
+      from = "%s e JOIN %s t ON %s".formatted(events.name(), tags.name(), tagKey(events, tags));
     }
     tagsOfEvents =
         "SELECT e.%1$s, e.%2$s, %3$s FROM %4$s WHERE e.%5$s = ? AND e.%1$s BETWEEN ? AND ? AND %3$s IS NOT NULL"
@@ -91,6 +90,17 @@ final class JdbcTables {
                 tags.column(tagColumn),
                 from,
                 events.column("persistenceId"));
+  }
+
+  /** The join that the plugin's own queries use. Its version 2 can key tags by sequence number. */
+  private static String tagKey(Table events, Table tags) {
+    String legacy = "legacy-tag-key";
+    if (!tags.settings().hasPath(legacy) || tags.settings().getBoolean(legacy)) {
+      return "t.%s = e.%s".formatted(tags.column("eventId"), events.column("ordering"));
+    }
+    return Stream.of("persistenceId", "sequenceNumber")
+        .map(key -> "t.%s = e.%s".formatted(tags.column(key), events.column(key)))
+        .collect(Collectors.joining(" AND "));
   }
 
   /** Whether a plugin is of pekko-persistence-jdbc, and has one of that library's schemas. */

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -60,7 +59,7 @@ final class JournalReplay {
   private List<PersistentRepr> replay(String persistenceId, long from, long to) {
     CompletableFuture<List<PersistentRepr>> result = new CompletableFuture<>();
     ActorRef collector =
-        system.actorOf(Props.create(Collector.class, () -> new Collector(timeout, result)));
+        system.actorOf(Pekko2.props(Collector.class, () -> new Collector(timeout, result)));
     try {
       journal.tell(
           new JournalProtocol.ReplayMessages(from, to, Long.MAX_VALUE, persistenceId, collector),
@@ -82,16 +81,17 @@ final class JournalReplay {
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder()
-          .match(JournalProtocol.ReplayedMessage.class, event -> events.add(event.persistent()))
-          .match(JournalProtocol.RecoverySuccess.class, _ -> result.complete(events))
-          .match(
-              JournalProtocol.ReplayMessagesFailure.class,
-              failure -> result.completeExceptionally(failure.cause()))
-          .match(
-              ReceiveTimeout.class,
-              _ -> fail("the other journal has not answered within its recovery-event-timeout"))
-          .build();
+      return Pekko2.receive(message -> {
+        switch (message) {
+          case JournalProtocol.ReplayedMessage event -> events.add(event.persistent());
+          case JournalProtocol.RecoverySuccess _ -> result.complete(events);
+          case JournalProtocol.ReplayMessagesFailure failure ->
+              result.completeExceptionally(failure.cause());
+          case ReceiveTimeout _ ->
+              fail("the other journal has not answered within its recovery-event-timeout");
+          default -> unhandled(message);
+        }
+      });
     }
 
     @Override

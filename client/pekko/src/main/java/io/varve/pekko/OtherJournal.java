@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -201,7 +200,7 @@ final class OtherJournal {
   /** Recovers without replaying any event. */
   Recovered recover(String persistenceId) {
     CompletableFuture<Recovered> result = new CompletableFuture<>();
-    system.actorOf(Props.create(Reader.class, () -> new Reader(persistenceId, result)));
+    system.actorOf(Pekko2.props(Reader.class, () -> new Reader(persistenceId, result)));
     return result.join();
   }
 
@@ -271,18 +270,14 @@ final class OtherJournal {
 
     @Override
     public Receive createReceiveRecover() {
-      return receiveBuilder()
-          .match(
-              SnapshotOffer.class,
-              offer ->
-                  snapshot = Optional.of(new SelectedSnapshot(offer.metadata(), offer.snapshot())))
-          .match(
-              RecoveryCompleted.class,
-              completed -> {
-                result.complete(new Recovered(lastSequenceNr(), snapshot));
-                getContext().stop(getSelf());
-              })
-          .build();
+      return Pekko2.receive(message -> {
+        if (message instanceof SnapshotOffer offer) {
+          snapshot = Optional.of(new SelectedSnapshot(offer.metadata(), offer.snapshot()));
+        } else if (message instanceof RecoveryCompleted) {
+          result.complete(new Recovered(lastSequenceNr(), snapshot));
+          getContext().stop(getSelf());
+        }
+      });
     }
 
     @Override

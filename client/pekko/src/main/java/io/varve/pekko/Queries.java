@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 import org.apache.pekko.stream.javadsl.Source;
+import scala.PartialFunction;
 
 /** Runs the queries of both read journals: current ones as reads, live ones as subscriptions. */
 final class Queries {
@@ -244,6 +244,6 @@ final class Queries {
       Supplier<CompletionStage<Source<T, NotUsed>>> start) {
     return Source.lazyCompletionStageSource(start::get)
         .mapMaterializedValue(started -> NotUsed.getInstance())
-        .mapError(new PFBuilder<Throwable, Throwable>().matchAny(Futures::explain).build());
+        .mapError(PartialFunction.fromFunction(Futures::explain));
   }
 }

@@ -25,11 +25,10 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
-import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The plugin {@code varve.pekko.journal}. Pekko creates it. */
-public final class VarveJournal extends AsyncWriteJournal {
+public final class VarveJournal extends AsyncWriteJournal implements Pekko2.Journal {
   /** An entity's batch is split between its atomic writes, to stay within a node's limits. */
   private static final int EVENTS_PER_APPEND = 1_000;
 
@@ -72,7 +71,8 @@ public final class VarveJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> batch) {
+  public PluginResult<Iterable<Optional<Exception>>> doAsyncWriteMessages(
+      Iterable<AtomicWrite> batch) {
     AtomicWrite first = batch.iterator().next();
     String persistenceId = first.persistenceId();
     List<Optional<Exception>> rejections = new ArrayList<>();
@@ -94,7 +94,7 @@ public final class VarveJournal extends AsyncWriteJournal {
       }
       rejections.add(rejection);
     }
-    return Futures.toScala(
+    return PluginResult.of(
         pending
             .write(persistenceId, () -> append(persistenceId, first.lowestSequenceNr() - 1, writes))
             .thenApply(done -> rejections));
@@ -134,14 +134,15 @@ public final class VarveJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long snapshotSequenceNr) {
+  public PluginResult<Long> doAsyncReadHighestSequenceNr(
+      String persistenceId, long snapshotSequenceNr) {
     // Every entity asks this before its first write.
     JournalEvents.requireValid(persistenceId);
     if (usable == null || usable.isCompletedExceptionally()) {
       usable = CopyRecord.requireNoneUnfinished(store);
     }
     CompletableFuture<Void> checked = usable;
-    return Futures.toScala(
+    return PluginResult.of(
         pending
             .read(persistenceId, () -> checked.thenCompose(done -> state(persistenceId)))
             .thenApply(source -> {
@@ -160,12 +161,12 @@ public final class VarveJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Void> doAsyncReplayMessages(
+  public PluginResult<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> entity) {
     long snapshot = Math.max(from, 1) - 1;
     // Deletions rarely change where the replay starts, so the first page does not wait for them.
     CompletableFuture<EventsPage> likelyPage = firstPage(persistenceId, snapshot);
-    return Futures.toScala(
+    return PluginResult.of(
         store
             .deletedEvents(persistenceId)
             .thenCompose(deleted -> {
@@ -196,9 +197,9 @@ public final class VarveJournal extends AsyncWriteJournal {
   }
 
   @Override
-  public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
+  public PluginResult<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
     // The deletion may have to wait, and must not include what the entity writes meanwhile.
-    return Futures.toScala(
+    return PluginResult.of(
         pending
             .write(persistenceId, () -> state(persistenceId))
             .thenCompose(entity ->

@@ -85,14 +85,14 @@ public final class VarveScalaReadJournal
 
   @Override
   public Future<Option<Instant>> timestampOf(String persistenceId, long sequenceNr) {
-    return Futures.toScala(
+    return PluginResult.of(
         journal.timestampOf(persistenceId, sequenceNr).thenApply(OptionConverters::toScala));
   }
 
   @Override
   public <E> Future<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
       String persistenceId, long sequenceNr) {
-    return Futures.toScala(journal.<E>loadEnvelope(persistenceId, sequenceNr));
+    return PluginResult.of(journal.<E>loadEnvelope(persistenceId, sequenceNr));
   }
 
   @Override

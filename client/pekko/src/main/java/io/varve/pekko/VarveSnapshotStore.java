@@ -7,10 +7,9 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
-import scala.concurrent.Future;
 
 /** The plugin {@code varve.pekko.snapshot}. Pekko creates it. */
-public final class VarveSnapshotStore extends SnapshotStore {
+public final class VarveSnapshotStore extends SnapshotStore implements Pekko2.SnapshotStore {
   private final Store store;
 
   /** Pekko passes the plugin's settings and their path. */
@@ -21,18 +20,18 @@ public final class VarveSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Optional<SelectedSnapshot>> doLoadAsync(
+  public PluginResult<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    return Futures.toScala(store.loadSnapshot(persistenceId, criteria));
+    return PluginResult.of(store.loadSnapshot(persistenceId, criteria));
   }
 
   @Override
-  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object state) {
-    return Futures.toScala(store.saveSnapshot(metadata, state));
+  public PluginResult<Void> doSaveAsync(SnapshotMetadata metadata, Object state) {
+    return PluginResult.of(store.saveSnapshot(metadata, state));
   }
 
   @Override
-  public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+  public PluginResult<Void> doDeleteAsync(SnapshotMetadata metadata) {
     long sequenceNr = metadata.sequenceNr();
     return doDeleteAsync(
         metadata.persistenceId(),
@@ -40,7 +39,8 @@ public final class VarveSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return Futures.toScala(store.deleteSnapshots(persistenceId, criteria));
+  public PluginResult<Void> doDeleteAsync(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
+    return PluginResult.of(store.deleteSnapshots(persistenceId, criteria));
   }
 }

@@ -242,6 +242,7 @@ class CopyIntegrityTest extends OnOneNode {
     assertThat(new Entity(start(""), "only-snapshot").state()).isEqualTo("1,2,3,");
   }
 
+  @Tag("legacy-schema")
   @Test
   void copiesATagWhoseQueryEndsEarly() throws SQLException {
     startOld("h2-create-schema-legacy.sql", LEGACY_WITH_OWN_POOLS);
