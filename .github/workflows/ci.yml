@@ -36,19 +36,19 @@ jobs:
       # No engine listens here, so .ci/run starts its own instead of using the runner's.
       DOCKER_HOST: unix:///tmp/none.sock
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The previous release is built from the history.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             /root/.m2/repository
@@ -56,7 +56,7 @@ jobs:
           key: ${{ matrix.steps }}-${{ hashFiles('**/pom.xml', 'tests/released/build', 'tests/released/previous') }}
       - run: .ci/run ${{ matrix.steps }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-logs-${{ strategy.job-index }}
           path: |
@@ -70,23 +70,23 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       # Each of five machines stores two images.
       - name: Free disk space
         run: sudo rm -rf /usr/local/lib/android
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: ~/.m2/repository
           key: kubernetes-${{ hashFiles('**/pom.xml') }}
       - run: .ci/run kubernetes
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-logs-kubernetes
           path: |

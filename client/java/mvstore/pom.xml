@@ -17,7 +17,7 @@
   -->
   <artifactId>varve-mvstore</artifactId>
   <name>Varve: the local buffer's file store</name>
-  <description>H2 MVStore ${h2-mvstore.version}, relocated to io.varve.shaded.h2. Internal to the Java client.</description>
+  <description>H2 MVStore ${h2.version}, relocated to io.varve.shaded.h2. Internal to the Java client.</description>
 
   <properties>
     <varve.relocated.jar>${project.build.directory}/relocated.jar</varve.relocated.jar>
