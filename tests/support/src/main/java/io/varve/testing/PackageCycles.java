@@ -24,6 +24,9 @@ public final class PackageCycles {
           .ignoreDependency(
               resideInAPackage("io.varve.client"), resideInAPackage("io.varve.client.internal.."))
           .ignoreDependency(
+              resideInAPackage("io.varve.client.projections"),
+              resideInAPackage("io.varve.client.internal.projections.."))
+          .ignoreDependency(
               resideInAPackage("io.varve.client.serialization"),
               resideInAPackage("io.varve.client.commands"))
           .ignoreDependency(

@@ -3,8 +3,8 @@ package io.varve.client.groups;
 import io.varve.client.Event;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
+import io.varve.client.internal.projections.definition.HandlerTable;
 import io.varve.client.internal.read.FieldErasureDispatch;
-import io.varve.client.projections.TypedHandlers;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.NewerEventException;
 import io.varve.sources.SystemSource;
@@ -26,9 +26,9 @@ record FieldErasureHandlers(
     Supplier<Optional<Filter>> filter,
     EventCodec codec,
     boolean defers,
-    TypedHandlers<Delivered> handlers,
+    HandlerTable<Delivered> handlers,
     boolean hasOtherwise,
-    Optional<TypedHandlers<Delivered>> typed,
+    Optional<HandlerTable<Delivered>> typed,
     Optional<GroupConsumer.RawHandler> raw,
     Optional<GroupConsumer.Handler<FieldErasureNotice>> onNotice) {
 
@@ -65,7 +65,7 @@ record FieldErasureHandlers(
             });
   }
 
-  private Predicate<Event> reaches(TypedHandlers<Delivered> some) {
+  private Predicate<Event> reaches(HandlerTable<Delivered> some) {
     var skipped = some.skippedTypes();
     return event -> codec.types().knows(event.type()) && !skipped.contains(event.type());
   }

@@ -20,6 +20,7 @@ import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
 import io.varve.client.internal.json.FilterJson;
+import io.varve.client.internal.projections.definition.HandlerTable;
 import io.varve.client.internal.retry.Backoff;
 import io.varve.client.internal.text.ExitWarning;
 import io.varve.client.internal.text.Warnings;
@@ -584,7 +585,7 @@ public final class GroupConsumer implements AutoCloseable {
       }
       TypedHandlers.Builder<Delivered> handlers = TypedHandlers.builder(codec);
       typed.forEach(one -> one.accept(handlers));
-      TypedHandlers<Delivered> forIntents = handlers.build();
+      HandlerTable<Delivered> forIntents = HandlerTable.build(handlers);
       Set<String> unreported = ConcurrentHashMap.newKeySet();
       if (defers) {
         handlers.deferUnknownTypes();
@@ -601,7 +602,7 @@ public final class GroupConsumer implements AutoCloseable {
               defers,
               forIntents,
               hasOtherwise,
-              typedChanges.isEmpty() ? Optional.empty() : Optional.of(changes.build()),
+              typedChanges.isEmpty() ? Optional.empty() : Optional.of(HandlerTable.build(changes)),
               rawChanges,
               onFieldErasureNotice);
       GroupConsumer consumer =
@@ -610,7 +611,7 @@ public final class GroupConsumer implements AutoCloseable {
               new HandlerDispatch(
                   group,
                   unreported,
-                  handlers.build(),
+                  HandlerTable.build(handlers),
                   forIntents,
                   onMissing,
                   onErased,
@@ -623,7 +624,7 @@ public final class GroupConsumer implements AutoCloseable {
       return consumer;
     }
 
-    private void checkFilter(TypedHandlers<?> handlers, CompletableFuture<?> done) {
+    private void checkFilter(HandlerTable<?> handlers, CompletableFuture<?> done) {
       Set<String> handled = new TreeSet<>(codec.types().names());
       handled.removeAll(handlers.skippedTypes());
       toCreate

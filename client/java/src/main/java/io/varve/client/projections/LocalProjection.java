@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.stores.ParkedSources;
 import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.projections.CheckpointCommit.Extend;
 import io.varve.client.projections.CheckpointCommit.Park;
@@ -15,9 +16,6 @@ import java.util.UUID;
  * original once persisted. Not thread-safe.
  */
 final class LocalProjection {
-
-  /** The token of generations that were retired: greater than any that an owner has. */
-  static final long RETIRED = Long.MAX_VALUE;
 
   static final class Partition {
     long token;
@@ -41,7 +39,8 @@ final class LocalProjection {
               (was, now) ->
                   was.action() == park.acted()
                       ? now
-                      : now.from(now.firstPosition(), now.events(), now.error(), was.action()));
+                      : ParkedSources.from(
+                          now, now.firstPosition(), now.events(), now.error(), was.action()));
         } else if (change instanceof Extend extend) {
           parked.computeIfPresent(
               extend.source(),

@@ -1,5 +1,9 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.stores.Layout;
+import io.varve.client.internal.projections.stores.ParkedSources;
+import io.varve.client.internal.projections.stores.StoreChecks;
+import io.varve.client.internal.projections.stores.UnknownGenerationException;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.LocalProjection.Generation;
 import io.varve.client.projections.LocalProjection.Partition;
@@ -54,8 +58,8 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   @Override
   public final synchronized void open(
       String projection, int generation, int partitions, boolean shared, UUID logIdentity) {
-    ProjectionPartition.requireName(projection);
-    ProjectionPartition.requireGeneration(generation);
+    StoreChecks.requireName(projection);
+    StoreChecks.requireGeneration(generation);
     LocalProjection known = known(projection);
     Generation existing = known.generations.get(generation);
     StoreChecks.notRetired(projection, generation, known.live);
@@ -79,7 +83,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   @Override
   public final synchronized boolean updateSelection(
       String projection, int generation, UnaryOperator<String> update) {
-    String key = ProjectionPartition.requireName(projection) + "." + generation;
+    String key = StoreChecks.requireName(projection) + "." + generation;
     String stored = loadSelection(key);
     String updated = update.apply(stored);
     if (!updated.equals(stored)) {
@@ -91,7 +95,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   @Override
   public final synchronized Checkpoint claimNext(ProjectionPartition partition) {
     Partition at = at(partition);
-    if (at.token == LocalProjection.RETIRED) {
+    if (at.token == StoreChecks.RETIRED) {
       throw StoreChecks.retired(partition);
     }
     return claim(partition, at.token + 1);
@@ -172,8 +176,12 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
                     .parked
                     .put(
                         source,
-                        parked.from(
-                            parked.firstPosition(), parked.events(), parked.error(), action)));
+                        ParkedSources.from(
+                            parked,
+                            parked.firstPosition(),
+                            parked.events(),
+                            parked.error(),
+                            action)));
         return true;
       }
     }
@@ -224,7 +232,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
             copy -> {
               copy.live = to;
               for (Partition partition : at(copy, projection, from).partitions) {
-                partition.token = LocalProjection.RETIRED;
+                partition.token = StoreChecks.RETIRED;
               }
             });
       }

@@ -3,7 +3,13 @@ package io.varve.client.projections;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.LogDescription;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
 import io.varve.client.internal.projections.failures.Blockage;
+import io.varve.client.internal.projections.logs.JdbcLogs;
+import io.varve.client.internal.projections.logs.LogProjection;
+import io.varve.client.internal.projections.logs.LogWorkers;
+import io.varve.client.internal.projections.partitions.FailedProjections;
+import io.varve.client.internal.projections.partitions.Waiters;
 import io.varve.client.internal.projections.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +47,7 @@ public final class LogsRunner<T> implements AutoCloseable {
   private final VarveClient client;
   private final Clock clock;
   private final String prefix;
-  private final Function<String, Projection<T>> projections;
+  private final Function<String, ProjectionDefinition<T>> projections;
   private final LogWorkers<T> workers;
 
   private LogsRunner(
@@ -49,8 +55,8 @@ public final class LogsRunner<T> implements AutoCloseable {
     this.client = client;
     this.clock = clock;
     this.prefix = prefix;
-    this.projections = projections;
-    this.workers = new LogWorkers<>(client, prefix, projections, clock);
+    this.projections = projections.andThen(ProjectionDefinition::of);
+    this.workers = new LogWorkers<>(client, prefix, this.projections, clock);
   }
 
   /**
@@ -204,7 +210,7 @@ public final class LogsRunner<T> implements AutoCloseable {
    * @return whether the source is parked
    */
   public boolean request(String log, String source, ParkedAction action) {
-    Projection<T> projection = projections.apply(log);
+    ProjectionDefinition<T> projection = projections.apply(log);
     boolean parked =
         projection.store().request(projection.name(), projection.generation(), source, action);
     workers.wake(log);
@@ -307,10 +313,10 @@ public final class LogsRunner<T> implements AutoCloseable {
           "switching over a prefix requires a JdbcCheckpointStore that has all tables of ddl(), and"
               + " names such as \"invoices.\" + log");
     }
-    Projection<T> model = first.projection();
+    ProjectionDefinition<T> model = first.projection();
     List<String> names = new ArrayList<>();
     for (String log : logs) {
-      Projection<T> projection = projections.apply(log);
+      ProjectionDefinition<T> projection = projections.apply(log);
       if (!first.pattern().equals(LogProjection.pattern(projection.name(), prefix, log))
           || !LogProjection.Location.of(projection).equals(LogProjection.Location.of(model))) {
         throw new ProjectionException(

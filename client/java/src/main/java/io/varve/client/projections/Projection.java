@@ -1,28 +1,19 @@
 package io.varve.client.projections;
 
 import com.codahale.metrics.MetricRegistry;
-import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
-import io.varve.client.VarveClient;
-import io.varve.client.internal.FilterCheck;
-import io.varve.client.internal.projections.selection.Bookkeeping;
-import io.varve.client.internal.read.FieldErasureDispatch;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
+import io.varve.client.internal.projections.definition.ProjectionSettings;
+import io.varve.client.internal.projections.stores.StoreChecks;
 import io.varve.client.internal.text.WarningPerClass;
-import io.varve.client.internal.text.Warnings;
-import io.varve.client.serialization.NewerEventException;
-import io.varve.sources.SystemType;
-import io.varve.sources.TimerRecords;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
@@ -36,56 +27,23 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the store's transaction type
  */
-public final class Projection<T> {
+public interface Projection<T> {
 
   /** The maximum number of partitions of a projection. */
-  public static final int MAX_PARTITIONS = 64;
+  int MAX_PARTITIONS = 64;
 
   /** The name prefix of the sources that runners use for leases and heartbeats. */
-  public static final String RESERVED_PREFIX = "$projection/";
-
-  static final Duration MIN_LEASE = Duration.ofMillis(200);
-  static final Duration MAX_LEASE = Duration.ofHours(1);
-
-  private static final RetryPolicy DEFAULT_RETRY =
-      new RetryPolicy(Duration.ofMillis(100), Duration.ofSeconds(10), 2.0, 5);
-
-  /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
-  private static final Filter ALL_BUT_TIMERS =
-      Filter.anyEvent().except(TimerRecords.TYPES.toArray(String[]::new));
-
-  private static final WarningPerClass INHERITED_ERASURE =
-      new WarningPerClass(
-          LoggerFactory.getLogger(Projection.class),
-          "The onErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onErased again");
-
-  private static final WarningPerClass INHERITED_FIELD_ERASURE =
-      new WarningPerClass(
-          LoggerFactory.getLogger(Projection.class),
-          "The onFieldsErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onFieldsErased again");
-
-  /** A private copy, which never changes. */
-  private final Builder<T> settings;
-
-  private final TransactionalHandler<? super T> handler;
-  private final Optional<Filter> filter;
-
-  private Projection(Builder<T> settings, TransactionalHandler<? super T> handler) {
-    this.settings = settings;
-    this.handler = handler;
-    this.filter =
-        handler instanceof TypedHandlers<?> typed
-            ? settings.filter.map(typed::adapt)
-            : settings.filter;
-  }
+  String RESERVED_PREFIX = "$projection/";
 
   /**
    * Returns a builder for a projection, by default of the whole log.
    *
    * @param name 1 to 100 letters, digits, {@code .}, {@code _} and {@code -}; unique in the store
    */
-  public static <T> Builder<T> builder(String name, CheckpointStore<T> store) {
-    return new Builder<>(ProjectionPartition.requireName(name), store);
+  static <T> Builder<T> builder(String name, CheckpointStore<T> store) {
+    return new Builder<>(
+        new ProjectionSettings<>(
+            StoreChecks.requireName(name), Objects.requireNonNull(store, "store")));
   }
 
   /**
@@ -93,260 +51,51 @@ public final class Projection<T> {
    * Another generation has other tables, so building it warns unless {@link Builder#onErased} and
    * {@link Builder#onFieldsErased} are set again.
    */
-  public Builder<T> toBuilder() {
-    Builder<T> builder = settings.copy();
+  default Builder<T> toBuilder() {
+    Builder<T> builder = new Builder<>(ProjectionDefinition.of(this).copyOfSettings());
     builder.inheritedFrom = OptionalInt.of(generation());
     builder.fieldsInheritedFrom = builder.inheritedFrom;
     return builder;
   }
 
   /** Returns the projection's name. */
-  public String name() {
-    return settings.name;
-  }
+  String name();
 
   /** Returns the generation number, starting at 1. */
-  public int generation() {
-    return settings.generation;
-  }
+  int generation();
 
   /** Returns the checkpoint store. */
-  public CheckpointStore<T> store() {
-    return settings.store;
-  }
+  CheckpointStore<T> store();
 
   /** Returns the event filter; empty if all events are selected. */
-  public Optional<Filter> filter() {
-    return filter;
-  }
+  Optional<Filter> filter();
 
   /** Returns the number of partitions. */
-  public int partitions() {
-    return settings.partitions;
-  }
+  int partitions();
 
   /** Returns whether several runners can share the partitions. */
-  public boolean shared() {
-    return settings.shared;
-  }
-
-  Optional<TypedHandlers<?>> deferringHandlers() {
-    return handler instanceof TypedHandlers<?> typed && typed.defers()
-        ? Optional.of(typed)
-        : Optional.empty();
-  }
-
-  boolean hasHandlerFor(Event event) {
-    return !(handler instanceof TypedHandlers<?> typed)
-        || SystemType.isSystem(event.type())
-        || typed.handles(event.type());
-  }
-
-  /** Starts a {@link FilterCheck} on the client's log, for as long as a runner is not done. */
-  void checkFilter(VarveClient client, CompletableFuture<?> done) {
-    if (filter().isPresent() && handler instanceof TypedHandlers<?> typed) {
-      new FilterCheck(client, "projection " + this, filter().get(), typed.handledTypes())
-          .start(done);
-    }
-  }
-
-  /** Whether a failure only means that the handler has opted to leave an event to a newer one. */
-  boolean isDeferral(Throwable failure) {
-    // A handler that decodes events itself opts in by throwing for an unknown type.
-    return failure instanceof NewerEventException newer
-        && (newer.newestKnown() == 0 || deferringHandlers().isPresent());
-  }
-
-  /** The filter with which the log is followed. */
-  Optional<Filter> subscriptionFilter() {
-    return !settings.includesBookkeeping && filter.map(Filter.anyEvent()::equals).orElse(true)
-        ? Optional.of(ALL_BUT_TIMERS)
-        : filter;
-  }
-
-  /** Whether a source's events and erasure notices are withheld from the handlers. */
-  boolean skips(String source) {
-    return source.startsWith(RESERVED_PREFIX)
-        || (!settings.includesBookkeeping
-            && Bookkeeping.isUnrequested(source, filter.orElse(ALL_BUT_TIMERS)));
-  }
-
-  /** Dispatches an event or erasure notice of a log to its handler; skips erased events. */
-  void apply(VarveClient log, Event event, T transaction) throws Exception {
-    Optional<ErasureNotice> notice = ErasureNotice.of(event);
-    Optional<FieldErasureNotice> ofFields = FieldErasureNotice.of(event);
-    if (ofFields.isPresent()) {
-      eraseFields(log, ofFields.get(), transaction);
-    } else if (notice.isPresent()) {
-      if (settings.onErased.isPresent()) {
-        settings.onErased.get().onErased(notice.get(), transaction);
-      } else {
-        Warnings.warn(
-            LoggerFactory.getLogger(Projection.class),
-            "projection {} has no onErased, and may retain erased data (notice at position {})",
-            name(),
-            event.position());
-      }
-    } else if (!event.isErased()) {
-      handler.handle(event, transaction);
-    }
-  }
-
-  private void eraseFields(VarveClient log, FieldErasureNotice notice, T transaction)
-      throws Exception {
-    if (settings.onFieldErasureNotice.isPresent()) {
-      settings.onFieldErasureNotice.get().onNotice(notice, transaction);
-      if (settings.onFieldsErased.isEmpty()) {
-        return;
-      }
-    }
-    new FieldErasureDispatch(
-            "projection " + name(),
-            filter,
-            event -> deferringHandlers().ifPresent(typed -> typed.requireNotDeferred(event)),
-            event -> takes(handler, event),
-            settings.onFieldsErased.map(callback ->
-                event -> takes(callback instanceof TypedHandlers ? callback : handler, event)))
-        .run(
-            log,
-            notice,
-            changed -> {
-              settings.onFieldsErased.orElseThrow().handle(changed, transaction);
-              GuardedConnection.flush(transaction);
-            });
-  }
-
-  private static boolean takes(TransactionalHandler<?> handler, Event event) {
-    return !(handler instanceof TypedHandlers<?> typed)
-        || (typed.handles(event.type()) && !typed.ignoredTypes().contains(event.type()));
-  }
-
-  /** Reports expired events to {@code onMissing}; throws if that is not set. */
-  void missing(Event missing) {
-    settings
-        .onMissing
-        .orElseThrow(() ->
-            new EventsGoneException(
-                missing,
-                "projection "
-                    + this
-                    + " would be incomplete without them; set onMissing to handle gaps, or restrict its filter with under(…) to sources that have lost no events. In a read model, set skipExpired or narrow its sources"))
-        .accept(missing);
-  }
-
-  /** The live generation; this one if that is unknown. */
-  int liveGeneration() {
-    try {
-      return settings.store.liveGeneration(name()).orElse(generation());
-    } catch (RuntimeException e) {
-      LoggerFactory.getLogger(Projection.class).warn("cannot read whether {} is live", this, e);
-      return generation();
-    }
-  }
-
-  List<ParkedSource> parked() {
-    return store().checkpoints(name(), generation()).stream()
-        .flatMap(one -> one.parked().stream())
-        .toList();
-  }
-
-  /**
-   * The position up to which a partition counts as complete. Where order matters, that ends before
-   * the events that an earlier release has parked.
-   */
-  long completeUpTo(long position, Collection<ParkedSource> parked) {
-    return maxParkedSources() > 0
-        ? position
-        : parked.stream()
-            .mapToLong(source -> source.firstPosition() - 1)
-            .reduce(position, Math::min);
-  }
-
-  long completeUpTo(Checkpoint checkpoint) {
-    return completeUpTo(checkpoint.position(), checkpoint.parked());
-  }
-
-  Duration lease() {
-    return settings.lease;
-  }
-
-  boolean allowsGaps() {
-    return settings.onMissing.isPresent();
-  }
-
-  boolean isIdempotent() {
-    return settings.idempotent;
-  }
-
-  int batchEvents() {
-    return settings.batchEvents;
-  }
-
-  RetryPolicy retry() {
-    return settings.retry.orElse(DEFAULT_RETRY);
-  }
-
-  boolean hasDefaultRetry() {
-    return settings.retry.isEmpty();
-  }
-
-  int maxParkedSources() {
-    return settings.maxParkedSources;
-  }
-
-  long maxParkedEvents() {
-    return settings.maxParkedEvents;
-  }
-
-  boolean blocksAtParkingLimit() {
-    return settings.blocksAtParkingLimit;
-  }
-
-  int storeAttempts() {
-    return settings.storeAttempts;
-  }
-
-  Duration handlerTimeout() {
-    return settings.handlerTimeout;
-  }
-
-  Optional<MetricRegistry> metrics() {
-    return settings.metrics;
-  }
-
-  @Override
-  public String toString() {
-    return settings.name + "/" + settings.generation;
-  }
+  boolean shared();
 
   /**
    * Builds a {@link Projection}. Not thread-safe.
    *
    * @param <T> the store's transaction type
    */
-  public static final class Builder<T> {
-    private final String name;
-    private final CheckpointStore<T> store;
-    private Optional<TransactionalHandler<? super T>> handler = Optional.empty();
-    private int generation = 1;
-    private Optional<Filter> filter = Optional.empty();
-    private boolean includesBookkeeping;
-    private int partitions = 1;
-    private boolean shared;
-    private Duration lease = Duration.ofSeconds(30);
-    private int batchEvents = 100;
-    private Optional<RetryPolicy> retry = Optional.empty();
-    private int maxParkedSources = 1_000;
-    private long maxParkedEvents = Long.MAX_VALUE;
-    private boolean blocksAtParkingLimit;
-    private int storeAttempts = 30;
-    private Duration handlerTimeout = Duration.ofMinutes(10);
-    private Optional<MetricRegistry> metrics = Optional.empty();
-    private boolean idempotent;
-    private Optional<ErasureHandler<? super T>> onErased = Optional.empty();
-    private Optional<TransactionalHandler<? super T>> onFieldsErased = Optional.empty();
-    private Optional<FieldErasureHandler<? super T>> onFieldErasureNotice = Optional.empty();
-    private Optional<Consumer<Event>> onMissing = Optional.empty();
+  final class Builder<T> {
+    private static final Duration MIN_LEASE = Duration.ofMillis(200);
+    private static final Duration MAX_LEASE = Duration.ofHours(1);
+
+    private static final WarningPerClass INHERITED_ERASURE =
+        new WarningPerClass(
+            LoggerFactory.getLogger(Projection.class),
+            "The onErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onErased again");
+
+    private static final WarningPerClass INHERITED_FIELD_ERASURE =
+        new WarningPerClass(
+            LoggerFactory.getLogger(Projection.class),
+            "The onFieldsErased {} of projection {} was copied from generation {}, so erasures may miss the new tables: set onFieldsErased again");
+
+    private final ProjectionSettings<T> settings;
 
     /** The generation that {@code onErased} was copied from, until it is set again. */
     private OptionalInt inheritedFrom = OptionalInt.empty();
@@ -354,34 +103,8 @@ public final class Projection<T> {
     /** The same for {@code onFieldsErased}. */
     private OptionalInt fieldsInheritedFrom = OptionalInt.empty();
 
-    private Builder(String name, CheckpointStore<T> store) {
-      this.name = name;
-      this.store = Objects.requireNonNull(store, "store");
-    }
-
-    private Builder<T> copy() {
-      Builder<T> builder = new Builder<>(name, store);
-      builder.handler = handler;
-      builder.generation = generation;
-      builder.filter = filter;
-      builder.includesBookkeeping = includesBookkeeping;
-      builder.partitions = partitions;
-      builder.shared = shared;
-      builder.lease = lease;
-      builder.batchEvents = batchEvents;
-      builder.retry = retry;
-      builder.maxParkedSources = maxParkedSources;
-      builder.maxParkedEvents = maxParkedEvents;
-      builder.blocksAtParkingLimit = blocksAtParkingLimit;
-      builder.storeAttempts = storeAttempts;
-      builder.handlerTimeout = handlerTimeout;
-      builder.metrics = metrics;
-      builder.idempotent = idempotent;
-      builder.onErased = onErased;
-      builder.onFieldsErased = onFieldsErased;
-      builder.onFieldErasureNotice = onFieldErasureNotice;
-      builder.onMissing = onMissing;
-      return builder;
+    private Builder(ProjectionSettings<T> settings) {
+      this.settings = settings;
     }
 
     /**
@@ -396,7 +119,7 @@ public final class Projection<T> {
             "a projection cannot filter by a field index: select the event types, and test the"
                 + " value in the handler");
       }
-      this.filter = Optional.of(filter);
+      settings.filter = Optional.of(filter);
       return this;
     }
 
@@ -405,7 +128,7 @@ public final class Projection<T> {
      * skipped, unless the filter names their sources or types.
      */
     public Builder<T> includeTimerAndShareRecords() {
-      this.includesBookkeeping = true;
+      settings.includesBookkeeping = true;
       return this;
     }
 
@@ -417,7 +140,7 @@ public final class Projection<T> {
 
     /** Sets a handler that writes in the checkpoint's transaction. */
     public Builder<T> handler(TransactionalHandler<? super T> handler) {
-      this.handler = Optional.of(handler);
+      settings.handler = Optional.of(handler);
       return this;
     }
 
@@ -427,7 +150,7 @@ public final class Projection<T> {
      * events.
      */
     public Builder<T> idempotent() {
-      this.idempotent = true;
+      settings.idempotent = true;
       return this;
     }
 
@@ -440,7 +163,7 @@ public final class Projection<T> {
      * erased event. Default: log a warning.
      */
     public Builder<T> onErased(ErasureHandler<? super T> onErased) {
-      this.onErased = Optional.of(Objects.requireNonNull(onErased, "onErased"));
+      settings.onErased = Optional.of(Objects.requireNonNull(onErased, "onErased"));
       this.inheritedFrom = OptionalInt.empty();
       return this;
     }
@@ -456,7 +179,8 @@ public final class Projection<T> {
      * called for these notices. Default: log a warning if the handler takes a changed event.
      */
     public Builder<T> onFieldsErased(TransactionalHandler<? super T> onFieldsErased) {
-      this.onFieldsErased = Optional.of(Objects.requireNonNull(onFieldsErased, "onFieldsErased"));
+      settings.onFieldsErased =
+          Optional.of(Objects.requireNonNull(onFieldsErased, "onFieldsErased"));
       this.fieldsInheritedFrom = OptionalInt.empty();
       return this;
     }
@@ -467,7 +191,7 @@ public final class Projection<T> {
      * any {@link #onFieldsErased}. Without that, no event is read, and no warning is logged.
      */
     public Builder<T> onFieldErasureNotice(FieldErasureHandler<? super T> onNotice) {
-      this.onFieldErasureNotice = Optional.of(Objects.requireNonNull(onNotice, "onNotice"));
+      settings.onFieldErasureNotice = Optional.of(Objects.requireNonNull(onNotice, "onNotice"));
       return this;
     }
 
@@ -478,7 +202,7 @@ public final class Projection<T> {
      * EventsGoneException}.
      */
     public Builder<T> onMissing(Consumer<Event> onMissing) {
-      this.onMissing = Optional.of(onMissing);
+      settings.onMissing = Optional.of(onMissing);
       return this;
     }
 
@@ -487,7 +211,7 @@ public final class Projection<T> {
      * live one. It has its own checkpoints and should write to its own tables.
      */
     public Builder<T> generation(int generation) {
-      this.generation = ProjectionPartition.requireGeneration(generation);
+      settings.generation = StoreChecks.requireGeneration(generation);
       return this;
     }
 
@@ -502,8 +226,8 @@ public final class Projection<T> {
         throw new IllegalArgumentException(
             "partitions must be 1 to " + MAX_PARTITIONS + ": " + partitions);
       }
-      this.partitions = partitions;
-      this.shared = true;
+      settings.partitions = partitions;
+      settings.shared = true;
       return this;
     }
 
@@ -518,7 +242,7 @@ public final class Projection<T> {
         throw new IllegalArgumentException(
             "lease must be " + MIN_LEASE + " to " + MAX_LEASE + ": " + lease);
       }
-      this.lease = lease;
+      settings.lease = lease;
       return this;
     }
 
@@ -531,7 +255,7 @@ public final class Projection<T> {
       if (batchEvents < 1 || batchEvents > 10_000) {
         throw new IllegalArgumentException("batchEvents must be 1 to 10,000: " + batchEvents);
       }
-      this.batchEvents = batchEvents;
+      settings.batchEvents = batchEvents;
       return this;
     }
 
@@ -546,7 +270,7 @@ public final class Projection<T> {
      * retry. A policy that is set here applies to every event in full.
      */
     public Builder<T> retry(RetryPolicy retry) {
-      this.retry = Optional.of(Objects.requireNonNull(retry, "retry"));
+      settings.retry = Optional.of(Objects.requireNonNull(retry, "retry"));
       return this;
     }
 
@@ -564,8 +288,8 @@ public final class Projection<T> {
         throw new IllegalArgumentException(
             "maxParkedSources must be 0 to 100,000: " + maxParkedSources);
       }
-      this.maxParkedSources = maxParkedSources;
-      this.blocksAtParkingLimit = true;
+      settings.maxParkedSources = maxParkedSources;
+      settings.blocksAtParkingLimit = true;
       return this;
     }
 
@@ -579,7 +303,7 @@ public final class Projection<T> {
         throw new IllegalArgumentException(
             "maxParkedEvents must be at least 1: " + maxParkedEvents);
       }
-      this.maxParkedEvents = maxParkedEvents;
+      settings.maxParkedEvents = maxParkedEvents;
       return this;
     }
 
@@ -593,7 +317,7 @@ public final class Projection<T> {
       if (storeAttempts < 1) {
         throw new IllegalArgumentException("storeAttempts must be at least 1: " + storeAttempts);
       }
-      this.storeAttempts = storeAttempts;
+      settings.storeAttempts = storeAttempts;
       return this;
     }
 
@@ -607,13 +331,13 @@ public final class Projection<T> {
       if (handlerTimeout.isNegative() || handlerTimeout.isZero()) {
         throw new IllegalArgumentException("handlerTimeout must be positive: " + handlerTimeout);
       }
-      this.handlerTimeout = handlerTimeout;
+      settings.handlerTimeout = handlerTimeout;
       return this;
     }
 
     /** Sets the registry for the gauges listed in {@link ProjectionMetrics}. Default: none. */
     public Builder<T> metrics(MetricRegistry registry) {
-      this.metrics = Optional.of(registry);
+      settings.metrics = Optional.of(registry);
       return this;
     }
 
@@ -624,21 +348,21 @@ public final class Projection<T> {
      *     TypedHandlers.Builder#deferUnknownTypes defers unknown types} and the filter lists types
      */
     public Projection<T> build() {
-      if (onErased.isPresent() && inheritedFrom.orElse(generation) != generation) {
+      if (settings.onErased.isPresent()
+          && inheritedFrom.orElse(settings.generation) != settings.generation) {
         INHERITED_ERASURE.warn(
-            onErased.get().getClass(), name + "/" + generation, inheritedFrom.getAsInt());
+            settings.onErased.get().getClass(),
+            settings.name + "/" + settings.generation,
+            inheritedFrom.getAsInt());
       }
-      if (onFieldsErased.isPresent() && fieldsInheritedFrom.orElse(generation) != generation) {
+      if (settings.onFieldsErased.isPresent()
+          && fieldsInheritedFrom.orElse(settings.generation) != settings.generation) {
         INHERITED_FIELD_ERASURE.warn(
-            onFieldsErased.get().getClass(),
-            name + "/" + generation,
+            settings.onFieldsErased.get().getClass(),
+            settings.name + "/" + settings.generation,
             fieldsInheritedFrom.getAsInt());
       }
-      return new Projection<>(
-          copy(),
-          handler.orElseThrow(() ->
-              new IllegalStateException(
-                  "projection '" + name + "' has no handler: call handler(…)")));
+      return new ProjectionDefinition<>(settings);
     }
   }
 }

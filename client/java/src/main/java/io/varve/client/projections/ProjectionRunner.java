@@ -7,10 +7,23 @@ import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.definition.EventSelection;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
 import io.varve.client.internal.projections.leases.LeaseLog;
 import io.varve.client.internal.projections.leases.Leases;
 import io.varve.client.internal.projections.leases.RunnerOrigin;
+import io.varve.client.internal.projections.partitions.FailedProjections;
+import io.varve.client.internal.projections.partitions.Gauges;
+import io.varve.client.internal.projections.partitions.LocalProgress;
+import io.varve.client.internal.projections.partitions.OverallProgress;
+import io.varve.client.internal.projections.partitions.PartitionWorkers;
+import io.varve.client.internal.projections.partitions.RunnerMetrics;
+import io.varve.client.internal.projections.partitions.StartupRetries;
+import io.varve.client.internal.projections.partitions.Supervisor;
+import io.varve.client.internal.projections.partitions.Waiters;
+import io.varve.client.internal.projections.partitions.WorkerContext;
 import io.varve.client.internal.projections.selection.StoredEvents;
+import io.varve.client.internal.projections.stores.StoreChecks;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.internal.text.ExitWarning;
 import io.varve.client.internal.text.Warnings;
@@ -60,7 +73,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private final VarveClient client;
   private final Clock clock;
-  private final Projection<T> projection;
+  private final ProjectionDefinition<T> projection;
   private final CheckpointStore<T> store;
   private final LocalProgress progress = new LocalProgress(this::progressed);
   private final Waiters waiters = new Waiters(progress::awaited);
@@ -82,7 +95,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
 
   private ProjectionRunner(
-      VarveClient client, Projection<T> projection, Head startHead, Clock clock) {
+      VarveClient client, ProjectionDefinition<T> projection, Head startHead, Clock clock) {
     this.startHead = startHead;
     this.client = client;
     this.clock = clock;
@@ -113,7 +126,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     return start(client, projection, Clock.SYSTEM);
   }
 
-  static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection, Clock clock) {
+  static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> declared, Clock clock) {
+    ProjectionDefinition<T> projection = ProjectionDefinition.of(declared);
     Head head = client.head();
     ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection, head, clock);
     runner.open();
@@ -135,14 +149,15 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @throws io.varve.client.serialization.NewerEventException if it would defer one
    */
   public static void checkReplay(VarveClient client, Projection<?> projection) {
+    ProjectionDefinition<?> definition = ProjectionDefinition.of(projection);
     ReadOptions.Builder options = ReadOptions.builder().tellMissing();
-    projection.subscriptionFilter().ifPresent(options::filter);
+    definition.subscriptionFilter().ifPresent(options::filter);
     try (EventStream events = client.read(options.build())) {
       for (Event event : events) {
-        if (event.isMissing() && !projection.allowsGaps()) {
-          projection.missing(event);
+        if (event.isMissing() && !definition.allowsGaps()) {
+          definition.missing(event);
         }
-        projection.deferringHandlers().ifPresent(handlers -> handlers.requireNotDeferred(event));
+        definition.deferringHandlers().ifPresent(handlers -> handlers.requireNotDeferred(event));
       }
     }
   }

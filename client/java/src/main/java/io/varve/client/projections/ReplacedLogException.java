@@ -4,7 +4,7 @@ package io.varve.client.projections;
 public final class ReplacedLogException extends ProjectionException {
   private static final long serialVersionUID = 1L;
 
-  ReplacedLogException(String message) {
+  public ReplacedLogException(String message) {
     super(message);
   }
 }

@@ -2,7 +2,7 @@ package io.varve.client.projections;
 
 import io.varve.client.Event;
 import io.varve.client.Filter;
-import io.varve.client.FilterItem;
+import io.varve.client.internal.projections.definition.HandlerTable;
 import io.varve.client.internal.util.EventClasses;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.NewerEventException;
@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -33,9 +31,7 @@ import java.util.stream.Stream;
  *
  * @param <T> the store's transaction type
  */
-public final class TypedHandlers<T> implements TransactionalHandler<T> {
-
-  private static final int MAX_TYPES_AN_ITEM = 64;
+public interface TypedHandlers<T> extends TransactionalHandler<T> {
 
   /**
    * Applies an event of one class.
@@ -43,7 +39,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
    * @param <E> the class
    */
   @FunctionalInterface
-  public interface Handler<E> {
+  interface Handler<E> {
     /**
      * Applies an event.
      *
@@ -60,7 +56,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
    * @param <T> the transaction
    */
   @FunctionalInterface
-  public interface InTransaction<E, T> {
+  interface InTransaction<E, T> {
     /**
      * Applies an event.
      *
@@ -71,23 +67,8 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     void handle(E event, Event recorded, T transaction) throws Exception;
   }
 
-  private final EventCodec codec;
-  private final Map<Class<?>, InTransaction<Object, T>> handlers;
-  private final Set<String> types;
-  private final UnhandledEvents<T> unhandled;
-
-  private TypedHandlers(Builder<T> builder) {
-    this.codec = builder.codec;
-    this.handlers = builder.byClass();
-    this.types = new TreeSet<>();
-    handlers
-        .keySet()
-        .forEach(type -> types.addAll(codec.types().storedNames(codec.types().idOf(type).name())));
-    this.unhandled = new UnhandledEvents<>(codec, builder.defers, builder.otherwise);
-  }
-
   /** Returns a builder with no handlers. */
-  public static <T> Builder<T> builder(EventCodec codec) {
+  static <T> Builder<T> builder(EventCodec codec) {
     return new Builder<>(codec);
   }
 
@@ -99,103 +80,14 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
    * @throws IllegalStateException if there are no such types, or more than a filter's limit of
    *     1,024
    */
-  public Filter filter() {
-    if (unhandled.defers()) {
-      return Filter.anyEvent();
-    }
-    List<String> names = List.copyOf(types);
-    List<FilterItem> items = new ArrayList<>();
-    for (int i = 0; i < names.size(); i += MAX_TYPES_AN_ITEM) {
-      items.add(
-          FilterItem.builder()
-              .types(names.subList(i, Math.min(names.size(), i + MAX_TYPES_AN_ITEM)))
-              .build());
-    }
-    if (items.isEmpty() || items.size() > 16) {
-      throw new IllegalStateException(
-          "a filter must have 1 to 1,024 event types, but " + names.size() + " have a handler");
-    }
-    return new Filter(items);
-  }
-
-  /**
-   * Returns a new set of the registered types that reach no handler, including their former names.
-   * It is empty if {@link Builder#otherwise} is set.
-   */
-  public Set<String> skippedTypes() {
-    Set<String> skipped = registeredTypes();
-    skipped.removeIf(type -> unhandled.hasFallback() || types.contains(type));
-    return skipped;
-  }
-
-  Set<String> registeredTypes() {
-    Set<String> names = new TreeSet<>();
-    codec.types().names().forEach(name -> names.addAll(codec.types().storedNames(name)));
-    return names;
-  }
-
-  /** Whether an event of a type reaches a handler. */
-  boolean handles(String type) {
-    return types.contains(type) || unhandled.hasFallback();
-  }
-
-  Set<String> handledTypes() {
-    return types;
-  }
-
-  Set<String> ignoredTypes() {
-    return codec.types().ignored();
-  }
-
-  boolean defers() {
-    return unhandled.defers();
-  }
-
-  void requireNotDeferred(Event event) {
-    unhandled.requireNotDeferred(event);
-  }
-
-  /** Checks a projection's filter against these handlers, and adds its types' former names. */
-  Filter adapt(Filter filter) {
-    if (unhandled.defers() && filter.anyOf().stream().anyMatch(item -> !item.types().isEmpty())) {
-      throw new IllegalStateException(
-          "a filter that lists event types would hide new types from deferUnknownTypes():"
-              + " select by source prefix, source type or tag instead");
-    }
-    return codec.types().withFormerNames(filter);
-  }
-
-  @Override
-  public void handle(Event event, T transaction) throws Exception {
-    // Types without a handler are not decoded, so they need not be readable.
-    if (types.contains(event.type())) {
-      Optional<Object> value =
-          unhandled.hasFallback() ? codec.decode(event).as(Object.class) : codec.value(event);
-      if (value.isPresent()) {
-        handlerOf(value.get()).handle(value.get(), event, transaction);
-        return;
-      }
-    }
-    unhandled.handle(event, transaction);
-  }
-
-  /** A serializer or an upcaster may give a subclass of the class that was registered. */
-  private InTransaction<Object, T> handlerOf(Object value) {
-    Class<?> type = value.getClass();
-    while (!handlers.containsKey(type)) {
-      type =
-          Objects.requireNonNull(
-              type.getSuperclass(), () -> value.getClass().getName() + " has no handler");
-    }
-    return handlers.get(type);
-  }
+  Filter filter();
 
   /**
    * Builds {@link TypedHandlers}. Not thread-safe.
    *
    * @param <T> the transaction of the projection's store
    */
-  public static final class Builder<T> {
+  final class Builder<T> {
     private final EventCodec codec;
     private final Map<Class<?>, InTransaction<Object, T>> handlers = new LinkedHashMap<>();
     private Optional<TransactionalHandler<? super T>> otherwise = Optional.empty();
@@ -312,7 +204,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
      * @throws IllegalArgumentException if two unrelated sealed types have handlers for one class
      */
     public TypedHandlers<T> build() {
-      return new TypedHandlers<>(this);
+      return new HandlerTable<>(codec, byClass(), defers, otherwise);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
 import io.varve.sources.Intents;
 import io.varve.sources.ShareRecords;
 import io.varve.sources.SystemSource;
@@ -84,10 +85,18 @@ class BookkeepingTest extends ProjectionTestBase {
   void shareRecordsAreSkippedUnlessNamed() {
     String shares = ShareRecords.sourceOfUser("ann");
 
-    assertThat(projection().build().skips(SystemSource.WITHDRAWALS.source())).isTrue();
-    assertThat(projection().filter(Filter.tags(Intents.USER_TAG + "ann")).build().skips(shares))
+    assertThat(
+            ProjectionDefinition.of(projection().build()).skips(SystemSource.WITHDRAWALS.source()))
         .isTrue();
-    assertThat(projection().filter(Filter.types(ShareRecords.SET)).build().skips(shares)).isFalse();
+    assertThat(
+            ProjectionDefinition.of(
+                    projection().filter(Filter.tags(Intents.USER_TAG + "ann")).build())
+                .skips(shares))
+        .isTrue();
+    assertThat(
+            ProjectionDefinition.of(projection().filter(Filter.types(ShareRecords.SET)).build())
+                .skips(shares))
+        .isFalse();
   }
 
   @Test
@@ -99,11 +108,13 @@ class BookkeepingTest extends ProjectionTestBase {
             })
             .build();
     run(skipping.toBuilder().includeTimerAndShareRecords());
-    assertThat(skipping.parked()).hasSize(2);
+    assertThat(ProjectionDefinition.of(skipping).parked()).hasSize(2);
 
     closeLater(ProjectionRunner.start(log, skipping));
 
-    Eventually.holds(() -> skipping.parked().size() == 1);
-    assertThat(skipping.parked()).extracting(ParkedSource::source).containsExactly("a");
+    Eventually.holds(() -> ProjectionDefinition.of(skipping).parked().size() == 1);
+    assertThat(ProjectionDefinition.of(skipping).parked())
+        .extracting(ParkedSource::source)
+        .containsExactly("a");
   }
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.projections.definition.EventSelection;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
+import io.varve.client.internal.projections.partitions.SkippedTypes;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
@@ -36,12 +39,12 @@ class EventSelectionTest {
     store.open("p", 1, 1, true, CheckpointStoreContract.LOG);
     var projection =
         Projection.builder("p", store).filter(filter).handler(handlers.build()).build();
-    EventSelection.register(projection);
+    EventSelection.register(ProjectionDefinition.of(projection));
     return projection;
   }
 
   private static void skip(Projection<?> projection, String type) {
-    SkippedTypes skipped = new SkippedTypes(projection);
+    SkippedTypes skipped = new SkippedTypes(ProjectionDefinition.of(projection));
     skipped.reset();
     skipped.record(NewEvent.builder("a/1", type).build().recordedAt(1, 1, Instant.EPOCH));
   }

@@ -3,6 +3,8 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.VarveClient;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
+import io.varve.client.internal.projections.partitions.FailedProjections;
 import io.varve.testing.Eventually;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,8 @@ class FailedProjectionsTest {
         };
     try (VarveClient client = VarveClient.builder().target("127.0.0.1:1").build()) {
       Projection<?> projection = Projection.builder("p", store).handler(event -> {}).build();
-      FailedProjections.failed(client, "", projection, 1, new ProjectionException("failed"));
+      FailedProjections.failed(
+          client, "", ProjectionDefinition.of(projection), 1, new ProjectionException("failed"));
 
       for (int check = 0; check < 3; check++) {
         assertThat(ProjectionRunner.failures(client)).containsOnlyKeys("p");

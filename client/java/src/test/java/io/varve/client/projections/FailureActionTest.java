@@ -17,7 +17,9 @@ import io.varve.client.UnavailableException;
 import io.varve.client.UnimplementedException;
 import io.varve.client.commands.EventType;
 import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
 import io.varve.client.internal.projections.failures.HandlerFailure;
+import io.varve.client.internal.projections.partitions.FailureAction;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.sql.SQLException;
@@ -107,7 +109,8 @@ class FailureActionTest {
             .storeAttempts(5)
             .maxParkedSources(1)
             .build();
-    FailureAction.Attempts counted = new FailureAction.Attempts(projection);
+    FailureAction.Attempts counted =
+        new FailureAction.Attempts(ProjectionDefinition.of(projection));
     HandlerFailure failure = new HandlerFailure(0, cause(why));
     for (int i = 1; i < attempts; i++) {
       counted.after(failure, canPark, false);

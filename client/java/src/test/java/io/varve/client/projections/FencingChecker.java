@@ -1,5 +1,6 @@
 package io.varve.client.projections;
 
+import io.varve.client.internal.projections.jdbc.JdbcCheckpoints;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

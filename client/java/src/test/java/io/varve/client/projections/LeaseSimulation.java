@@ -5,6 +5,7 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
+import io.varve.client.internal.projections.leases.LeaseLog;
 import io.varve.client.projections.SimulatedScheduler.ProcessClock;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.ReadConsistency;
+import io.varve.client.internal.projections.definition.ProjectionDefinition;
 import io.varve.client.internal.projections.leases.LeaseLog;
 import io.varve.client.internal.projections.leases.RunnerOrigin;
 import io.varve.testing.Eventually;
@@ -109,12 +110,15 @@ class LeasesPerStoreTest extends ProjectionTestBase {
             here);
     for (int partition = 0; partition < PARTITIONS; partition++) {
       RunnerOrigin holder = holders.get(partition);
-      LeaseLog log = new LeaseLog(client, prefix, projection.lease(), () -> holder, 0);
+      LeaseLog log =
+          new LeaseLog(
+              client, prefix, ProjectionDefinition.of(projection).lease(), () -> holder, 0);
       assertThat(log.append(partition, LeaseLog.TAKEN, 0).get()).isPresent();
       var _ = log.appendHeartbeat().get();
     }
 
-    LeaseLog before = new LeaseLog(client, prefix, projection.lease(), () -> here, 0);
+    LeaseLog before =
+        new LeaseLog(client, prefix, ProjectionDefinition.of(projection).lease(), () -> here, 0);
     assertThat(before.read(0, ReadConsistency.linearizable()).get().released()).isFalse();
     var restarted = start(projection);
     // Its share beside the two runners that may be alive.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.DeadlineExceededException;
 import io.varve.client.Erasures;
 import io.varve.client.RetryPolicy;
+import io.varve.client.internal.projections.partitions.OwnedPartition;
 import io.varve.testing.Eventually;
 import io.varve.testing.logging.LogCapture;
 import java.sql.Connection;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.internal.projections.partitions.UnusedConnection;
 import io.varve.testing.Eventually;
 import io.varve.testing.logging.LogCapture;
 import java.sql.Connection;

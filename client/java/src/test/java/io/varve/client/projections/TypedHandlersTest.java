@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.commands.EventType;
+import io.varve.client.internal.projections.definition.HandlerTable;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.time.Instant;
@@ -88,7 +89,7 @@ class TypedHandlersTest extends ProjectionTestBase {
       handlers.handle(codec.encode(name, entry).build().recordedAt(1, 1, Instant.EPOCH), "");
     }
     assertThat(seen).containsExactly("own", "entry Debited[]");
-    assertThat(handlers.skippedTypes()).isEmpty();
+    assertThat(HandlerTable.build(builder).skippedTypes()).isEmpty();
     assertThatThrownBy(() -> TypedHandlers.builder(CODEC).on(Entry.class, (entry, recorded) -> {}))
         .hasMessageContaining("is not registered");
   }

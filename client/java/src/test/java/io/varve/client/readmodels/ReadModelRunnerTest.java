@@ -11,7 +11,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.commands.EventType;
 import io.varve.client.internal.JdbcStatements;
-import io.varve.client.projections.JdbcRebuild;
+import io.varve.client.internal.projections.logs.JdbcRebuild;
 import io.varve.client.projections.ProjectionException;
 import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Eventually;
