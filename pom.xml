@@ -61,12 +61,13 @@
     <grpc.version>1.86.0</grpc.version>
     <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.1</jackson.version>
-    <jackson-3.version>3.3.1</jackson-3.version>
+    <!-- The client, test kit and starter must also run on the older version that Spring Boot manages. -->
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Only for Armeria and Pekko, whose APIs have Jackson 2's types. Varve's own code does not use it. -->
+    <jackson-2.version>2.23.1</jackson-2.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
-    <!-- 3 needs Jackson 3. The client's API has Jackson 2's types, and the distribution carries only one Jackson. -->
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <re2j.version>1.9</re2j.version>
     <icu4j.version>79.1</icu4j.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -75,8 +76,7 @@
     <kafka.version>4.4.0</kafka.version>
     <kubernetes.version>27.0.1</kubernetes.version>
     <logback.version>1.6.10</logback.version>
-    <!-- 9 needs Jackson 3 too. -->
-    <logstash-logback-encoder.version>8.1</logstash-logback-encoder.version>
+    <logstash-logback-encoder.version>9.0</logstash-logback-encoder.version>
     <metrics.version>4.2.40</metrics.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- For Armeria, and for the distribution's gRPC: see deploy/netty. -->
@@ -105,6 +105,8 @@
     <s3proxy.version>4.4.0</s3proxy.version>
     <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- Jackson asks for 3.0.1, which fails on an emoji at the end of its buffer. -->
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <!-- The oldest that the starter supports. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
@@ -270,9 +272,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson-2.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -424,10 +433,15 @@
         <exclusions>
           <!-- Schemas in YAML are none of ours. -->
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -611,11 +625,6 @@
         <groupId>jakarta.servlet</groupId>
         <artifactId>jakarta.servlet-api</artifactId>
         <version>6.1.0</version>
-      </dependency>
-      <dependency>
-        <groupId>tools.jackson.dataformat</groupId>
-        <artifactId>jackson-dataformat-xml</artifactId>
-        <version>${jackson-3.version}</version>
       </dependency>
 
       <!-- Pins that make the versions above converge. -->

@@ -44,16 +44,8 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jdk8</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -82,11 +74,10 @@
       <artifactId>varve-node</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For events with Jackson 3's annotations, which the client refuses. -->
+    <!-- For events with Jackson 2's annotations, which the client refuses. -->
     <dependency>
-      <groupId>tools.jackson.core</groupId>
+      <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson-3.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Tests of transactional checkpoints run against real databases. -->

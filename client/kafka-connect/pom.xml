@@ -21,7 +21,7 @@
       <artifactId>varve-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- A worker has these, and gives plugins its own versions. -->

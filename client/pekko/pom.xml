@@ -87,24 +87,14 @@
       <groupId>io.varve</groupId>
       <artifactId>varve-client</artifactId>
     </dependency>
-    <!-- All at one depth, so that Maven takes them from here or all from Pekko: the Scala module
-         refuses any other minor version than its own. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- Shared by both Jacksons. Pekko's Jackson 2 brings a version that is too old for Jackson 3. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.module</groupId>
-      <artifactId>jackson-module-scala_2.13</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -205,7 +205,7 @@
                   <exclusions>
                     <!-- The client brings Jackson. -->
                     <exclusion>
-                      <groupId>com.fasterxml.jackson.core</groupId>
+                      <groupId>tools.jackson.core</groupId>
                       <artifactId>*</artifactId>
                     </exclusion>
                     <exclusion>

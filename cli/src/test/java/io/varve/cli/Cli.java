@@ -2,8 +2,6 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.Lifetime;
 import io.varve.testing.Eventually;
@@ -12,7 +10,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the command line in this process and captures its output. */
 public final class Cli {
@@ -100,8 +99,8 @@ public final class Cli {
     Eventually.holds(() -> {
       JsonNode cluster = run("cluster", "describe", "--json").onlyJson();
       seen.set(cluster);
-      return cluster.get("members").findValuesAsText("reachable").equals(ALL_REACHABLE)
-          && cluster.get("members").findValuesAsText("role").contains("leader");
+      return cluster.get("members").findValuesAsString("reachable").equals(ALL_REACHABLE)
+          && cluster.get("members").findValuesAsString("role").contains("leader");
     });
     return seen.get();
   }
@@ -147,11 +146,7 @@ public final class Cli {
   }
 
   public static JsonNode json(String line) {
-    try {
-      return JSON.readTree(line);
-    } catch (IOException e) {
-      throw new UncheckedIOException(line, e);
-    }
+    return JSON.readTree(line);
   }
 
   /** A running command. */

@@ -69,7 +69,7 @@ class ConfirmationTest {
     append("person/1");
     String erase = "erase --prefix person/ --reason asked";
     String confirm = confirmation(erase);
-    assertThat(confirm).endsWith(" " + run(erase + " --json").done().get("confirm").asText());
+    assertThat(confirm).endsWith(" " + run(erase + " --json").done().get("confirm").asString());
     append("person/1");
     append("person/2");
 

@@ -75,7 +75,7 @@ class DocumentationTest {
                   .run("read", "--json", "--source", "account-7", "--backward", "--limit", "1")
                   .onlyJson()
                   .get("type")
-                  .asText())
+                  .asString())
           .isEqualTo("MoneyWithdrawn");
     }
   }

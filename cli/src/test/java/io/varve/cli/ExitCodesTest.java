@@ -70,8 +70,8 @@ class ExitCodesTest {
 
     assertThat(result.exit()).as(result.err()).isEqualTo(4);
     assertThat(result.err()).startsWith("varve: ");
-    assertThat(result.onlyJson().get("outcome").asText()).isEqualTo("error");
-    assertThat(result.onlyJson().get("code").asText()).isIn("UNAVAILABLE", "DEADLINE_EXCEEDED");
+    assertThat(result.onlyJson().get("outcome").asString()).isEqualTo("error");
+    assertThat(result.onlyJson().get("code").asString()).isIn("UNAVAILABLE", "DEADLINE_EXCEEDED");
   }
 
   @ParameterizedTest
@@ -100,7 +100,7 @@ class ExitCodesTest {
             ExitCodesTest::appendToSilentNode);
 
     assertThat(result.exit()).as(result.err()).isEqualTo(5);
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("OUTCOME_UNKNOWN");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("OUTCOME_UNKNOWN");
     assertThat(result.err())
         .containsPattern("repeat the append with --append-id [-0-9a-f]{36} --known-position 42");
   }
@@ -130,7 +130,7 @@ class ExitCodesTest {
             "--deadline=60 --append-id 6f1c1f0e-3c57-4b52-9d1e-1f0a52d6a0b1");
 
     assertThat(result.exit()).as(result.err()).isEqualTo(1);
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("FATE_UNKNOWN");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("FATE_UNKNOWN");
     assertThat(result.err()).contains("pass --known-position");
   }
 

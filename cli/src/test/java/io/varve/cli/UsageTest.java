@@ -165,10 +165,10 @@ class UsageTest {
     Cli.Result result = new Cli().run("--json", "read", "--limit", "0");
 
     assertThat(result.exit()).isEqualTo(2);
-    assertThat(result.onlyJson().get("outcome").asText()).isEqualTo("error");
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("USAGE");
-    assertThat(result.onlyJson().get("message").asText()).contains("--limit must be 1 or more");
-    assertThat(result.onlyJson().get("field").asText()).isEmpty();
+    assertThat(result.onlyJson().get("outcome").asString()).isEqualTo("error");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("USAGE");
+    assertThat(result.onlyJson().get("message").asString()).contains("--limit must be 1 or more");
+    assertThat(result.onlyJson().get("field").asString()).isEmpty();
   }
 
   private static String[] append(String... more) {

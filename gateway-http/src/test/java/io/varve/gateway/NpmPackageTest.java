@@ -3,8 +3,6 @@ package io.varve.gateway;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.Checkout;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Packs {@code varve-local.js} for npm, installs it in an application, and uses it there. */
 @Tag("system")
@@ -121,7 +121,7 @@ class NpmPackageTest {
     assertThat(top.get("peerDependenciesMeta")).isEqualTo(packed.get("peerDependenciesMeta"));
     assertThat(directory.resolve("node_modules/react")).as("an optional peer").doesNotExist();
     for (JsonNode file : top.at("/exports/.~1react")) {
-      assertThat(directory.resolve("node_modules/varve-local").resolve(file.asText())).exists();
+      assertThat(directory.resolve("node_modules/varve-local").resolve(file.asString())).exists();
     }
     assertWorksInCommonJs(directory);
   }

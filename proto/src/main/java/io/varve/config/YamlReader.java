@@ -1,23 +1,45 @@
 package io.varve.config;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.varve.config.ConfigValue.Items;
 import io.varve.config.ConfigValue.Scalar;
 import io.varve.config.ConfigValue.Section;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
+import org.snakeyaml.engine.v2.schema.Schema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** Parses YAML, and records the origin of every value. */
 final class YamlReader {
 
   private static final char NO_BREAK_SPACE = '\u00a0';
+
+  private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
+
+  /** Every other scalar stays text, which each setting parses itself. */
+  private static final Schema TEXT_OR_NULL =
+      new FailsafeSchema() {
+        @Override
+        public ScalarResolver getScalarResolver() {
+          return (text, plain) -> plain && NULLS.contains(text) ? Tag.NULL : Tag.STR;
+        }
+      };
+
+  private static final YAMLFactory YAML =
+      YAMLFactory.builder()
+          .loadSettings(LoadSettings.builder().setSchema(TEXT_OR_NULL).build())
+          .build();
 
   private final JsonParser parser;
   private final Supplier<String> origin;
@@ -34,7 +56,7 @@ final class YamlReader {
    * @throws ConfigException unless the document is a single mapping
    */
   static Section read(String yaml, String file) {
-    try (JsonParser parser = new YAMLFactory().createParser(yaml)) {
+    try (JsonParser parser = YAML.createParser(ObjectReadContext.empty(), yaml)) {
       Supplier<String> line = () -> file + "line " + parser.currentTokenLocation().getLineNr();
       if (parser.nextToken() == null) {
         return new Section(Map.of(), file + "line 1");
@@ -54,10 +76,8 @@ final class YamlReader {
             line.get() + ": found a second YAML document; only one is allowed");
       }
       return section;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw notYaml(file, e);
-    } catch (IOException e) {
-      throw new ConfigException(file + "cannot read the configuration: " + e.getMessage(), e);
     }
   }
 
@@ -68,25 +88,23 @@ final class YamlReader {
    * @throws ConfigException if the value is not YAML
    */
   static ConfigValue value(String yaml, String origin) {
-    try (JsonParser parser = new YAMLFactory().createParser(yaml)) {
+    try (JsonParser parser = YAML.createParser(ObjectReadContext.empty(), yaml)) {
       if (parser.nextToken() == null) {
         return new Scalar("", origin);
       }
       return new YamlReader(parser, () -> origin).value();
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw notYaml(origin + ": ", e);
-    } catch (IOException e) {
-      throw new ConfigException(origin + ": cannot read the value: " + e.getMessage(), e);
     }
   }
 
-  private static ConfigException notYaml(String where, JsonProcessingException e) {
+  private static ConfigException notYaml(String where, JacksonException e) {
     // The message has the error's line; the parser's location is that of the last valid token.
     String message = e.getOriginalMessage().strip().replaceAll("\\s+", " ");
     return new ConfigException(where + "invalid YAML: " + message, e);
   }
 
-  private ConfigValue value() throws IOException {
+  private ConfigValue value() {
     String here = origin.get();
     JsonToken token = parser.currentToken();
     if (token == JsonToken.START_OBJECT) {
@@ -95,10 +113,10 @@ final class YamlReader {
     if (token == JsonToken.START_ARRAY) {
       return items(here);
     }
-    return new Scalar(token == JsonToken.VALUE_NULL ? "" : parser.getText(), here);
+    return new Scalar(token == JsonToken.VALUE_NULL ? "" : parser.getString(), here);
   }
 
-  private Section section(String here) throws IOException {
+  private Section section(String here) {
     Map<String, ConfigValue> values = new LinkedHashMap<>();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String key = parser.currentName();
@@ -111,7 +129,7 @@ final class YamlReader {
     return new Section(values, here);
   }
 
-  private Items items(String here) throws IOException {
+  private Items items(String here) {
     List<ConfigValue> values = new ArrayList<>();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       values.add(value());

@@ -1,8 +1,5 @@
 package io.varve.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.Configuration;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
@@ -27,6 +24,8 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A Tink keyset for backups. Its primary key encrypts, and all its keys decrypt. Immutable. */
 public final class BackupKeys {
@@ -84,13 +83,13 @@ public final class BackupKeys {
     try (InputStream in = Files.newInputStream(file)) {
       String json = SavedText.decode(in.readNBytes(MAX_FILE_BYTES));
       // Tink would ignore the second of two concatenated keysets.
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(json);
+      JsonMapper.shared().readTree(json);
       return new BackupKeys(
           TinkJsonProtoKeysetFormat.parseKeyset(json, TINK, InsecureSecretKeyAccess.get()));
     } catch (GeneralSecurityException
         | IllegalStateException
         | NotTextException
-        | JsonProcessingException e) {
+        | JacksonException e) {
       throw new IOException(
           "not a Tink keyset of AES256_GCM keys, as 'varve backup keygen' writes");
     }

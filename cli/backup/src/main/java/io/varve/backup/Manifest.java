@@ -1,14 +1,7 @@
 package io.varve.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.StoreSummary;
-import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A backup's manifest, stored as JSON so that operators and other programs can read it. */
 record Manifest(Backup backup, List<BackupFile> files) {
@@ -32,7 +32,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
 
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+      JsonMapper.builderWithJackson2Defaults().enable(SerializationFeature.INDENT_OUTPUT).build();
 
   byte[] write() {
     ObjectNode manifest =
@@ -69,11 +69,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
       ArrayNode chunks = written.putArray("pieces");
       file.chunks().forEach(chunks::add);
     }
-    try {
-      return JSON.writeValueAsBytes(manifest);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(e);
-    }
+    return JSON.writeValueAsBytes(manifest);
   }
 
   private static void write(StoreSummary summary, ObjectNode json) {
@@ -98,17 +94,17 @@ record Manifest(Backup backup, List<BackupFile> files) {
     JsonNode manifest;
     try {
       manifest = JSON.readTree(text);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new BrokenBackupException(name + " is not valid JSON: it is truncated or damaged");
     }
-    int format = manifest.path("format").asInt();
+    int format = manifest.path("format").asInt(0);
     if (format != FORMAT) {
       throw new BrokenBackupException(
           name + " has format " + format + "; this version of Varve reads " + FORMAT);
     }
     try {
       return parse(backup, manifest);
-    } catch (IllegalArgumentException | DateTimeException e) {
+    } catch (IllegalArgumentException | DateTimeException | JacksonException e) {
       throw new BrokenBackupException(name + " is damaged: " + e.getMessage());
     }
   }
@@ -120,9 +116,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
     }
     Map<String, Long> unconfirmedLogs = new TreeMap<>();
     JsonNode unconfirmed = manifest.path("unconfirmedLogs");
-    unconfirmed
-        .fieldNames()
-        .forEachRemaining(log -> unconfirmedLogs.put(log, number(unconfirmed, log)));
+    unconfirmed.propertyNames().forEach(log -> unconfirmedLogs.put(log, number(unconfirmed, log)));
     Backup backup =
         new Backup(
             name,
@@ -169,7 +163,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
   private static BackupFile file(JsonNode file) {
     List<String> chunks = new ArrayList<>();
     for (JsonNode chunk : field(file, "pieces")) {
-      chunks.add(matching(SHA_256, chunk.asText()));
+      chunks.add(matching(SHA_256, chunk.asString()));
     }
     return new BackupFile(
         matching(FILE_NAME, text(file, "name")),
@@ -187,7 +181,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
   }
 
   private static String text(JsonNode object, String name) {
-    return field(object, name).asText();
+    return field(object, name).asString();
   }
 
   private static long number(JsonNode object, String name) {

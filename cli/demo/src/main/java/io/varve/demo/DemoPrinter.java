@@ -1,11 +1,10 @@
 package io.varve.demo;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.internal.json.Json;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Prints the demo as numbered steps with a tick per passed check, or as one JSON object per step.
@@ -66,15 +65,15 @@ final class DemoPrinter {
     people("Step " + number + " failed: " + title + ".");
     if (json) {
       object(step -> {
-        step.writeBooleanField("held", false);
-        step.writeStringField("failure", why);
+        step.writeBooleanProperty("held", false);
+        step.writeStringProperty("failure", why);
       });
     }
   }
 
   private void end() {
     if (json && number > 0) {
-      object(step -> step.writeBooleanField("held", true));
+      object(step -> step.writeBooleanProperty("held", true));
     }
     held.clear();
   }
@@ -82,16 +81,16 @@ final class DemoPrinter {
   private void object(Json.Writing result) {
     out.println(
         Json.object(step -> {
-          step.writeNumberField("step", number);
-          step.writeStringField("title", title);
+          step.writeNumberProperty("step", number);
+          step.writeStringProperty("title", title);
           result.to(step);
           facts(step);
         }));
     out.flush();
   }
 
-  private void facts(JsonGenerator step) throws IOException {
-    step.writeArrayFieldStart("facts");
+  private void facts(JsonGenerator step) {
+    step.writeArrayPropertyStart("facts");
     for (String fact : held) {
       step.writeString(fact);
     }

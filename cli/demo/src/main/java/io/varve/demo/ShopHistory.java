@@ -1,8 +1,5 @@
 package io.varve.demo;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.NewEvent;
 import java.time.Instant;
 import java.time.YearMonth;
@@ -15,6 +12,9 @@ import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.PriorityQueue;
 import java.util.Set;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Generates six months of a shop's orders, payments, shipments and customers, over thousands of

@@ -2,8 +2,6 @@ package io.varve.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.varve.testing.Checkout;
 import io.varve.testing.Elections;
 import java.io.ByteArrayOutputStream;
@@ -15,6 +13,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the scripted demo with a smaller history. CI runs the full one through the launcher. */
 @Elections
@@ -78,7 +79,7 @@ class PlayTest {
     assertThat(steps)
         .extracting(step -> step.get("held").asBoolean())
         .containsExactly(true, true, true, false);
-    assertThat(steps.get(3).get("failure").asText()).contains("order:17");
+    assertThat(steps.get(3).get("failure").asString()).contains("order:17");
   }
 
   private String play(Path home, boolean json) throws InterruptedException {
@@ -102,7 +103,7 @@ class PlayTest {
   private static JsonNode json(String line) {
     try {
       return new JsonMapper().readTree(line);
-    } catch (java.io.IOException e) {
+    } catch (JacksonException e) {
       throw new AssertionError(line, e);
     }
   }

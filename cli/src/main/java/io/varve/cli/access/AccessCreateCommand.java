@@ -92,9 +92,9 @@ public final class AccessCreateCommand extends ClientCommand {
     records.put(token);
     output.result(
         out -> {
-          out.writeStringField("outcome", "created");
+          out.writeStringProperty("outcome", "created");
           AccessRecords.write(out, token);
-          out.writeStringField("token", secret);
+          out.writeStringProperty("token", secret);
         },
         secret);
     return ExitCode.DONE;

@@ -1,6 +1,5 @@
 package io.varve.cli.access;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.CommandException;
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
@@ -11,12 +10,12 @@ import io.varve.client.VarveClient;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Right;
 import io.varve.sources.SystemSource;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
 
 /** A snapshot of the access tokens. Writes fail if the tokens have changed since it was read. */
 final class AccessRecords {
@@ -70,20 +69,20 @@ final class AccessRecords {
     return token.grant().rights().stream().sorted().map(Right::word).toArray(String[]::new);
   }
 
-  static void write(JsonGenerator out, AccessToken token) throws IOException {
-    out.writeStringField("name", token.grant().name());
-    out.writeStringField("status", status(token));
-    out.writeFieldName("rights");
+  static void write(JsonGenerator out, AccessToken token) {
+    out.writeStringProperty("name", token.grant().name());
+    out.writeStringProperty("status", status(token));
+    out.writeName("rights");
     out.writeArray(rights(token), 0, token.grant().rights().size());
-    out.writeFieldName("prefixes");
+    out.writeName("prefixes");
     out.writeArray(
         token.grant().prefixes().toArray(String[]::new), 0, token.grant().prefixes().size());
     if (!token.grant().logs().isEmpty()) {
-      out.writeFieldName("logs");
+      out.writeName("logs");
       out.writeArray(token.grant().logs().toArray(String[]::new), 0, token.grant().logs().size());
     }
     if (token.expires().isPresent()) {
-      out.writeStringField("expires", token.expires().get().toString());
+      out.writeStringProperty("expires", token.expires().get().toString());
     }
   }
 }

@@ -39,7 +39,7 @@ public final class AccessRevokeCommand extends ClientCommand {
     }
     output.result(
         out -> {
-          out.writeStringField("outcome", "revoked");
+          out.writeStringProperty("outcome", "revoked");
           AccessRecords.write(out, token.revoke());
         },
         "revoked token " + name);

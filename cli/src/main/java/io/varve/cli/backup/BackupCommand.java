@@ -425,14 +425,14 @@ public final class BackupCommand extends ClientCommand {
     Backup backup = written.backup();
     output.result(
         out -> {
-          out.writeStringField("outcome", lacks.isEmpty() ? "complete" : "partial");
+          out.writeStringProperty("outcome", lacks.isEmpty() ? "complete" : "partial");
           if (!lacks.isEmpty()) {
-            out.writeStringField("lacks", lacks);
+            out.writeStringProperty("lacks", lacks);
           }
           BackupText.write(backup, out);
-          out.writeNumberField("copiedBytes", written.copied());
-          out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
-          out.writeArrayFieldStart("deleted");
+          out.writeNumberProperty("copiedBytes", written.copied());
+          out.writeNumberProperty("seconds", Math.round(seconds * 1e3) / 1e3);
+          out.writeArrayPropertyStart("deleted");
           for (String name : gone) {
             out.writeString(name);
           }

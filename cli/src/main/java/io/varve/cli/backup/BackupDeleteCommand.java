@@ -78,13 +78,13 @@ public final class BackupDeleteCommand implements Callable<Integer> {
                       "a backup is being written, or was interrupted in the last ten minutes; nothing was deleted"));
       output.result(
           out -> {
-            out.writeStringField("outcome", "deleted");
-            out.writeArrayFieldStart("deleted");
+            out.writeStringProperty("outcome", "deleted");
+            out.writeArrayPropertyStart("deleted");
             for (String one : deleted.backups()) {
               out.writeString(one);
             }
             out.writeEndArray();
-            out.writeNumberField("freedBytes", deleted.bytes());
+            out.writeNumberProperty("freedBytes", deleted.bytes());
           },
           "deleted "
               + (unused ? "the unused files" : String.join(", ", deleted.backups()))

@@ -61,8 +61,8 @@ public final class BackupKeygenCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     output.result(
         out -> {
-          out.writeStringField("outcome", "created");
-          out.writeStringField("keyId", keys.primaryId());
+          out.writeStringProperty("outcome", "created");
+          out.writeStringProperty("keyId", keys.primaryId());
         },
         "wrote the key "
             + keys.primaryId()

@@ -1,6 +1,5 @@
 package io.varve.cli.backup;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupCatalog;
 import io.varve.cli.command.Output;
@@ -8,13 +7,13 @@ import io.varve.client.internal.json.Json;
 import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.StoreSummary;
 import io.varve.sources.LogNames;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** Formats backups as text and JSON. */
 final class BackupText {
@@ -22,31 +21,31 @@ final class BackupText {
   private BackupText() {}
 
   /** Writes the JSON fields common to all backup commands. */
-  static void write(Backup backup, JsonGenerator out) throws IOException {
-    out.writeStringField("backup", backup.name());
-    out.writeStringField("taken", Json.time(backup.taken()));
-    out.writeStringField("node", backup.node());
-    out.writeStringField("logIdentity", backup.logIdentity().toString());
-    out.writeNumberField("head", backup.head());
-    out.writeStringField("chainHash", backup.chainHash());
+  static void write(Backup backup, JsonGenerator out) {
+    out.writeStringProperty("backup", backup.name());
+    out.writeStringProperty("taken", Json.time(backup.taken()));
+    out.writeStringProperty("node", backup.node());
+    out.writeStringProperty("logIdentity", backup.logIdentity().toString());
+    out.writeNumberProperty("head", backup.head());
+    out.writeStringProperty("chainHash", backup.chainHash());
     if (backup.recorded().isPresent()) {
-      out.writeStringField("recorded", Json.time(backup.recorded().get()));
+      out.writeStringProperty("recorded", Json.time(backup.recorded().get()));
     }
     if (backup.summary().isPresent()) {
-      out.writeNumberField("logs", backup.summary().get().getLogs());
-      out.writeNumberField("events", backup.summary().get().getEvents());
+      out.writeNumberProperty("logs", backup.summary().get().getLogs());
+      out.writeNumberProperty("events", backup.summary().get().getEvents());
     }
     if (newestEvent(backup).isPresent()) {
-      out.writeStringField("newestEvent", Json.time(newestEvent(backup).get()));
+      out.writeStringProperty("newestEvent", Json.time(newestEvent(backup).get()));
     }
-    out.writeNumberField("bytes", backup.bytes());
+    out.writeNumberProperty("bytes", backup.bytes());
     if (backup.unconfirmedFrom() > 0) {
-      out.writeNumberField("unconfirmedFrom", backup.unconfirmedFrom());
+      out.writeNumberProperty("unconfirmedFrom", backup.unconfirmedFrom());
     }
     if (!backup.unconfirmedLogs().isEmpty()) {
-      out.writeObjectFieldStart("unconfirmedLogs");
+      out.writeObjectPropertyStart("unconfirmedLogs");
       for (Map.Entry<String, Long> log : backup.unconfirmedLogs().entrySet()) {
-        out.writeNumberField(log.getKey(), log.getValue());
+        out.writeNumberProperty(log.getKey(), log.getValue());
       }
       out.writeEndObject();
     }

@@ -109,10 +109,10 @@ public final class BackupVerifyCommand implements Callable<Integer> {
       Backup backup, StoreAudit.Report audited, List<String> problems, long count, Output output) {
     output.result(
         out -> {
-          out.writeStringField("outcome", count == 0 ? "sound" : "damaged");
+          out.writeStringProperty("outcome", count == 0 ? "sound" : "damaged");
           BackupText.write(backup, out);
-          out.writeNumberField("problemCount", count);
-          out.writeArrayFieldStart("problems");
+          out.writeNumberProperty("problemCount", count);
+          out.writeArrayPropertyStart("problems");
           for (String problem : problems) {
             out.writeString(problem);
           }

@@ -2,7 +2,6 @@ package io.varve.cli.backup;
 
 import static io.varve.cli.backup.RestoreReport.names;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupCatalog;
@@ -11,8 +10,8 @@ import io.varve.client.internal.json.Json;
 import io.varve.node.restore.LogGaps;
 import io.varve.node.restore.Restoration;
 import io.varve.proto.features.Capability;
-import java.io.IOException;
 import java.time.Instant;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The part of a cluster restore's report that names what the new cluster lacks, with the remedies.
@@ -39,17 +38,17 @@ record RestoreGaps(
     return BackupText.newestEvent(latest).or(latest::recorded).orElse(Instant.EPOCH);
   }
 
-  void write(JsonGenerator out) throws IOException {
+  void write(JsonGenerator out) {
     Json.writeTexts(out, "arrivedLater", logs.arrivedLater());
     Json.writeTexts(out, "partlyArrived", logs.partlyArrived());
     Json.writeTexts(out, "lackingSettings", logs.lackingSettings());
     Json.writeTexts(out, "movedAway", logs.movedAway());
     Json.writeTexts(out, "droppedBeforeBackup", logs.droppedBeforeBackup());
-    out.writeObjectFieldStart("latestBackup");
+    out.writeObjectPropertyStart("latestBackup");
     BackupText.write(latest, out);
     out.writeEndObject();
-    out.writeStringField("repeatAfter", Json.time(completeUpTo()));
-    out.writeNumberField("formatLevel", formatLevel);
+    out.writeStringProperty("repeatAfter", Json.time(completeUpTo()));
+    out.writeNumberProperty("formatLevel", formatLevel);
   }
 
   String text() {

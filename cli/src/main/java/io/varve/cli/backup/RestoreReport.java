@@ -1,6 +1,5 @@
 package io.varve.cli.backup;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterables;
 import io.varve.backup.Backup;
 import io.varve.cli.command.Output;
@@ -22,7 +21,6 @@ import io.varve.sources.LogNames;
 import io.varve.sources.TimerRecords;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
-import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -33,6 +31,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /** What the restore commands print. */
 final class RestoreReport {
@@ -64,23 +63,23 @@ final class RestoreReport {
         result.members().stream().filter(id -> !id.equals(config.nodeId())).toList();
     output.result(
         out -> {
-          out.writeStringField("outcome", "restored");
-          out.writeStringField("backup", backup.name());
-          out.writeStringField("formerLogIdentity", backup.logIdentity().toString());
-          out.writeStringField("logIdentity", result.logIdentity().toString());
-          out.writeStringField("clusterId", result.clusterId().toString());
-          out.writeNumberField("position", taken.position());
-          out.writeStringField(
+          out.writeStringProperty("outcome", "restored");
+          out.writeStringProperty("backup", backup.name());
+          out.writeStringProperty("formerLogIdentity", backup.logIdentity().toString());
+          out.writeStringProperty("logIdentity", result.logIdentity().toString());
+          out.writeStringProperty("clusterId", result.clusterId().toString());
+          out.writeNumberProperty("position", taken.position());
+          out.writeStringProperty(
               "chainHash", HexFormat.of().formatHex(taken.chainHash().toByteArray()));
           if (taken.position() > 0) {
-            out.writeStringField("recorded", Json.time(instant(taken.recordedMicros())));
+            out.writeStringProperty("recorded", Json.time(instant(taken.recordedMicros())));
           }
-          out.writeNumberField("leftOut", taken.head() - taken.position());
+          out.writeNumberProperty("leftOut", taken.head() - taken.position());
           writeUnconfirmed(out, backup, LogNames.DEFAULT, taken.position());
-          out.writeNumberField("revokedAgain", result.revokedAgain());
+          out.writeNumberProperty("revokedAgain", result.revokedAgain());
           writeWithdrawn(out, replayed);
           Json.writeTexts(out, "sharesToReview", replayed.sharesToReview());
-          out.writeNumberField("erasedAgain", replayed.erased());
+          out.writeNumberProperty("erasedAgain", replayed.erased());
           Json.writeTexts(out, "droppedAgain", replayed.dropped());
           Json.writeTexts(out, "droppedInFork", replayed.droppedInFork());
           Json.writeTexts(out, "movedInFork", result.movedInFork());
@@ -89,11 +88,11 @@ final class RestoreReport {
           writeFollowUps(out, replayed, result.droppedIndexes());
           writeTimers(out, result.timers());
           Json.writeTexts(out, "pausedBefore", result.pausedBefore());
-          out.writeBooleanField("devicesResend", !until.isChosen());
+          out.writeBooleanProperty("devicesResend", !until.isChosen());
           gaps.write(out);
           writeLogs(out, backup, result);
-          out.writeNumberField("head", result.head());
-          out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
+          out.writeNumberProperty("head", result.head());
+          out.writeNumberProperty("seconds", Math.round(seconds * 1e3) / 1e3);
         },
         String.format(
             Locale.ROOT,
@@ -131,10 +130,10 @@ final class RestoreReport {
     UUID identity = NodeIdentity.uuid(copy.getLogIdentity());
     output.result(
         out -> {
-          out.writeStringField("outcome", "restored");
-          out.writeStringField("log", as);
-          out.writeStringField("logIdentity", identity.toString());
-          out.writeNumberField("head", copy.getHead());
+          out.writeStringProperty("outcome", "restored");
+          out.writeStringProperty("log", as);
+          out.writeStringProperty("logIdentity", identity.toString());
+          out.writeNumberProperty("head", copy.getHead());
           writeCut(out, backup, from, log);
           Json.writeTexts(out, "lackingKeys", log.lackingKeys());
           writeWithdrawn(out, replayed);
@@ -143,7 +142,7 @@ final class RestoreReport {
           Json.writeTexts(out, "groupsContinuing", groupsContinuing);
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
           Json.writeTexts(out, "groupsLeftOut", groupsLeftOut);
-          out.writeBooleanField("devicesResend", !until.isChosen());
+          out.writeBooleanProperty("devicesResend", !until.isChosen());
           writeTimers(out, timers);
         },
         as
@@ -176,7 +175,7 @@ final class RestoreReport {
     output.result(
         out -> {
           copied.fields().to(out);
-          out.writeBooleanField("exact", false);
+          out.writeBooleanProperty("exact", false);
           writeDoubts(out, backup, from, result.position(), result.maySplitAppend());
           writeFollowUps(out, result);
           Json.writeTexts(out, "groupsFromStart", groupsFromStart);
@@ -204,8 +203,8 @@ final class RestoreReport {
       Output output) {
     output.result(
         out -> {
-          out.writeStringField("outcome", "would-restore");
-          out.writeStringField("log", as);
+          out.writeStringProperty("outcome", "would-restore");
+          out.writeStringProperty("log", as);
           Json.writeTexts(out, "groupsContinuing", continuing);
           Json.writeTexts(out, "groupsFromStart", fromStart);
           writeTimers(out, timers);
@@ -220,13 +219,12 @@ final class RestoreReport {
             + timersText(timers, List.of()));
   }
 
-  private static void writeCut(JsonGenerator out, Backup backup, String name, RestoreResult log)
-      throws IOException {
-    out.writeNumberField("position", log.position());
-    out.writeNumberField("kept", log.kept());
-    out.writeNumberField("cut", log.cut());
-    out.writeNumberField("expired", expired(log));
-    out.writeStringField("chainHash", HexFormat.of().formatHex(log.chainHash().toByteArray()));
+  private static void writeCut(JsonGenerator out, Backup backup, String name, RestoreResult log) {
+    out.writeNumberProperty("position", log.position());
+    out.writeNumberProperty("kept", log.kept());
+    out.writeNumberProperty("cut", log.cut());
+    out.writeNumberProperty("expired", expired(log));
+    out.writeStringProperty("chainHash", HexFormat.of().formatHex(log.chainHash().toByteArray()));
     writeDoubts(out, backup, name, log.position(), log.maySplitAppend());
   }
 
@@ -248,10 +246,10 @@ final class RestoreReport {
     return log.position() - log.kept();
   }
 
-  private static void writeTimers(JsonGenerator out, RestoredTimers timers) throws IOException {
-    out.writeNumberField("pendingTimers", timers.pending());
-    out.writeNumberField("overdueTimers", timers.overdue());
-    out.writeNumberField("pausedLogs", timers.pausedLogs());
+  private static void writeTimers(JsonGenerator out, RestoredTimers timers) {
+    out.writeNumberProperty("pendingTimers", timers.pending());
+    out.writeNumberProperty("overdueTimers", timers.overdue());
+    out.writeNumberProperty("pausedLogs", timers.pausedLogs());
   }
 
   private static String timersText(RestoredTimers timers, List<Replay.ToRepeat> toRepeat) {
@@ -349,12 +347,11 @@ final class RestoreReport {
     return logs;
   }
 
-  private static void writeLogs(JsonGenerator out, Backup backup, Restoration.Result result)
-      throws IOException {
-    out.writeArrayFieldStart("logs");
+  private static void writeLogs(JsonGenerator out, Backup backup, Restoration.Result result) {
+    out.writeArrayPropertyStart("logs");
     for (Map.Entry<String, RestoreResult> log : logs(result).entrySet()) {
       out.writeStartObject();
-      out.writeStringField("log", log.getKey());
+      out.writeStringProperty("log", log.getKey());
       writeCut(out, backup, log.getKey(), log.getValue());
       out.writeEndObject();
     }
@@ -370,11 +367,10 @@ final class RestoreReport {
 
   /** Writes what is uncertain about the end of a restored log. */
   private static void writeDoubts(
-      JsonGenerator out, Backup backup, String log, long position, boolean maySplitAppend)
-      throws IOException {
+      JsonGenerator out, Backup backup, String log, long position, boolean maySplitAppend) {
     writeUnconfirmed(out, backup, log, position);
     if (maySplitAppend) {
-      out.writeBooleanField("maySplitAppend", true);
+      out.writeBooleanProperty("maySplitAppend", true);
     }
   }
 
@@ -386,10 +382,10 @@ final class RestoreReport {
             : "");
   }
 
-  private static void writeUnconfirmed(JsonGenerator out, Backup backup, String log, long position)
-      throws IOException {
+  private static void writeUnconfirmed(
+      JsonGenerator out, Backup backup, String log, long position) {
     if (hasUnconfirmed(backup, log, position)) {
-      out.writeNumberField("unconfirmedFrom", backup.unconfirmedFromIn(log));
+      out.writeNumberProperty("unconfirmedFrom", backup.unconfirmedFromIn(log));
     }
   }
 
@@ -397,12 +393,12 @@ final class RestoreReport {
     return backup.unconfirmedFromIn(log) > 0 && backup.unconfirmedFromIn(log) <= position;
   }
 
-  private static void writeWithdrawn(JsonGenerator out, Replay.Result replayed) throws IOException {
-    out.writeNumberField("withdrawnAgain", replayed.withdrawn().size());
-    out.writeArrayFieldStart("withdrawnShares");
+  private static void writeWithdrawn(JsonGenerator out, Replay.Result replayed) {
+    out.writeNumberProperty("withdrawnAgain", replayed.withdrawn().size());
+    out.writeArrayPropertyStart("withdrawnShares");
     for (Replay.Withdrawn one : replayed.withdrawn()) {
       out.writeStartObject();
-      out.writeStringField("log", one.log());
+      out.writeStringProperty("log", one.log());
       ShareJson.writeFields(out, ShareMessages.share(one.share()));
       out.writeEndObject();
     }
@@ -432,24 +428,23 @@ final class RestoreReport {
         : "\nEvents that were erased later, and are erased again: " + replayed.erased() + ".";
   }
 
-  private static void writeFollowUps(JsonGenerator out, LogRestoration.Result result)
-      throws IOException {
-    out.writeNumberField("erasedAgain", result.replayed().erased());
+  private static void writeFollowUps(JsonGenerator out, LogRestoration.Result result) {
+    out.writeNumberProperty("erasedAgain", result.replayed().erased());
     if (result.movedTo().isPresent()) {
-      out.writeStringField("movedTo", result.movedTo().get());
+      out.writeStringProperty("movedTo", result.movedTo().get());
     }
     writeFollowUps(out, result.replayed(), result.droppedIndexes());
   }
 
   /** Writes what the operator has to do after any kind of restore. */
   private static void writeFollowUps(
-      JsonGenerator out, Replay.Result replayed, List<String> droppedIndexes) throws IOException {
+      JsonGenerator out, Replay.Result replayed, List<String> droppedIndexes) {
     Json.writeTexts(out, "droppedIndexes", droppedIndexes);
-    out.writeArrayFieldStart("erasuresToRepeat");
+    out.writeArrayPropertyStart("erasuresToRepeat");
     for (Replay.ToRepeat erasure : replayed.toRepeat()) {
       out.writeStartObject();
-      out.writeStringField("log", erasure.log());
-      out.writeStringField("reason", erasure.reason());
+      out.writeStringProperty("log", erasure.log());
+      out.writeStringProperty("reason", erasure.reason());
       out.writeEndObject();
     }
     out.writeEndArray();

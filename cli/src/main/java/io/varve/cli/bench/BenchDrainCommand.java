@@ -62,10 +62,10 @@ public final class BenchDrainCommand extends EventsCommand {
       double seconds = drain(client, group, events, held) / 1e9;
       output.result(
           out -> {
-            out.writeStringField("scenario", "drain");
-            out.writeNumberField("events", events);
-            out.writeNumberField("seconds", seconds);
-            out.writeNumberField("events_per_s", Math.round(events / seconds));
+            out.writeStringProperty("scenario", "drain");
+            out.writeNumberProperty("events", events);
+            out.writeNumberProperty("seconds", seconds);
+            out.writeNumberProperty("events_per_s", Math.round(events / seconds));
           },
           String.format(
               Locale.ROOT,

@@ -1,13 +1,12 @@
 package io.varve.cli.bench;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.bench.load.LoadResult;
 import io.varve.cli.bench.load.Measurement;
 import io.varve.cli.bench.load.WarmUp;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.core.JsonGenerator;
 
 /** Formats benchmark results as text and JSON. */
 final class LoadReport {
@@ -15,29 +14,28 @@ final class LoadReport {
   private LoadReport() {}
 
   /** Writes the common fields, then any for deliveries and automatic warm-up. */
-  static void write(JsonGenerator out, String scenario, int inFlight, int size, LoadResult result)
-      throws IOException {
+  static void write(JsonGenerator out, String scenario, int inFlight, int size, LoadResult result) {
     Measurement measured = result.operations();
-    out.writeStringField("scenario", scenario);
-    out.writeNumberField("in_flight", inFlight);
-    out.writeNumberField("size", size);
-    out.writeNumberField("ops_per_s", Math.round(measured.operationsPerSecond()));
-    out.writeNumberField("events_per_s", Math.round(measured.eventsPerSecond()));
-    out.writeNumberField("p50_us", measured.p50Micros());
-    out.writeNumberField("p99_us", measured.p99Micros());
-    out.writeNumberField("p999_us", measured.p999Micros());
-    out.writeNumberField("max_us", measured.maxMicros());
-    out.writeNumberField("errors", result.errors());
-    out.writeNumberField("conflicts", measured.conflicts());
+    out.writeStringProperty("scenario", scenario);
+    out.writeNumberProperty("in_flight", inFlight);
+    out.writeNumberProperty("size", size);
+    out.writeNumberProperty("ops_per_s", Math.round(measured.operationsPerSecond()));
+    out.writeNumberProperty("events_per_s", Math.round(measured.eventsPerSecond()));
+    out.writeNumberProperty("p50_us", measured.p50Micros());
+    out.writeNumberProperty("p99_us", measured.p99Micros());
+    out.writeNumberProperty("p999_us", measured.p999Micros());
+    out.writeNumberProperty("max_us", measured.maxMicros());
+    out.writeNumberProperty("errors", result.errors());
+    out.writeNumberProperty("conflicts", measured.conflicts());
     if (result.deliveries().isPresent()) {
-      out.writeNumberField("delivery_p50_us", result.deliveries().get().p50Micros());
-      out.writeNumberField("delivery_p99_us", result.deliveries().get().p99Micros());
+      out.writeNumberProperty("delivery_p50_us", result.deliveries().get().p50Micros());
+      out.writeNumberProperty("delivery_p99_us", result.deliveries().get().p99Micros());
     }
     if (!result.warmUp().isEmpty()) {
       long[] rates = rates(result.warmUp());
-      out.writeNumberField("warmup_s", rates.length);
-      out.writeBooleanField("steady", WarmUp.isSteady(result.warmUp()));
-      out.writeFieldName("warmup_events_per_s");
+      out.writeNumberProperty("warmup_s", rates.length);
+      out.writeBooleanProperty("steady", WarmUp.isSteady(result.warmUp()));
+      out.writeName("warmup_events_per_s");
       out.writeArray(rates, 0, rates.length);
     }
   }

@@ -84,8 +84,8 @@ public final class CertsCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     output.result(
         fields -> {
-          fields.writeStringField("outcome", outcome);
-          fields.writeStringField("directory", out.toString());
+          fields.writeStringProperty("outcome", outcome);
+          fields.writeStringProperty("directory", out.toString());
         },
         "%s certificates in %s. To be the administrator in this shell: . %s"
             .formatted(outcome, out, out.resolve("administrator.sh")));

@@ -42,8 +42,8 @@ public final class ClusterActivateCommand extends ClientCommand {
     }
     output.result(
         out -> {
-          out.writeStringField("outcome", "activated");
-          out.writeNumberField("formatLevel", level);
+          out.writeStringProperty("outcome", "activated");
+          out.writeNumberProperty("formatLevel", level);
         },
         "format level " + level + " is active");
     return ExitCode.DONE;

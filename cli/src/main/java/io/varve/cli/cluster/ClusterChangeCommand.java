@@ -41,8 +41,8 @@ abstract class ClusterChangeCommand extends ClientCommand {
   static void print(Output output, String outcome, String id) {
     output.result(
         out -> {
-          out.writeStringField("outcome", outcome);
-          out.writeStringField("id", id);
+          out.writeStringProperty("outcome", outcome);
+          out.writeStringProperty("id", id);
         },
         outcome + " " + id);
   }

@@ -36,48 +36,48 @@ public final class ClusterDescribeCommand extends ClientCommand {
     ClusterDescription cluster = client.describe();
     output.result(
         out -> {
-          out.writeStringField("clusterId", text(cluster.clusterId()));
-          out.writeStringField("logIdentity", text(cluster.logIdentity()));
-          out.writeStringField("nodeId", cluster.nodeId());
-          out.writeStringField("leaderId", cluster.leaderId().orElse(""));
-          out.writeNumberField("term", cluster.term());
-          out.writeArrayFieldStart("members");
+          out.writeStringProperty("clusterId", text(cluster.clusterId()));
+          out.writeStringProperty("logIdentity", text(cluster.logIdentity()));
+          out.writeStringProperty("nodeId", cluster.nodeId());
+          out.writeStringProperty("leaderId", cluster.leaderId().orElse(""));
+          out.writeNumberProperty("term", cluster.term());
+          out.writeArrayPropertyStart("members");
           for (Member member : cluster.members()) {
             out.writeStartObject();
-            out.writeStringField("id", member.id());
-            out.writeStringField("clientAddress", member.clientAddress());
-            out.writeStringField("peerAddress", member.peerAddress());
-            out.writeStringField("role", role(member));
-            out.writeBooleanField("reachable", member.reachable());
-            out.writeNumberField("head", member.head());
-            out.writeNumberField("appliedIndex", member.appliedIndex());
-            out.writeBooleanField("listener", member.listener());
+            out.writeStringProperty("id", member.id());
+            out.writeStringProperty("clientAddress", member.clientAddress());
+            out.writeStringProperty("peerAddress", member.peerAddress());
+            out.writeStringProperty("role", role(member));
+            out.writeBooleanProperty("reachable", member.reachable());
+            out.writeNumberProperty("head", member.head());
+            out.writeNumberProperty("appliedIndex", member.appliedIndex());
+            out.writeBooleanProperty("listener", member.listener());
             if (cluster.standbys().contains(member.id())) {
-              out.writeBooleanField("standby", true);
+              out.writeBooleanProperty("standby", true);
             }
-            out.writeNumberField("formatLevel", member.formatLevel());
+            out.writeNumberProperty("formatLevel", member.formatLevel());
             if (member.link().isPresent()) {
               Link link = member.link().get();
-              out.writeNumberField("silentSeconds", link.silence().toMillis() / 1e3);
+              out.writeNumberProperty("silentSeconds", link.silence().toMillis() / 1e3);
               if (link.refillBytes() > 0) {
-                out.writeNumberField("refillBytes", link.refillBytes());
-                out.writeNumberField("refillSentBytes", link.refillSentBytes());
+                out.writeNumberProperty("refillBytes", link.refillBytes());
+                out.writeNumberProperty("refillSentBytes", link.refillSentBytes());
               }
             }
             if (member.diverged().isPresent()) {
-              out.writeStringField("diverged", member.diverged().get());
+              out.writeStringProperty("diverged", member.diverged().get());
             }
             out.writeEndObject();
           }
           out.writeEndArray();
-          out.writeArrayFieldStart("removedMembers");
+          out.writeArrayPropertyStart("removedMembers");
           for (String removed : cluster.removedMembers()) {
             out.writeString(removed);
           }
           out.writeEndArray();
-          out.writeNumberField("formatLevel", cluster.formatLevel());
-          out.writeNumberField("newestFormatLevel", cluster.newestFormatLevel());
-          out.writeArrayFieldStart("activationWaitsFor");
+          out.writeNumberProperty("formatLevel", cluster.formatLevel());
+          out.writeNumberProperty("newestFormatLevel", cluster.newestFormatLevel());
+          out.writeArrayPropertyStart("activationWaitsFor");
           for (String member : cluster.activationWaitsFor()) {
             out.writeString(member);
           }

@@ -100,9 +100,9 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
     client.admin().expecting(between).removeMember(old);
     output.result(
         out -> {
-          out.writeStringField("outcome", "replaced");
-          out.writeStringField("id", next);
-          out.writeStringField("replacedId", old);
+          out.writeStringProperty("outcome", "replaced");
+          out.writeStringProperty("id", next);
+          out.writeStringProperty("replacedId", old);
         },
         "replaced " + old + " by " + next);
     return ExitCode.DONE;

@@ -42,8 +42,8 @@ public final class ClusterTransferLeaderCommand extends ClientCommand {
     String leader = ClusterProgress.awaitTransfer(client, transfer, output);
     output.result(
         out -> {
-          out.writeStringField("outcome", "transferred");
-          out.writeStringField("leaderId", leader);
+          out.writeStringProperty("outcome", "transferred");
+          out.writeStringProperty("leaderId", leader);
         },
         leader + " leads");
     return ExitCode.DONE;

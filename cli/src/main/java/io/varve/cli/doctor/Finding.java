@@ -57,11 +57,11 @@ public record Finding(Severity severity, String check, String node, String seen,
 
   public String json() {
     return Json.object(out -> {
-      out.writeStringField("severity", severity.name().toLowerCase(Locale.ROOT));
-      out.writeStringField("check", check);
-      out.writeStringField("node", node);
-      out.writeStringField("seen", seen);
-      out.writeStringField("todo", todo);
+      out.writeStringProperty("severity", severity.name().toLowerCase(Locale.ROOT));
+      out.writeStringProperty("check", check);
+      out.writeStringProperty("node", node);
+      out.writeStringProperty("seen", seen);
+      out.writeStringProperty("todo", todo);
     });
   }
 

@@ -39,11 +39,11 @@ public final class HeadCommand extends EventsCommand {
     Head head = client.head(local ? ReadConsistency.local() : ReadConsistency.linearizable());
     output.result(
         out -> {
-          out.writeNumberField("head", head.position());
+          out.writeNumberProperty("head", head.position());
           if (head.recorded().isPresent()) {
-            out.writeStringField("recorded", Json.time(head.recorded().get()));
+            out.writeStringProperty("recorded", Json.time(head.recorded().get()));
           }
-          out.writeStringField("logIdentity", head.logIdentity().toString());
+          out.writeStringProperty("logIdentity", head.logIdentity().toString());
         },
         head.recorded()
             .map(recorded -> head.position() + "  recorded " + Json.time(recorded))

@@ -70,8 +70,8 @@ public final class LatestCommand extends EventsCommand {
       long count = keys;
       output.result(
           out -> {
-            out.writeNumberField("keys", count);
-            out.writeNumberField("asOf", asOf);
+            out.writeNumberProperty("keys", count);
+            out.writeNumberProperty("asOf", asOf);
           },
           count + (count == 1 ? " key" : " keys") + ", as of position " + asOf);
     }

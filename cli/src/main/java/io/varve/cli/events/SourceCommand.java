@@ -31,10 +31,10 @@ public final class SourceCommand extends EventsCommand {
     SourceState state = client.source(source);
     output.result(
         out -> {
-          out.writeStringField("source", source);
-          out.writeNumberField("version", state.version());
-          out.writeNumberField("lastPosition", state.lastPosition());
-          out.writeNumberField("head", state.head());
+          out.writeStringProperty("source", source);
+          out.writeNumberProperty("version", state.version());
+          out.writeNumberProperty("lastPosition", state.lastPosition());
+          out.writeNumberProperty("head", state.head());
         },
         state.exists()
             ? Printable.line(source)

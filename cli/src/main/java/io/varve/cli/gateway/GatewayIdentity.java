@@ -1,6 +1,5 @@
 package io.varve.cli.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.internal.json.Json;
 import io.varve.gateway.identity.ClientKeyPair;
 import io.varve.gateway.identity.Grants;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /** A client for a gateway's identity endpoints. Thread-safe. */
 public final class GatewayIdentity {
@@ -49,7 +49,7 @@ public final class GatewayIdentity {
           "cannot reach a gateway at " + gateway + ": " + GatewayResponses.said(e));
     }
     String mode =
-        answer.statusCode() == 200 ? GatewayResponses.json(answer).path("mode").asText() : "";
+        answer.statusCode() == 200 ? GatewayResponses.json(answer).path("mode").asString("") : "";
     return switch (mode) {
       case "keys" -> true;
       case "open" -> false;
@@ -67,22 +67,22 @@ public final class GatewayIdentity {
     String jwk = key.publicKey().toJwk();
     return exchange("/v1/identity/challenge", "{\"publicKey\":" + jwk + "}")
         .thenCompose(challenge -> {
-          String text = challenge.path("challenge").asText();
-          String audience = challenge.path("audience").asText();
+          String text = challenge.path("challenge").asString("");
+          String audience = challenge.path("audience").asString("");
           return exchange(
               "/v1/identity/token",
               Json.object(out -> {
-                out.writeFieldName("publicKey");
+                out.writeName("publicKey");
                 out.writeRawValue(jwk);
-                out.writeStringField("challenge", text);
-                out.writeStringField("signature", key.answer(audience, text));
+                out.writeStringProperty("challenge", text);
+                out.writeStringProperty("signature", key.answer(audience, text));
               }));
         })
         .thenApply(token ->
             new GatewayToken(
-                token.path("clientId").asText(),
-                token.path("token").asText(),
-                Instant.parse(token.path("expires").asText()),
+                token.path("clientId").asString(""),
+                token.path("token").asString(""),
+                Instant.parse(token.path("expires").asString("")),
                 new Grants(
                     texts(token.at("/grants/read")),
                     texts(token.at("/grants/append")),
@@ -109,7 +109,7 @@ public final class GatewayIdentity {
 
   private static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
-    array.forEach(text -> texts.add(text.asText()));
+    array.forEach(text -> texts.add(text.asString()));
     return texts;
   }
 }

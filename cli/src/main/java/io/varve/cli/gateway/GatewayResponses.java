@@ -1,13 +1,12 @@
 package io.varve.cli.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
 import java.net.http.HttpResponse;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Parses gateway responses. */
 public final class GatewayResponses {
-  private static final JsonMapper JSON = new JsonMapper();
   private static final int MAX_QUOTED = 500;
 
   private GatewayResponses() {}
@@ -19,8 +18,8 @@ public final class GatewayResponses {
    */
   public static JsonNode json(HttpResponse<String> answer) {
     try {
-      return JSON.readTree(answer.body());
-    } catch (IOException e) {
+      return Json.MAPPER.readTree(answer.body());
+    } catch (JacksonException e) {
       throw refused("the gateway's response is not JSON", answer);
     }
   }
@@ -30,10 +29,10 @@ public final class GatewayResponses {
     String said = answer.body();
     String code = "";
     try {
-      JsonNode problem = JSON.readTree(said);
-      code = problem.path("code").asText();
-      said = code + ": " + problem.path("detail").asText();
-    } catch (IOException e) {
+      JsonNode problem = Json.MAPPER.readTree(said);
+      code = problem.path("code").asString("");
+      said = code + ": " + problem.path("detail").asString("");
+    } catch (JacksonException e) {
       // Not a JSON problem document: show the raw body.
     }
     return GatewayCallException.refused(

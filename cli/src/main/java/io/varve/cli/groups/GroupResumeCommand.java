@@ -34,7 +34,7 @@ public final class GroupResumeCommand extends OneGroupCommand {
     return printOutcome(
         output,
         "resumed",
-        out -> out.writeNumberField("sources", resumed),
+        out -> out.writeNumberProperty("sources", resumed),
         Counts.of(resumed, "parked source") + " resumed");
   }
 }

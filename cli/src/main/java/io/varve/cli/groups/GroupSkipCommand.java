@@ -222,9 +222,9 @@ public final class GroupSkipCommand extends OneGroupCommand {
         output,
         "skipped",
         out -> {
-          out.writeStringField("source", parked.source());
-          out.writeNumberField("upToVersion", last);
-          out.writeStringField("log", parked.log());
+          out.writeStringProperty("source", parked.source());
+          out.writeNumberProperty("upToVersion", last);
+          out.writeStringProperty("log", parked.log());
         },
         "skipped "
             + events(parked, last, /* atMost= */ false)

@@ -1,6 +1,5 @@
 package io.varve.cli.groups;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
@@ -10,11 +9,11 @@ import io.varve.cli.command.UsageException;
 import io.varve.client.Filter;
 import io.varve.client.GroupUpdate;
 import io.varve.client.VarveClient;
-import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code varve group update}: changes a group's filter or some of its settings. */
 @Command(
@@ -70,11 +69,10 @@ public final class GroupUpdateCommand extends OneGroupCommand {
         text.toString());
   }
 
-  private static void writePositions(JsonGenerator out, Map<String, Long> positions)
-      throws IOException {
-    out.writeObjectFieldStart("filterAppliesAfter");
+  private static void writePositions(JsonGenerator out, Map<String, Long> positions) {
+    out.writeObjectPropertyStart("filterAppliesAfter");
     for (Map.Entry<String, Long> log : positions.entrySet()) {
-      out.writeNumberField(log.getKey(), log.getValue());
+      out.writeNumberProperty(log.getKey(), log.getValue());
     }
     out.writeEndObject();
   }

@@ -57,8 +57,8 @@ abstract class OneGroupCommand extends EventsCommand {
   final ExitCode printOutcome(Output output, String outcome, Json.Writing further, String message) {
     output.result(
         out -> {
-          out.writeStringField("outcome", outcome);
-          out.writeStringField("group", name);
+          out.writeStringProperty("outcome", outcome);
+          out.writeStringProperty("group", name);
           further.to(out);
         },
         name + ": " + message);

@@ -1,12 +1,11 @@
 package io.varve.cli.groups;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.GroupSettings;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
 
 /** Formats the differences between a group's old and new settings, spelled like their flags. */
 final class SettingChanges {
@@ -38,13 +37,13 @@ final class SettingChanges {
             .collect(Collectors.joining("", "updated", ""));
   }
 
-  void writeFields(JsonGenerator out) throws IOException {
-    out.writeArrayFieldStart("changes");
+  void writeFields(JsonGenerator out) {
+    out.writeArrayPropertyStart("changes");
     for (Change change : changes) {
       out.writeStartObject();
-      out.writeStringField("setting", change.setting());
-      out.writeStringField("from", change.from());
-      out.writeStringField("to", change.to());
+      out.writeStringProperty("setting", change.setting());
+      out.writeStringProperty("from", change.from());
+      out.writeStringProperty("to", change.to());
       out.writeEndObject();
     }
     out.writeEndArray();

@@ -2,22 +2,21 @@ package io.varve.cli.groups;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.hash.Hashing;
 import io.varve.client.Event;
 import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Builds the signed request for an event. Immutable. */
 record WebhookRequests(
     URI endpoint, String group, WebhookSigner signer, Optional<WebhookProxy> proxy) {
-  private static final JsonMapper MAPPER = new JsonMapper();
   private static final Pattern TRACEPARENT =
       Pattern.compile("00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
   private static final Pattern TRACESTATE = Pattern.compile("[ -~]{1,512}");
@@ -61,13 +60,13 @@ record WebhookRequests(
   private static void addTraceContext(HttpRequest.Builder request, Event event) {
     JsonNode metadata;
     try {
-      metadata = MAPPER.readTree(event.metadata().toUtf8());
-    } catch (JsonProcessingException e) {
+      metadata = Json.MAPPER.readTree(event.metadata().toUtf8());
+    } catch (JacksonException e) {
       // Metadata need not be JSON.
       return;
     }
-    String parent = metadata.path("traceparent").asText("");
-    String state = metadata.path("tracestate").asText("");
+    String parent = metadata.path("traceparent").asString("");
+    String state = metadata.path("tracestate").asString("");
     if (TRACEPARENT.matcher(parent).matches()) {
       request.header("traceparent", parent);
       if (TRACESTATE.matcher(state).matches()) {

@@ -29,8 +29,8 @@ public final class IndexDropCommand extends EventsCommand {
     boolean dropped = client.indexes().drop(name);
     output.result(
         out -> {
-          out.writeStringField("outcome", dropped ? "dropped" : "unchanged");
-          out.writeStringField("name", name);
+          out.writeStringProperty("outcome", dropped ? "dropped" : "unchanged");
+          out.writeStringProperty("name", name);
         },
         (dropped ? "dropped the index " : "this log has no index named ") + name);
     return ExitCode.DONE;

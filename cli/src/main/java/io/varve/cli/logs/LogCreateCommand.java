@@ -37,8 +37,8 @@ public final class LogCreateCommand extends ClientCommand {
       String outcome = created.contains(name) ? "created" : "exists";
       output.result(
           out -> {
-            out.writeStringField("outcome", outcome);
-            out.writeStringField("log", name);
+            out.writeStringProperty("outcome", outcome);
+            out.writeStringProperty("log", name);
           },
           name + ": " + outcome);
     }

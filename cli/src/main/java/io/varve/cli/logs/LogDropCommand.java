@@ -53,8 +53,8 @@ public final class LogDropCommand extends ClientCommand {
     client.logs().drop(name);
     output.result(
         out -> {
-          out.writeStringField("outcome", "dropped");
-          out.writeStringField("log", name);
+          out.writeStringProperty("outcome", "dropped");
+          out.writeStringProperty("log", name);
         },
         name + ": dropped");
     return ExitCode.DONE;

@@ -109,8 +109,8 @@ public final class LogLimitCommand extends ClientCommand {
     }
     output.result(
         out -> {
-          out.writeStringField("log", name);
-          out.writeFieldName("quota");
+          out.writeStringProperty("log", name);
+          out.writeName("quota");
           out.writeRawValue(quota.json());
         },
         name

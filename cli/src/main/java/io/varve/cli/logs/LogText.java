@@ -1,6 +1,5 @@
 package io.varve.cli.logs;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.Output;
 import io.varve.cli.moves.Moves;
 import io.varve.cli.text.Sizes;
@@ -10,9 +9,9 @@ import io.varve.client.internal.json.Json;
 import io.varve.client.internal.json.LogJson;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.LogMove;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** Looks up and prints log descriptions. */
 final class LogText {
@@ -39,23 +38,23 @@ final class LogText {
     output.line(table.toString());
   }
 
-  private static void writeFields(JsonGenerator out, LogRow row) throws IOException {
+  private static void writeFields(JsonGenerator out, LogRow row) {
     if (row.log().isPresent()) {
       LogJson.writeFields(out, row.log().get());
     } else {
       // Scripts expect these fields in every line.
-      out.writeStringField("log", row.name());
-      out.writeNumberField("head", 0);
-      out.writeNumberField("bytes", 0);
-      out.writeStringField("logIdentity", "");
+      out.writeStringProperty("log", row.name());
+      out.writeNumberProperty("head", 0);
+      out.writeNumberProperty("bytes", 0);
+      out.writeStringProperty("logIdentity", "");
     }
     if (row.move().isPresent()) {
       LogMove move = row.move().get();
-      out.writeObjectFieldStart("move");
-      out.writeStringField("state", MoveStatus.word(move));
-      out.writeStringField("cluster", Moves.otherCluster(move));
+      out.writeObjectPropertyStart("move");
+      out.writeStringProperty("state", MoveStatus.word(move));
+      out.writeStringProperty("cluster", Moves.otherCluster(move));
       if (move.hasSince()) {
-        out.writeStringField("since", Json.time(MoveStatus.since(move)));
+        out.writeStringProperty("since", Json.time(MoveStatus.since(move)));
       }
       out.writeEndObject();
     }

@@ -10,7 +10,6 @@ import static io.varve.proto.v1.MoveStep.MOVE_STEP_DISCARD;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_FINISH;
 import static io.varve.proto.v1.MoveStep.MOVE_STEP_REOPEN;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
@@ -28,7 +27,6 @@ import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.LogMove;
 import io.varve.sources.LogNames;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -41,6 +39,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code varve log move}: moves a log to another cluster. */
 @Command(
@@ -213,9 +212,9 @@ public final class LogMoveCommand extends ClientCommand {
     output.result(
         out -> {
           writeOutcome(out, "planned", followUps);
-          out.writeNumberField("head", plan.log().getHead());
-          out.writeNumberField("bytes", plan.log().getBytes());
-          out.writeNumberField("estimatedPauseSeconds", plan.pauseSeconds());
+          out.writeNumberProperty("head", plan.log().getHead());
+          out.writeNumberProperty("bytes", plan.log().getBytes());
+          out.writeNumberProperty("estimatedPauseSeconds", plan.pauseSeconds());
           Json.writeTexts(out, "risks", plan.risks());
         },
         "%s can move: head %d, %s. Its writers would wait for roughly %d s.%s%s%nNothing was done: add --yes."
@@ -265,11 +264,11 @@ public final class LogMoveCommand extends ClientCommand {
     output.result(
         out -> {
           writeOutcome(out, "moved", followUps);
-          out.writeStringField("movedTo", moved.getMovedTo());
-          out.writeNumberField("head", moved.getImage().getHead());
-          out.writeStringField(
+          out.writeStringProperty("movedTo", moved.getMovedTo());
+          out.writeNumberProperty("head", moved.getImage().getHead());
+          out.writeStringProperty(
               "chainHash", HexFormat.of().formatHex(moved.getImage().getChainHash().toByteArray()));
-          out.writeNumberField("seconds", Math.round(bar.seconds() * 1e3) / 1e3);
+          out.writeNumberProperty("seconds", Math.round(bar.seconds() * 1e3) / 1e3);
           Json.writeTexts(out, "risks", risks);
         },
         String.format(
@@ -401,10 +400,9 @@ public final class LogMoveCommand extends ClientCommand {
     return followUps.stream().map(line -> "\n" + line + ".").collect(Collectors.joining());
   }
 
-  private void writeOutcome(JsonGenerator out, String outcome, List<String> followUps)
-      throws IOException {
-    out.writeStringField("outcome", outcome);
-    out.writeStringField("log", name);
+  private void writeOutcome(JsonGenerator out, String outcome, List<String> followUps) {
+    out.writeStringProperty("outcome", outcome);
+    out.writeStringProperty("log", name);
     Json.writeTexts(out, "followUps", followUps);
   }
 }

@@ -151,7 +151,7 @@ public final class EraseCommand extends EventsCommand {
     output.result(
         out -> {
           result.json().to(out);
-          out.writeStringField("confirm", plan.code());
+          out.writeStringProperty("confirm", plan.code());
         },
         result.text(plan.hint() + (reason.isBlank() ? " and --reason." : "")));
   }

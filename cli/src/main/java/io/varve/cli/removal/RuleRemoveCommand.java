@@ -46,10 +46,10 @@ public final class RuleRemoveCommand extends EventsCommand {
     long due = yes ? 0 : client.rules().previewRemove(prefix);
     output.result(
         out -> {
-          out.writeStringField("outcome", yes ? "removed" : "would-remove");
-          out.writeStringField("prefix", prefix);
+          out.writeStringProperty("outcome", yes ? "removed" : "would-remove");
+          out.writeStringProperty("prefix", prefix);
           if (!yes) {
-            out.writeNumberField("wouldExpire", due);
+            out.writeNumberProperty("wouldExpire", due);
           }
         },
         yes

@@ -104,7 +104,7 @@ public final class RuleSetCommand extends EventsCommand {
       client.rules().set(rule);
       output.result(
           out -> {
-            out.writeStringField("outcome", "set");
+            out.writeStringProperty("outcome", "set");
             RuleJson.writeFields(out, rule);
           },
           RuleText.line(rule));
@@ -112,9 +112,9 @@ public final class RuleSetCommand extends EventsCommand {
       long due = client.rules().preview(rule);
       output.result(
           out -> {
-            out.writeStringField("outcome", "would-set");
+            out.writeStringProperty("outcome", "would-set");
             RuleJson.writeFields(out, rule);
-            out.writeNumberField("wouldExpire", due);
+            out.writeNumberProperty("wouldExpire", due);
           },
           RuleText.line(rule)
               + "\n"

@@ -55,9 +55,9 @@ public final class TrimCommand extends EventsCommand {
     String events = Counts.of(count, "event") + " of " + Printable.line(source);
     output.result(
         out -> {
-          out.writeStringField("outcome", yes ? "trimmed" : "would-trim");
-          out.writeStringField("source", source);
-          out.writeNumberField("events", count);
+          out.writeStringProperty("outcome", yes ? "trimmed" : "would-trim");
+          out.writeStringProperty("source", source);
+          out.writeNumberProperty("events", count);
         },
         yes
             ? "removed " + events

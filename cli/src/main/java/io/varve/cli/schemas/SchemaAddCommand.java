@@ -39,10 +39,10 @@ public final class SchemaAddCommand extends ScopedCommand {
     SchemaMode mode = schemas(client).mode();
     output.result(
         out -> {
-          out.writeStringField("outcome", outcome);
-          out.writeStringField("type", schema.type());
-          out.writeNumberField("generation", schema.generation());
-          out.writeStringField("mode", mode.word());
+          out.writeStringProperty("outcome", outcome);
+          out.writeStringProperty("type", schema.type());
+          out.writeNumberProperty("generation", schema.generation());
+          out.writeStringProperty("mode", mode.word());
         },
         Printable.line(schema.type())
             + ", generation "

@@ -77,7 +77,7 @@ public final class SchemaCheckCommand extends ScopedCommand {
     output.result(
         out -> {
           if (log.isPresent()) {
-            out.writeStringField("log", log.get());
+            out.writeStringProperty("log", log.get());
           }
           SchemaJson.writeFields(out, result);
         },

@@ -62,7 +62,7 @@ public final class SchemaModeCommand extends ScopedCommand {
       named().ifPresentOrElse(schemas::setMode, schemas::clearMode);
     }
     String mode = schemas.mode().word();
-    output.result(out -> out.writeStringField("mode", mode), "the mode is " + mode);
+    output.result(out -> out.writeStringProperty("mode", mode), "the mode is " + mode);
     return ExitCode.DONE;
   }
 }

@@ -55,8 +55,8 @@ abstract class PauseStateCommand extends EventsCommand {
       }
       output.result(
           out -> {
-            out.writeStringField("outcome", outcome);
-            out.writeStringField("log", name);
+            out.writeStringProperty("outcome", outcome);
+            out.writeStringProperty("log", name);
           },
           "the timers of " + name + " are " + outcome);
     }

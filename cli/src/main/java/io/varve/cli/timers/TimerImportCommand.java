@@ -78,9 +78,9 @@ public final class TimerImportCommand extends EventsCommand {
     }
     output.result(
         out -> {
-          out.writeStringField("outcome", "imported");
-          out.writeNumberField("timers", set);
-          out.writeNumberField("skipped", skipped);
+          out.writeStringProperty("outcome", "imported");
+          out.writeNumberProperty("timers", set);
+          out.writeNumberProperty("skipped", skipped);
         },
         "set "
             + Counts.of(set, "timer")

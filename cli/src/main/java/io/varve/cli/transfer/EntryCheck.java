@@ -100,7 +100,7 @@ final class EntryCheck {
             .report()
             .plus(
                 new ImportResult(
-                    out -> out.writeBooleanField("recordedIgnored", true),
+                    out -> out.writeBooleanProperty("recordedIgnored", true),
                     "\nThe file's recorded times are replaced by the time of the import. To keep them, import into a new log with --keep-recorded."))
         : skipped.report();
   }

@@ -290,15 +290,15 @@ public final class ExportCommand extends EventsCommand {
       double seconds = progress.seconds();
       output.result(
           out -> {
-            out.writeStringField("outcome", "exported");
-            out.writeStringField("file", path.toString());
-            out.writeNumberField("events", events);
+            out.writeStringProperty("outcome", "exported");
+            out.writeStringProperty("file", path.toString());
+            out.writeNumberProperty("events", events);
             if (events > 0) {
-              out.writeNumberField("firstPosition", firstPosition);
-              out.writeNumberField("lastPosition", lastPosition);
+              out.writeNumberProperty("firstPosition", firstPosition);
+              out.writeNumberProperty("lastPosition", lastPosition);
             }
-            out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
-            out.writeNumberField("eventsPerSecond", progress.rate(events));
+            out.writeNumberProperty("seconds", Math.round(seconds * 1e3) / 1e3);
+            out.writeNumberProperty("eventsPerSecond", progress.rate(events));
           },
           events == 0
               ? "exported nothing: no events matched"

@@ -51,10 +51,10 @@ final class ImportPreview {
     long found = events;
     return new ImportResult(
             out -> {
-              out.writeStringField("outcome", "dry-run");
-              out.writeNumberField("lines", all);
-              out.writeNumberField("events", found);
-              out.writeNumberField("voids", all - found);
+              out.writeStringProperty("outcome", "dry-run");
+              out.writeNumberProperty("lines", all);
+              out.writeNumberProperty("events", found);
+              out.writeNumberProperty("voids", all - found);
             },
             String.format(
                 Locale.ROOT,

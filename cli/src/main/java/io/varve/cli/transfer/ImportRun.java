@@ -107,7 +107,7 @@ final class ImportRun {
 
   private static ImportResult earlierRuns(long entries, String noun) {
     return new ImportResult(
-        out -> out.writeNumberField("earlierLines", entries),
+        out -> out.writeNumberProperty("earlierLines", entries),
         entries == 0
             ? ""
             : String.format(
@@ -171,17 +171,17 @@ final class ImportRun {
     double seconds = progress.seconds();
     return new ImportResult(
         out -> {
-          out.writeStringField("outcome", "imported");
-          out.writeStringField("as", buffer);
-          out.writeNumberField("lines", count);
-          out.writeNumberField("events", importing.events());
-          out.writeNumberField("voids", importing.voids());
+          out.writeStringProperty("outcome", "imported");
+          out.writeStringProperty("as", buffer);
+          out.writeNumberProperty("lines", count);
+          out.writeNumberProperty("events", importing.events());
+          out.writeNumberProperty("voids", importing.voids());
           if (importing.events() > 0) {
-            out.writeNumberField("firstPosition", importing.firstPosition());
-            out.writeNumberField("lastPosition", importing.lastPosition());
+            out.writeNumberProperty("firstPosition", importing.firstPosition());
+            out.writeNumberProperty("lastPosition", importing.lastPosition());
           }
-          out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
-          out.writeNumberField("eventsPerSecond", progress.rate(importing.events()));
+          out.writeNumberProperty("seconds", Math.round(seconds * 1e3) / 1e3);
+          out.writeNumberProperty("eventsPerSecond", progress.rate(importing.events()));
         },
         text(importing, progress, count, noun));
   }

@@ -96,13 +96,14 @@ final class Skipped {
     });
     return new ImportResult(
         out -> {
-          out.writeObjectFieldStart("skipped");
+          out.writeObjectPropertyStart("skipped");
           for (Map.Entry<Reason, Long> count : counts.entrySet()) {
-            out.writeNumberField(count.getKey().name().toLowerCase(Locale.ROOT), count.getValue());
+            out.writeNumberProperty(
+                count.getKey().name().toLowerCase(Locale.ROOT), count.getValue());
           }
           out.writeEndObject();
           if (!invalidExample.isEmpty()) {
-            out.writeStringField("invalidExample", invalidExample);
+            out.writeStringProperty("invalidExample", invalidExample);
           }
         },
         text.toString());

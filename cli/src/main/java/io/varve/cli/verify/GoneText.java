@@ -1,7 +1,6 @@
 package io.varve.cli.verify;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Reports erased and expired counts, and from where the hash chain is unbroken. Reports nothing for
@@ -11,12 +10,11 @@ final class GoneText {
 
   private GoneText() {}
 
-  static void write(JsonGenerator out, long erased, long expired, long unbrokenFrom)
-      throws IOException {
+  static void write(JsonGenerator out, long erased, long expired, long unbrokenFrom) {
     if (erased + expired > 0) {
-      out.writeNumberField("erased", erased);
-      out.writeNumberField("expired", expired);
-      out.writeNumberField("unbrokenFrom", unbrokenFrom);
+      out.writeNumberProperty("erased", erased);
+      out.writeNumberProperty("expired", expired);
+      out.writeNumberProperty("unbrokenFrom", unbrokenFrom);
     }
   }
 

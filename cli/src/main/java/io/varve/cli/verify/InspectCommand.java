@@ -74,15 +74,15 @@ public final class InspectCommand implements Callable<Integer> {
     RemovalTotals gone = report.gone();
     output.result(
         fields -> {
-          fields.writeStringField("outcome", report.clean() ? "sound" : "damaged");
-          fields.writeNumberField("head", report.head());
-          fields.writeNumberField("position", report.chainPosition());
-          fields.writeStringField("chainHash", report.chainHash());
+          fields.writeStringProperty("outcome", report.clean() ? "sound" : "damaged");
+          fields.writeNumberProperty("head", report.head());
+          fields.writeNumberProperty("position", report.chainPosition());
+          fields.writeStringProperty("chainHash", report.chainHash());
           GoneText.write(fields, gone.erased(), gone.expired(), gone.unbrokenFrom());
-          fields.writeNumberField("appliedTerm", report.appliedTerm());
-          fields.writeNumberField("appliedIndex", report.appliedIndex());
-          fields.writeNumberField("problemCount", report.problemCount());
-          fields.writeArrayFieldStart("problems");
+          fields.writeNumberProperty("appliedTerm", report.appliedTerm());
+          fields.writeNumberProperty("appliedIndex", report.appliedIndex());
+          fields.writeNumberProperty("problemCount", report.problemCount());
+          fields.writeArrayPropertyStart("problems");
           for (String problem : report.problems()) {
             fields.writeString(problem);
           }

@@ -236,32 +236,32 @@ public final class VerifyCommand extends EventsCommand {
         !equal || !sameLog || !diverged.isEmpty() ? "different" : complete ? "equal" : "incomplete";
     output.result(
         out -> {
-          out.writeStringField("outcome", outcome);
+          out.writeStringProperty("outcome", outcome);
           if (!log.isEmpty()) {
-            out.writeStringField("log", log);
+            out.writeStringProperty("log", log);
           }
-          out.writeNumberField("position", position);
+          out.writeNumberProperty("position", position);
           if (!equal) {
-            out.writeNumberField("equalUpTo", firstDifference - 1);
-            out.writeNumberField("firstDifference", firstDifference);
+            out.writeNumberProperty("equalUpTo", firstDifference - 1);
+            out.writeNumberProperty("firstDifference", firstDifference);
           }
-          out.writeArrayFieldStart("nodes");
+          out.writeArrayPropertyStart("nodes");
           for (Node node : asked) {
             out.writeStartObject();
-            out.writeStringField("id", node.id);
-            out.writeStringField("address", node.address);
+            out.writeStringProperty("id", node.id);
+            out.writeStringProperty("address", node.address);
             if (node.diverged.isPresent()) {
-              out.writeStringField("diverged", node.diverged.get());
+              out.writeStringProperty("diverged", node.diverged.get());
             }
             if (node.failed()) {
-              out.writeStringField("error", node.failure);
+              out.writeStringProperty("error", node.failure);
             } else {
-              out.writeStringField("logIdentity", node.log().toString());
-              out.writeNumberField("head", node.head.orElseThrow().position());
+              out.writeStringProperty("logIdentity", node.log().toString());
+              out.writeNumberProperty("head", node.head.orElseThrow().position());
               if (node.behind(newest) > 0) {
-                out.writeNumberField("behind", node.behind(newest));
+                out.writeNumberProperty("behind", node.behind(newest));
               }
-              out.writeStringField("chainHash", hash(node.common));
+              out.writeStringProperty("chainHash", hash(node.common));
               ChainHash head = node.head.orElseThrow();
               GoneText.write(out, head.erased(), head.expired(), head.unbrokenFrom());
             }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Server;
@@ -79,6 +78,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests authentication, authorization and their error messages on three nodes with TLS and tokens.
@@ -347,11 +347,11 @@ class SecuredClusterTest {
       Eventually.holds(() -> !metrics().contains("leaving"));
       JsonNode revocation =
           Cli.json(cluster.administer("latest _varve/access --prefix leaving --json"));
-      assertThat(revocation.at("/metadata/by").asText()).isEqualTo("(administrator)");
+      assertThat(revocation.at("/metadata/by").asString()).isEqualTo("(administrator)");
       System.out.println(
           "the last stream ended after "
               + Duration.between(
-                  Instant.parse(revocation.get("recorded").asText()),
+                  Instant.parse(revocation.get("recorded").asString()),
                   Collections.max(ended.values())));
     } finally {
       clients.forEach(VarveClient::close);

@@ -4,7 +4,6 @@ import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.RSASSASigner;
@@ -41,6 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Shows both exposures under "Tenant isolation" in docs/security.md, and runs its set-up. */
 @Tag("integration")
@@ -183,7 +183,7 @@ class TenantIsolationPageTest {
   private static long fetch(String group) throws Exception {
     JsonNode deliveries =
         Cli.json(post(group + "/fetch" + IN_ACME + "&wait=60&limit=9", "", 200)).get("deliveries");
-    assertThat(deliveries.findValuesAsText("type")).containsExactly("AcmeNote");
+    assertThat(deliveries.findValuesAsString("type")).containsExactly("AcmeNote");
     return deliveries.get(0).get("delivery").asLong();
   }
 

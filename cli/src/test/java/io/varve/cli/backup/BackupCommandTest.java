@@ -2,7 +2,6 @@ package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupTargets;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backs up a running cluster, and checks the backups. */
 @ExtendWith(SharedCluster.class)
@@ -85,7 +85,7 @@ class BackupCommandTest {
     long position = append(cli, source);
 
     JsonNode first = done(cli.run("backup", target(), "--json"));
-    assertThat(first.get("outcome").asText()).isEqualTo("complete");
+    assertThat(first.get("outcome").asString()).isEqualTo("complete");
     assertThat(first.get("head").asLong()).isGreaterThanOrEqualTo(position);
     assertThat(first.get("copiedBytes")).isEqualTo(first.get("bytes"));
 
@@ -95,9 +95,9 @@ class BackupCommandTest {
     assertThat(second.get("copiedBytes").asLong()).isLessThan(first.get("bytes").asLong() / 2);
 
     for (JsonNode backup : List.of(first, second)) {
-      String name = backup.get("backup").asText();
+      String name = backup.get("backup").asString();
       JsonNode sound = done(cli.run("backup", "verify", target(), "--backup", name, "--json"));
-      assertThat(sound.get("outcome").asText()).isEqualTo("sound");
+      assertThat(sound.get("outcome").asString()).isEqualTo("sound");
       assertThat(sound.get("chainHash")).isEqualTo(backup.get("chainHash"));
     }
     assertThat(cli.run("backup", "list", target(), "--json").json().stream())
@@ -105,7 +105,7 @@ class BackupCommandTest {
         .containsExactly(first.get("backup"), second.get("backup"));
     assertThat(cli.run("backup", "list", target()).out())
         .contains("BACKUP")
-        .contains(second.get("backup").asText());
+        .contains(second.get("backup").asString());
 
     JsonNode third = done(cli.run("backup", target(), "--keep", "1", "--json"));
     assertThat(third.get("deleted").toString())
@@ -149,7 +149,7 @@ class BackupCommandTest {
     for (JsonNode backup : List.of(first, second)) {
       done(
           cli.run(
-              "backup", "verify", target(), "--backup", backup.get("backup").asText(), "--json"));
+              "backup", "verify", target(), "--backup", backup.get("backup").asString(), "--json"));
     }
   }
 
@@ -214,7 +214,7 @@ class BackupCommandTest {
       String node =
           done(cli.run("backup", target(), "--json", "--from", nodes.address(0)))
               .get("node")
-              .asText();
+              .asString();
       FileTrees.delete(root.resolve("target/files"));
       try (Stream<Path> files = Files.walk(nodes.data(0).resolve("store"))) {
         File table =
@@ -232,7 +232,7 @@ class BackupCommandTest {
 
       Cli.Result result = cli.run("backup", target(), "--json");
 
-      assertThat(done(result).get("node").asText()).isNotEqualTo(node);
+      assertThat(done(result).get("node").asString()).isNotEqualTo(node);
       assertThat(result.err()).contains("is damaged on the node", "Trying another node");
       done(cli.run("backup", "verify", target(), "--json"));
     }
@@ -270,7 +270,7 @@ class BackupCommandTest {
   @Test
   void clockAheadDoesNotExpireEarlierBackups(Cli cli, TestCluster cluster) throws Exception {
     String address = cluster.address("node-1");
-    String good = done(cli.run("backup", target(), "--json")).get("backup").asText();
+    String good = done(cli.run("backup", target(), "--json")).get("backup").asString();
     try (BackupTarget at = BackupTargets.open(target(), Map.of(), S3Options.DEFAULTS);
         VarveClient client = VarveClient.builder().target(address).build();
         NodeStore store = NodeStore.begin(NodeCalls.channel(client, address), false)) {

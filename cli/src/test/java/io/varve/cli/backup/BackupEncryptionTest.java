@@ -85,7 +85,7 @@ class BackupEncryptionTest {
       run(cli, 0, "erase --log acme-tenant --source ada --reason request --yes");
       assertThat(run(cli, 0, "backup ~/target --key-file ~/key").err()).doesNotContain("Warning");
 
-      String older = " ~/target --key-file ~/key --backup " + first.done().get("backup").asText();
+      String older = " ~/target --key-file ~/key --backup " + first.done().get("backup").asString();
       run(cli, 0, "log restore --from acme-tenant --as copy --exact" + older);
       assertThat(run(cli, 0, "read --log copy").out()).contains("Kept").doesNotContain("Erasable");
       run(cli, 0, "backup delete" + older);
@@ -191,7 +191,7 @@ class BackupEncryptionTest {
     assertThat(run(cli, 1, "backup keygen --out ~/absent/key").err())
         .contains("its directory does not exist");
 
-    String secret = Cli.json(key).at("/key/0/keyData/value").asText();
+    String secret = Cli.json(key).at("/key/0/keyData/value").asString();
     for (String bad :
         List.of(
             "",

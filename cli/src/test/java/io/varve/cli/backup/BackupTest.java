@@ -2,8 +2,6 @@ package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.cli.Cli;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.nodes.TestCluster;
@@ -15,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the two backup methods of {@code docs/reliability.md}, and what each preserves. */
 @Tag("integration")
@@ -109,7 +109,7 @@ class BackupTest {
   }
 
   private static String identity(Cli cli) {
-    return cli.run("head", "--json").onlyJson().get("logIdentity").asText();
+    return cli.run("head", "--json").onlyJson().get("logIdentity").asString();
   }
 
   private static void copy(Path from, Path to) throws IOException {

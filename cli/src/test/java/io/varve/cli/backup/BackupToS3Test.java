@@ -3,7 +3,6 @@ package io.varve.cli.backup;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backups in an S3-compatible store on this machine, which checks signatures. */
 @ExtendWith(SharedCluster.class)

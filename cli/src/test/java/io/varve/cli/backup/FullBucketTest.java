@@ -2,7 +2,6 @@ package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The backup commands on a bucket that holds two backups, and is over its quota. */
 @ExtendWith(SharedCluster.class)
@@ -37,8 +37,8 @@ class FullBucketTest {
   void fillBucket(Cli unconfigured) throws IOException {
     aws = new MockAws();
     cli = unconfigured.with(aws.environment());
-    older = backUp().get("backup").asText();
-    newer = backUp().get("backup").asText();
+    older = backUp().get("backup").asString();
+    newer = backUp().get("backup").asString();
     aws.objects.put(LEFTOVER, new byte[32 << 20]);
     aws.quota = 0;
   }
@@ -49,7 +49,7 @@ class FullBucketTest {
 
   private List<String> names() {
     return cli.run("backup", "list", TARGET, "--json").json().stream()
-        .map(backup -> backup.get("backup").asText())
+        .map(backup -> backup.get("backup").asString())
         .toList();
   }
 
@@ -81,8 +81,8 @@ class FullBucketTest {
 
     JsonNode made = cli.run("backup", TARGET, "--keep=1", "--json").done();
 
-    assertThat(made.get("deleted")).map(JsonNode::asText).containsExactly(older, newer);
-    assertThat(names()).containsExactly(made.get("backup").asText());
+    assertThat(made.get("deleted")).map(JsonNode::asString).containsExactly(older, newer);
+    assertThat(names()).containsExactly(made.get("backup").asString());
     cli.run("backup", "verify", TARGET, "--json").done();
   }
 

@@ -3,7 +3,6 @@ package io.varve.cli.backup;
 import static io.varve.proto.features.Capability.NEWEST_LEVEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.moves.MoveSide;
 import io.varve.client.VarveClient;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Restores, copies and moves name what their result lacks. */
 @Tag("integration")
@@ -54,7 +54,7 @@ class OmissionsReportTest {
       json(home, "log create leaves returns dropped");
       json(home, "log move returns --yes --to=" + away.target());
       early = backUp();
-      point = json(home, "append --source=s --type=T").get("recorded").asText();
+      point = json(home, "append --source=s --type=T").get("recorded").asString();
       json(home, "log create created");
       json(home, "log drop dropped --yes");
       json(away, "log move acme --yes --to=" + home.target());
@@ -83,7 +83,7 @@ class OmissionsReportTest {
     JsonNode report = restore(" --json --backup=" + early).done();
     assertThat(gaps(report))
         .containsExactly("arrivedLater [\"acme\",\"returns\"]", "partlyArrived [\"partial\"]");
-    assertThat(report.at("/latestBackup/backup").asText()).isEqualTo(late);
+    assertThat(report.at("/latestBackup/backup").asString()).isEqualTo(late);
     assertThat(restore(" --backup=" + early).out())
         .contains("from a later backup): acme, returns.", late + ", which has 4 logs");
 
@@ -96,7 +96,7 @@ class OmissionsReportTest {
     json(restored, "backup " + backups);
     restored.stop();
     JsonNode besideFork = restore(" --json --backup=" + late).done();
-    assertThat(besideFork.at("/latestBackup/backup").asText()).isEqualTo(late);
+    assertThat(besideFork.at("/latestBackup/backup").asString()).isEqualTo(late);
     assertThat(besideFork.get("arrivedLater").toString()).doesNotContain("created");
     assertThat(restore(" --backup=" + late).out())
         .contains("later backups of a cluster that shares");
@@ -104,11 +104,11 @@ class OmissionsReportTest {
 
   @Test
   void erasuresAreToBeRepeatedFromLastEventOfStoppedNode() {
-    String last = json(home, "append --source=s --type=T").get("recorded").asText();
+    String last = json(home, "append --source=s --type=T").get("recorded").asString();
     home.stop();
     json(home, "backup " + backups + " --data=" + home.config(home.ids().get(0)).dataDirectory());
 
-    assertThat(restore(" --json").done().get("repeatAfter").asText()).isEqualTo(last);
+    assertThat(restore(" --json").done().get("repeatAfter").asString()).isEqualTo(last);
     assertThat(restore("").out()).contains("made after " + last);
   }
 
@@ -179,7 +179,7 @@ class OmissionsReportTest {
   }
 
   private String backUp() {
-    return json(home, "backup " + backups).get("backup").asText();
+    return json(home, "backup " + backups).get("backup").asString();
   }
 
   private Cli.Result restore(String flags) {

@@ -3,7 +3,6 @@ package io.varve.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.client.AppendId;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests disk loss while a service and a device keep their state. The service's retried append gets
@@ -91,7 +91,7 @@ class RestoreAfterLossTest {
     load.get(60, TimeUnit.SECONDS);
 
     chainHash = chainHash(backup.get("head").asLong());
-    assertThat(backup.get("chainHash").asText()).isEqualTo(chainHash);
+    assertThat(backup.get("chainHash").asString()).isEqualTo(chainHash);
     measure(11, 15);
     device.landed().get(60, TimeUnit.SECONDS);
     device.simulateOffline(true);
@@ -204,7 +204,7 @@ class RestoreAfterLossTest {
         .erase(
             new Erasures.Selection.Positions(List.of(client.source(DEVICE).lastPosition())),
             "asked");
-    String later = done(cli.run("backup", target(), "--json")).get("backup").asText();
+    String later = done(cli.run("backup", target(), "--json")).get("backup").asString();
     done(cli.run("backup", "delete", target(), "--backup", later, "--json"));
     lose(3);
     restore();

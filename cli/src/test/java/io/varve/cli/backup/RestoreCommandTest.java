@@ -2,7 +2,6 @@ package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.SharedCluster;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backs up a running cluster, and bootstraps another from the backup. */
 @ExtendWith(SharedCluster.class)
@@ -59,7 +59,7 @@ class RestoreCommandTest {
     JsonNode backup = done(cli.run("backup", target(), "--json"));
     done(append(cli, source, UUID.randomUUID().toString()));
 
-    JsonNode earlier = done(restore("--until-time", original.get("recorded").asText(), "--json"));
+    JsonNode earlier = done(restore("--until-time", original.get("recorded").asString(), "--json"));
     assertThat(earlier.get("position")).isEqualTo(original.get("lastPosition"));
     assertThat(earlier.get("leftOut").asLong())
         .isEqualTo(backup.get("head").asLong() - original.get("lastPosition").asLong());
@@ -119,7 +119,7 @@ class RestoreCommandTest {
       former.stop();
 
       assertThat(refusal("--until-position", "1")).contains("3 logs", "specify a time");
-      done(restore("--until-time", kept.get("recorded").asText(), "--json"));
+      done(restore("--until-time", kept.get("recorded").asString(), "--json"));
       nodes.startAll();
 
       Cli restored = nodes.cli().with("VARVE_LOG", "a");
@@ -136,7 +136,7 @@ class RestoreCommandTest {
   @Test
   void clientRevokedAfterBackupStaysRevokedAfterRestore(Cli cli) throws Exception {
     String client = ClientKeyPair.generate().publicKey().clientId();
-    String before = done(cli.run("backup", target(), "--json")).get("backup").asText();
+    String before = done(cli.run("backup", target(), "--json")).get("backup").asString();
     done(cli.run("token", "revoke", "--client=" + client, "--json"));
     done(cli.run("backup", target(), "--json"));
 
@@ -156,8 +156,8 @@ class RestoreCommandTest {
                     "--target",
                     nodes.address(0),
                     "--json"));
-    assertThat(record.get("key").asText()).isEqualTo("client/" + client);
-    assertThat(record.at("/data/status").asText()).isEqualTo("revoked");
+    assertThat(record.get("key").asString()).isEqualTo("client/" + client);
+    assertThat(record.at("/data/status").asString()).isEqualTo("revoked");
 
     Path file = FileTrees.children(root.resolve("target/revocations")).get(0);
     Files.writeString(file, "rot", StandardOpenOption.APPEND);
@@ -175,7 +175,7 @@ class RestoreCommandTest {
     assertThat(refusal()).isEqualTo("there is no backup");
     append(cli, "restore-" + UUID.randomUUID(), UUID.randomUUID().toString());
     JsonNode backup = done(cli.run("backup", target(), "--json"));
-    String name = backup.get("backup").asText();
+    String name = backup.get("backup").asString();
     long head = backup.get("head").asLong();
 
     assertThat(refusal("--until-position", Long.toString(head + 1)))

@@ -3,7 +3,6 @@ package io.varve.cli.backup;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.DocumentedCommands;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the examples of docs/restore.md and docs/recovery-reference.md. */
 @ExtendWith(SharedCluster.class)
@@ -72,12 +72,12 @@ class RestorePageTest {
       Cli cli = new Cli().with("VARVE_TARGET", production.target());
       cli.run("log", "create", "tenant-acme", "--json").done();
       cli.run("append", "--source=person", "--type=T", "--json").done();
-      String monday = cli.run("backup", backups, "--json").done().get("backup").asText();
+      String monday = cli.run("backup", backups, "--json").done().get("backup").asString();
       String identity =
           cli.run("restore", backups, "--config=" + trial.config(0), "--json")
               .done()
               .get("logIdentity")
-              .asText();
+              .asString();
       trial.startAll();
       trial.cli().run("erase", "--source=person", "--reason=trial", "--yes", "--json").done();
       PageCommands page = new PageCommands(directory);

@@ -2,7 +2,6 @@ package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.cli.Varve;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests transient failures, archived objects and role credentials in S3. All requests go to a
@@ -53,7 +53,7 @@ class S3BackupTargetMockTest {
   void transientErrorsAreRetriedUpToMaxAttempts() {
     aws.failures.set(4);
     Cli.Result retried = cli.run("backup", TARGET, "--json");
-    assertThat(retried.done().get("outcome").asText()).isEqualTo("complete");
+    assertThat(retried.done().get("outcome").asString()).isEqualTo("complete");
     assertThat(retried.err()).contains("attempt 5 of 22 in 2.0 s");
 
     aws.failures.set(2);

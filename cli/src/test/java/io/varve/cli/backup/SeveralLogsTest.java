@@ -2,7 +2,6 @@ package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.gateway.identity.ClientKeyPair;
 import io.varve.node.NodeConfig;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A target that holds the backups of several logs: restored from each other, or unrelated. */
 @Timeout(180)
@@ -61,7 +61,7 @@ class SeveralLogsTest {
   }
 
   private static String name(JsonNode backup) {
-    return backup.get("backup").asText();
+    return backup.get("backup").asString();
   }
 
   @Test
@@ -74,7 +74,7 @@ class SeveralLogsTest {
     assertThat(refused.exit()).isOne();
     assertThat(refused.err()).contains("unrelated logs", name(old), name(empty.done()));
 
-    String delete = "--log=" + empty.done().get("logIdentity").asText();
+    String delete = "--log=" + empty.done().get("logIdentity").asString();
     assertThat(cli.run("backup", "delete", target(), delete, "--json").done().get("deleted"))
         .containsExactly(empty.done().get("backup"));
     assertThat(cli.run("backup", "delete", target(), "--backup=" + name(old)).err())
@@ -100,7 +100,7 @@ class SeveralLogsTest {
 
     assertThat(restore(first).done().get("revokedAgain").asInt()).isOne();
     backUpAfter().done();
-    String delete = "--log=" + second.done().get("logIdentity").asText();
+    String delete = "--log=" + second.done().get("logIdentity").asString();
     cli.run("backup", "delete", target(), delete, "--json").done();
     assertThat(restore(first).done().get("revokedAgain").asInt()).as("and only once").isOne();
   }

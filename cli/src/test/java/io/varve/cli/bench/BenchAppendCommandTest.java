@@ -2,7 +2,6 @@ package io.varve.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import java.util.Base64;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -60,7 +60,7 @@ class BenchAppendCommandTest {
             "max_us",
             "errors",
             "conflicts");
-    assertThat(answer.get("scenario").asText()).isEqualTo("append");
+    assertThat(answer.get("scenario").asString()).isEqualTo("append");
     assertThat(answer.get("in_flight").asInt()).isEqualTo(8);
     assertThat(answer.get("size").asInt()).isEqualTo(128);
     assertThat(answer.get("ops_per_s").asLong()).isPositive();
@@ -98,10 +98,10 @@ class BenchAppendCommandTest {
 
     JsonNode event = cli.run("read", "--json", "--backward", "--limit", "1").onlyJson();
 
-    assertThat(event.get("type").asText()).isNotEmpty();
-    assertThat(event.get("sourceType").asText()).isEqualTo("Bench");
+    assertThat(event.get("type").asString()).isNotEmpty();
+    assertThat(event.get("sourceType").asString()).isEqualTo("Bench");
     assertThat(event.get("tags")).hasSize(1);
-    assertThat(Base64.getDecoder().decode(event.get("dataBase64").asText())).hasSize(64);
+    assertThat(Base64.getDecoder().decode(event.get("dataBase64").asString())).hasSize(64);
   }
 
   @Test
@@ -128,7 +128,8 @@ class BenchAppendCommandTest {
     assertThat(answer.has("delivery_p50_us")).isTrue();
     JsonNode event = cli.run("read", "--json", "--backward", "--limit", "1").onlyJson();
     assertThat(event.get("tags")).hasSize(3);
-    assertThat(Base64.getDecoder().decode(event.get("dataBase64").asText())).hasSizeBetween(10, 20);
+    assertThat(Base64.getDecoder().decode(event.get("dataBase64").asString()))
+        .hasSizeBetween(10, 20);
     JsonNode versions =
         cli.run("bench read --versions --json --in-flight 4 --seconds 2 --warmup 0".split(" ", -1))
             .onlyJson();

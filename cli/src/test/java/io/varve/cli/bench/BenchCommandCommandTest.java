@@ -2,7 +2,6 @@ package io.varve.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.testing.Eventually;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class BenchCommandCommandTest {
@@ -26,7 +26,7 @@ class BenchCommandCommandTest {
     assertThat(run(cli, bench + 20).out()).contains(" on 20 sources, 2 of them busy, 32 in flight");
     List<JsonNode> events = run(cli, "read --log command-fill --json").json();
     assertThat(events).hasSizeBetween(60, 61);
-    assertThat(events.stream().map(event -> event.get("source").asText()).limit(20))
+    assertThat(events.stream().map(event -> event.get("source").asString()).limit(20))
         .doesNotHaveDuplicates()
         .allMatch(source -> source.startsWith("bench-command-"));
 
@@ -47,7 +47,7 @@ class BenchCommandCommandTest {
             () -> run(cli, bench).onlyJson(),
             json -> json.get("ops_per_s").asLong() > 0 && json.get("conflicts").asLong() > 0);
 
-    assertThat(result.get("scenario").asText()).isEqualTo("command");
+    assertThat(result.get("scenario").asString()).isEqualTo("command");
     assertThat(result.get("events_per_s").asLong()).isGreaterThan(result.get("ops_per_s").asLong());
     assertThat(result.get("errors").asLong()).isZero();
   }

@@ -2,7 +2,6 @@ package io.varve.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.gateway.Gateway;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -80,7 +80,7 @@ class BenchGatewayCommandTest {
               "conflicts",
               "delivery_p50_us",
               "delivery_p99_us");
-      assertThat(answer.get("scenario").asText()).isEqualTo("gateway");
+      assertThat(answer.get("scenario").asString()).isEqualTo("gateway");
       assertThat(answer.get("in_flight").asInt()).isEqualTo(4);
       assertThat(answer.get("size").asInt()).isEqualTo(64);
       assertThat(answer.get("ops_per_s").asLong()).isPositive();
@@ -129,8 +129,8 @@ class BenchGatewayCommandTest {
           .isZero();
     }
     for (JsonNode event : benchEvents(cli, before)) {
-      assertThat(event.get("source").asText())
-          .startsWith("b/" + event.get("clientId").asText() + "/bench-");
+      assertThat(event.get("source").asString())
+          .startsWith("b/" + event.get("clientId").asString() + "/bench-");
     }
     assertThat(committedPerClient(cli, before))
         .hasSize(2)
@@ -294,7 +294,7 @@ class BenchGatewayCommandTest {
   private static Map<String, Long> committedPerClient(Cli cli, long after) {
     Map<String, Long> last = new HashMap<>();
     for (JsonNode event : benchEvents(cli, after)) {
-      String client = event.get("clientId").asText();
+      String client = event.get("clientId").asString();
       assertThat(event.get("clientSeq").asLong()).isEqualTo(last.getOrDefault(client, 0L) + 1);
       last.merge(client, 1L, Long::sum);
     }

@@ -3,7 +3,6 @@ package io.varve.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -26,7 +26,7 @@ class BenchReadCommandTest {
 
     assertThat(result.exit()).isZero();
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("scenario").asText()).isEqualTo("read");
+    assertThat(answer.get("scenario").asString()).isEqualTo("read");
     assertThat(answer.get("in_flight").asInt()).isEqualTo(4);
     // The two counters are sampled one after the other, while reads continue.
     assertThat(answer.get("ops_per_s").asLong())

@@ -2,13 +2,13 @@ package io.varve.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class BenchSubscribeCommandTest {
@@ -28,7 +28,7 @@ class BenchSubscribeCommandTest {
 
     assertThat(result.exit()).isZero();
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("scenario").asText()).isEqualTo("subscribe");
+    assertThat(answer.get("scenario").asString()).isEqualTo("subscribe");
     assertThat(answer.get("ops_per_s").asLong()).isPositive();
     assertThat(answer.get("events_per_s").asLong())
         .isGreaterThanOrEqualTo(2 * answer.get("ops_per_s").asLong());

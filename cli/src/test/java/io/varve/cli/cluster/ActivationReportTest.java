@@ -3,7 +3,6 @@ package io.varve.cli.cluster;
 import static io.varve.proto.features.Capability.NEWEST_LEVEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -15,6 +14,7 @@ import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Activates mock clusters whose members support other format levels than this release. */
 class ActivationReportTest {
@@ -25,20 +25,20 @@ class ActivationReportTest {
 
     assertThat(result.exit()).isOne();
     JsonNode error = result.onlyJson();
-    assertThat(error.get("code").asText()).isEqualTo("FAILED_PRECONDITION");
-    assertThat(error.get("message").asText())
+    assertThat(error.get("code").asString()).isEqualTo("FAILED_PRECONDITION");
+    assertThat(error.get("message").asString())
         .contains("level " + NEWEST_LEVEL + " is not", "Upgrade leader, and run");
   }
 
   @Test
   void failsIfNoMemberIsUpgraded() throws Exception {
-    assertThat(activate(NEWEST_LEVEL - 1, NEWEST_LEVEL - 1).onlyJson().get("message").asText())
+    assertThat(activate(NEWEST_LEVEL - 1, NEWEST_LEVEL - 1).onlyJson().get("message").asString())
         .contains("Upgrade leader, follower, and run");
   }
 
   @Test
   void failsIfOnlyFollowerIsNewerThanCommand() throws Exception {
-    assertThat(activate(NEWEST_LEVEL, NEWEST_LEVEL + 1).onlyJson().get("message").asText())
+    assertThat(activate(NEWEST_LEVEL, NEWEST_LEVEL + 1).onlyJson().get("message").asString())
         .contains("level " + (NEWEST_LEVEL + 1) + " is not", "Upgrade leader, and run");
   }
 

@@ -2,12 +2,12 @@ package io.varve.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class ClusterDescribeCommandTest {
@@ -16,13 +16,13 @@ class ClusterDescribeCommandTest {
   void namesEveryMemberAndTheLeader(Cli cli) {
     JsonNode cluster = cli.wholeCluster();
 
-    assertThat(UUID.fromString(cluster.get("clusterId").asText())).isNotNull();
-    assertThat(UUID.fromString(cluster.get("logIdentity").asText())).isNotNull();
+    assertThat(UUID.fromString(cluster.get("clusterId").asString())).isNotNull();
+    assertThat(UUID.fromString(cluster.get("logIdentity").asString())).isNotNull();
     assertThat(cluster.get("members"))
-        .extracting(member -> member.get("role").asText())
+        .extracting(member -> member.get("role").asString())
         .containsExactlyInAnyOrder("leader", "follower", "follower");
     for (JsonNode member : cluster.get("members")) {
-      if (member.get("role").asText().equals("leader")) {
+      if (member.get("role").asString().equals("leader")) {
         assertThat(member.get("id")).isEqualTo(cluster.get("leaderId"));
       }
     }

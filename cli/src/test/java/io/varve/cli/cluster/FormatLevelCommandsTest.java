@@ -2,7 +2,6 @@ package io.varve.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests features that need a format level. A new cluster starts at the newest. */
 @Timeout(120)
@@ -72,7 +72,7 @@ class FormatLevelCommandsTest {
       assertThat(imported.onlyJson().get("events").asInt()).isEqualTo(expected);
     }
     assertThat(cli.run("read", "--json").json())
-        .extracting(event -> event.get("recorded").asText())
+        .extracting(event -> event.get("recorded").asString())
         .containsExactly(
             "2020-01-01T00:00:00.000001Z",
             "2020-01-01T00:00:00.000001Z",

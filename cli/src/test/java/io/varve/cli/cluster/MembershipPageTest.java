@@ -3,7 +3,6 @@ package io.varve.cli.cluster;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.ReservedPorts;
 import io.varve.demo.DemoPorts;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the examples of docs/membership.md on a local cluster. */
 @Timeout(180)
@@ -99,7 +99,7 @@ class MembershipPageTest {
   private Map<String, String> roles() {
     Map<String, String> roles = new HashMap<>();
     for (JsonNode member : cli().run("cluster", "describe", "--json").onlyJson().get("members")) {
-      roles.put(member.get("id").asText(), member.get("role").asText());
+      roles.put(member.get("id").asString(), member.get("role").asString());
     }
     return roles;
   }
@@ -123,7 +123,8 @@ class MembershipPageTest {
     // The command is idempotent, so it can be retried after a lost response.
     assertThat(run(snippet("membership-replace")).out()).isEqualTo("replaced node-3 by node-5\n");
 
-    String leader = cli().run("cluster", "describe", "--json").onlyJson().get("leaderId").asText();
+    String leader =
+        cli().run("cluster", "describe", "--json").onlyJson().get("leaderId").asString();
     assertThat(run(snippet("membership-transfer")).out())
         .endsWith(" leads\n")
         .isNotEqualTo(leader + " leads\n");
@@ -150,7 +151,7 @@ class MembershipPageTest {
     JsonNode imported = cli().input(copy).run("import", "--as", "copy", "--json").onlyJson();
 
     assertThat(appended.exit()).isEqualTo(1);
-    assertThat(appended.onlyJson().get("code").asText()).isEqualTo("PERMISSION_DENIED");
+    assertThat(appended.onlyJson().get("code").asString()).isEqualTo("PERMISSION_DENIED");
     assertThat(imported.get("events").asInt()).isEqualTo(1);
     assertThat(cli().run("source", "_varve/members", "--json").onlyJson().get("version").asInt())
         .isZero();
@@ -161,7 +162,7 @@ class MembershipPageTest {
   void invalidMembershipChangesAreRejectedWithReason() {
     Cli.Result unknown = cli().run("cluster", "remove", "node-9", "--json");
     assertThat(unknown.exit()).isEqualTo(1);
-    assertThat(unknown.onlyJson().get("code").asText()).isEqualTo("FAILED_PRECONDITION");
+    assertThat(unknown.onlyJson().get("code").asString()).isEqualTo("FAILED_PRECONDITION");
     assertThat(unknown.err())
         .isEqualTo("varve: there is no member node-9; the members are [node-1, node-2, node-3]\n");
 
@@ -174,7 +175,7 @@ class MembershipPageTest {
 
     Cli.Result address = cli().run("cluster", "add", "node-4", "--peer-address", "here", "--json");
     assertThat(address.exit()).isEqualTo(1);
-    assertThat(address.onlyJson().get("field").asText()).isEqualTo("peer_address");
+    assertThat(address.onlyJson().get("field").asString()).isEqualTo("peer_address");
 
     assertThat(cli().run("cluster", "replace", "node-9", "node-4").err())
         .contains("there is no member node-9");

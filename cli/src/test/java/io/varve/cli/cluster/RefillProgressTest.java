@@ -2,7 +2,6 @@ package io.varve.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests how the {@code cluster} commands report a throttled snapshot transfer (refill). */
 @Timeout(180)
@@ -84,7 +84,7 @@ class RefillProgressTest {
           Eventually.value(
               () -> cli.run("cluster", "describe", "--json").done(),
               described -> described.findPath("refillSentBytes").asLong() > 0);
-      assertThat(underWay.findParent("refillBytes").get("id").asText()).isEqualTo(wiped);
+      assertThat(underWay.findParent("refillBytes").get("id").asString()).isEqualTo(wiped);
       assertThat(underWay.findPath("refillBytes").asLong()).isGreaterThan(MIB);
       assertThat(underWay.findValues("silentSeconds")).hasSize(2);
       cluster.awaitHead(wiped, head);

@@ -63,7 +63,7 @@ class StandbyPageTest {
               cli.run("backup", directory.resolve("backups").toString(), "--json")
                   .done()
                   .path("node")
-                  .asText())
+                  .asString())
           .isEqualTo(NODE);
       append(cli, "AfterBackup");
       long afterBackup = System.nanoTime();
@@ -82,7 +82,7 @@ class StandbyPageTest {
       Cli moved = new Cli().with("VARVE_TARGET", next.target());
       append(moved, "After");
       assertThat(moved.run("read", "--log=tenant-a", "--source=s", "--json").json())
-          .extracting(event -> event.get("type").asText())
+          .extracting(event -> event.get("type").asString())
           .containsExactly("Before", "Replicated", "AfterBackup", "After");
       assertThat(moved.run("cluster", "describe", "--json").done().get("members")).hasSize(1);
     }

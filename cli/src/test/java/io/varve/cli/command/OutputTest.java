@@ -102,9 +102,9 @@ class OutputTest {
     };
     String twice =
         Json.object(out -> {
-          out.writeStringField("source", source);
-          out.writeStringField("type", "T");
-          out.writeFieldName("tags");
+          out.writeStringProperty("source", source);
+          out.writeStringProperty("type", "T");
+          out.writeName("tags");
           out.writeArray(new String[] {CONTROL_TEXT, CONTROL_TEXT}, 0, 2);
         });
     for (Cli.Result result :

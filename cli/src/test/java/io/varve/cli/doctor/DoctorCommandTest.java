@@ -2,8 +2,6 @@ package io.varve.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
 import io.varve.cli.ReservedPorts;
 import io.varve.cli.SharedCluster;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @ExtendWith(SharedCluster.class)
 class DoctorCommandTest {
@@ -45,9 +45,9 @@ class DoctorCommandTest {
     assertThat(result.exit()).as(result.out()).isZero();
     assertThat(seen(result, "leader")).containsPattern("node-\\d leads, term \\d+");
     assertThat(seen(result, "majority")).isEqualTo("ok: 3 of 3 members vote");
-    assertThat(result.json().stream().filter(one -> one.get("check").asText().equals("ready")))
+    assertThat(result.json().stream().filter(one -> one.get("check").asString().equals("ready")))
         .hasSize(3)
-        .allMatch(one -> one.get("seen").asText().startsWith("ready, up for"));
+        .allMatch(one -> one.get("seen").asString().startsWith("ready, up for"));
     assertThat(seen(result, "disk-space")).contains(" are free, ");
     assertThat(seen(result, "open-files")).contains(" files are open");
   }
@@ -216,10 +216,10 @@ class DoctorCommandTest {
   private static String seen(Cli.Result result, String check) {
     JsonNode found =
         result.json().stream()
-            .filter(one -> one.get("check").asText().equals(check))
+            .filter(one -> one.get("check").asString().equals(check))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no " + check + " in " + result));
-    return found.get("severity").asText() + ": " + found.get("seen").asText();
+    return found.get("severity").asString() + ": " + found.get("seen").asString();
   }
 
   @Tag("integration")
@@ -236,7 +236,7 @@ class DoctorCommandTest {
       JsonNode served =
           new ObjectMapper().readTree(gateway.uri().resolve("/v1/doctor").toURL().openStream());
 
-      assertThat(served.findValuesAsText("check"))
+      assertThat(served.findValuesAsString("check"))
           .contains("leader", "majority", "groups", "disk-space");
     }
   }

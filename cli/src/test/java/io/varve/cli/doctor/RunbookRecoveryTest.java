@@ -44,7 +44,7 @@ class RunbookRecoveryTest {
       assertThat(doctor.exit()).isOne();
       Cli.Result verify = cli.run("verify", "--json");
       assertThat(verify.exit()).as(verify.toString()).isOne();
-      assertThat(verify.onlyJson().at("/nodes/0/diverged").asText())
+      assertThat(verify.onlyJson().at("/nodes/0/diverged").asString())
           .contains("has committed entries up to");
 
       nodes.stop(0);

@@ -2,7 +2,6 @@ package io.varve.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.testing.Eventually;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests a clock that is a year ahead, in a cluster and on a single node. */
 @Timeout(180)
@@ -43,7 +43,7 @@ class WrongClockTest {
   private static Instant recordedTimeOfAnAppend(Cli cli) {
     JsonNode appended =
         cli.run("append", "--source=s", "--type=T", "--deadline=60", "--json").done();
-    return Instant.parse(appended.get("recorded").asText());
+    return Instant.parse(appended.get("recorded").asString());
   }
 
   @Test

@@ -2,13 +2,13 @@ package io.varve.cli.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class AppendCommandTest {
@@ -57,11 +58,11 @@ class AppendCommandTest {
     assertThat(result.err()).isEmpty();
     assertThat(result.exit()).isZero();
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("appended");
+    assertThat(answer.get("outcome").asString()).isEqualTo("appended");
     assertThat(answer.get("firstPosition").asLong()).isPositive();
     assertThat(answer.get("lastPosition")).isEqualTo(answer.get("firstPosition"));
     assertThat(answer.get("versions").get(source).asLong()).isEqualTo(1);
-    assertThat(answer.get("recorded").asText()).endsWith("Z");
+    assertThat(answer.get("recorded").asString()).endsWith("Z");
     assertThat(answer.get("replayed").asBoolean()).isFalse();
 
     String line = cli.run("read", "--json", "--source", source).lines().get(0);
@@ -74,7 +75,7 @@ class AppendCommandTest {
                 + "\",\"version\":1,\"type\":\"T\",\"sourceType\":\"ST\",\"streamType\":\"RT\","
                 + "\"streamId\":\"ID\",\"tags\":[\"a\",\"b,c\"],\"key\":\"k\",\"data\":{\"n\":1.50},"
                 + "\"recorded\":\""
-                + answer.get("recorded").asText()
+                + answer.get("recorded").asString()
                 + "\"}");
   }
 
@@ -99,13 +100,13 @@ class AppendCommandTest {
     assertThat(conflict.exit()).isEqualTo(3);
     assertThat(conflict.err()).isEmpty();
     JsonNode answer = conflict.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("conflict");
+    assertThat(answer.get("outcome").asString()).isEqualTo("conflict");
     JsonNode failed = answer.get("failed").get(0);
     assertThat(failed.get("condition").asInt()).isZero();
     assertThat(failed.get("expected").asLong()).isEqualTo(2);
     assertThat(failed.get("found").asLong()).isEqualTo(3);
-    assertThat(failed.get("source").asText()).isEqualTo(source);
-    assertThat(failed.get("type").asText()).isEqualTo("T");
+    assertThat(failed.get("source").asString()).isEqualTo(source);
+    assertThat(failed.get("type").asString()).isEqualTo("T");
     assertThat(failed.get("position").asLong()).isPositive();
     assertThat(version()).isEqualTo(3);
   }
@@ -129,7 +130,7 @@ class AppendCommandTest {
     assertThat(conflict.exit()).isEqualTo(3);
     JsonNode failed = conflict.onlyJson().get("failed");
     assertThat(failed).hasSize(2);
-    assertThat(failed.get(0).get("expected").asText()).isEqualTo("none");
+    assertThat(failed.get(0).get("expected").asString()).isEqualTo("none");
     assertThat(failed.get(1).get("condition").asInt()).isEqualTo(2);
     assertThat(failed.get(1).get("found").asLong()).isEqualTo(first);
     assertThat(failed.get(1).get("expected").get("after").asLong()).isEqualTo(first - 1);
@@ -163,7 +164,7 @@ class AppendCommandTest {
 
     Cli.Result other = append("--append-id", id, "--data", "{}");
     assertThat(other.exit()).isEqualTo(1);
-    assertThat(other.onlyJson().get("code").asText()).isEqualTo("APPEND_ID_REUSED");
+    assertThat(other.onlyJson().get("code").asString()).isEqualTo("APPEND_ID_REUSED");
     assertThat(other.err()).startsWith("varve: ");
     assertThat(version()).isEqualTo(1);
   }
@@ -174,7 +175,7 @@ class AppendCommandTest {
         append("--append-id", UUID.randomUUID().toString(), "--known-position", "999999999");
 
     assertThat(result.exit()).isEqualTo(1);
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("OUT_OF_RANGE");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("OUT_OF_RANGE");
     assertThat(version()).isZero();
   }
 
@@ -190,12 +191,12 @@ class AppendCommandTest {
 
     assertThat(cli.run("read", "--json", "--source", source).json())
         .satisfiesExactly(
-            event -> assertThat(event.get("data").get("from").asText()).isEqualTo("file"),
+            event -> assertThat(event.get("data").get("from").asString()).isEqualTo("file"),
             event -> {
-              assertThat(event.get("dataBase64").asText()).isEqualTo("AP8=");
-              assertThat(event.get("contentType").asText()).isEqualTo("application/octet-stream");
+              assertThat(event.get("dataBase64").asString()).isEqualTo("AP8=");
+              assertThat(event.get("contentType").asString()).isEqualTo("application/octet-stream");
             },
-            event -> assertThat(event.get("data").get(1).asText()).isEqualTo("input"));
+            event -> assertThat(event.get("data").get(1).asString()).isEqualTo("input"));
   }
 
   @ParameterizedTest
@@ -208,7 +209,7 @@ class AppendCommandTest {
     assertThat(append("--data", "@" + file).exit()).isZero();
 
     JsonNode event = cli.run("read", "--json", "--source", source).onlyJson();
-    assertThat(event.get("data").get("who").asText()).isEqualTo("Zoë");
+    assertThat(event.get("data").get("who").asString()).isEqualTo("Zoë");
     assertThat(event.has("contentType")).isFalse();
   }
 
@@ -233,16 +234,13 @@ class AppendCommandTest {
     assertThat(refused.err())
         .startsWith("varve: " + file + " is not JSON: ")
         .contains(why, "--content-type application/octet-stream");
-    assertThat(refused.onlyJson().get("field").asText()).isEqualTo("--data");
+    assertThat(refused.onlyJson().get("field").asString()).isEqualTo("--data");
     assertThat(version()).isZero();
 
     append("--data", "@" + file, "--content-type", "application/octet-stream");
     assertThat(
-            cli.run("read", "--json", "--source", source)
-                .onlyJson()
-                .path("dataBase64")
-                .binaryValue())
-        .isEqualTo(content.isEmpty() ? null : Files.readAllBytes(file));
+            cli.run("read", "--json", "--source", source).onlyJson().path("dataBase64").asString())
+        .isEqualTo(Base64.getEncoder().encodeToString(Files.readAllBytes(file)));
   }
 
   @ParameterizedTest
@@ -252,7 +250,8 @@ class AppendCommandTest {
 
     assertThat(append("--data", "-").exit()).isZero();
 
-    assertThat(cli.run("read", "--json", "--source", source).onlyJson().get("contentType").asText())
+    assertThat(
+            cli.run("read", "--json", "--source", source).onlyJson().get("contentType").asString())
         .isEqualTo("application/octet-stream");
   }
 
@@ -264,12 +263,13 @@ class AppendCommandTest {
     assertThat(cli.run("read", "--json", "--source", source).json())
         .satisfiesExactly(
             event -> {
-              assertThat(event.get("dataBase64").asText()).isEqualTo("YSB3b3Jk");
-              assertThat(event.get("contentType").asText()).isEqualTo("text/plain");
+              assertThat(event.get("dataBase64").asString()).isEqualTo("YSB3b3Jk");
+              assertThat(event.get("contentType").asString()).isEqualTo("text/plain");
             },
             event -> {
               assertThat(event.get("data").get("a").asInt()).isEqualTo(1);
-              assertThat(event.get("contentType").asText()).isEqualTo("application/vnd.order+json");
+              assertThat(event.get("contentType").asString())
+                  .isEqualTo("application/vnd.order+json");
             });
     assertThat(append("--data", "a", "--content-type", "application/json").exit()).isEqualTo(2);
     assertThat(append("--content-type", "text/plain").exit()).isEqualTo(2);
@@ -283,8 +283,8 @@ class AppendCommandTest {
     Cli.Result result = cli.run("--json", "append", "--source", "", "--type", "T");
 
     assertThat(result.exit()).isEqualTo(1);
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("INVALID_ARGUMENT");
-    assertThat(result.onlyJson().get("field").asText()).isEqualTo("append.events[0].source");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(result.onlyJson().get("field").asString()).isEqualTo("append.events[0].source");
     assertThat(result.err()).contains("append.events[0].source");
   }
 

@@ -2,7 +2,6 @@ package io.varve.cli.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class LatestCommandTest {
@@ -42,7 +42,7 @@ class LatestCommandTest {
 
     assertThat(lines).hasSize(4);
     assertThat(lines.subList(0, 3))
-        .extracting(line -> line.get("key").asText() + "=" + line.get("data").asText())
+        .extracting(line -> line.get("key").asString() + "=" + line.get("data").asString())
         .containsExactly("a:1=blue", "a:2=red", "b:2=red");
     assertThat(lines.get(3).get("keys").asInt()).isEqualTo(3);
     assertThat(lines.get(3).get("asOf").asLong())

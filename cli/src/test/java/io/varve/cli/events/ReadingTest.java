@@ -2,7 +2,6 @@ package io.varve.cli.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.testing.Eventually;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests {@code read}, {@code tail}, {@code source} and {@code head}. */
 @ExtendWith(SharedCluster.class)
@@ -59,13 +59,13 @@ class ReadingTest {
     assertThat(versions("read", "--source", source, "--except-type", "T")).containsExactly(6);
     assertThat(cli.run("read", "--json", "--except-type", "T").json())
         .isNotEmpty()
-        .noneMatch(event -> event.get("type").asText().equals("T"));
+        .noneMatch(event -> event.get("type").asString().equals("T"));
   }
 
   @Test
   void readsFromAPosition() {
     List<JsonNode> all = cli.run("read", "--json", "--source", source).json();
-    String third = all.get(2).get("position").asText();
+    String third = all.get(2).get("position").asString();
 
     assertThat(versions("read", "--source", source, "--from", third)).containsExactly(3, 4, 5);
     assertThat(versions("read", "--source", source, "--from", third, "--backward"))
@@ -95,7 +95,7 @@ class ReadingTest {
     Cli.Result result = cli.run("read", "--json", "--filter", "{\"anyOf\":[]}");
 
     assertThat(result.exit()).isEqualTo(1);
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("INVALID_ARGUMENT");
   }
 
   @Test
@@ -140,7 +140,7 @@ class ReadingTest {
   void sourceCommandReportsVersionAndLastPosition() {
     JsonNode state = cli.run("source", source, "--json").onlyJson();
 
-    assertThat(state.get("source").asText()).isEqualTo(source);
+    assertThat(state.get("source").asString()).isEqualTo(source);
     assertThat(state.get("version").asLong()).isEqualTo(5);
     assertThat(state.get("lastPosition").asLong())
         .isPositive()
@@ -154,8 +154,8 @@ class ReadingTest {
     JsonNode head = cli.run("head", "--json").onlyJson();
 
     assertThat(head.get("head").asLong()).isGreaterThanOrEqualTo(5);
-    assertThat(head.get("recorded").asText()).endsWith("Z");
-    assertThat(UUID.fromString(head.get("logIdentity").asText())).isNotNull();
+    assertThat(head.get("recorded").asString()).endsWith("Z");
+    assertThat(UUID.fromString(head.get("logIdentity").asString())).isNotNull();
     assertThat(cli.run("head").out()).matches("\\d+  recorded .*Z\n");
   }
 
@@ -202,7 +202,7 @@ class ReadingTest {
                 "--source",
                 source,
                 "--from",
-                all.get(2).get("position").asText(),
+                all.get(2).get("position").asString(),
                 "--limit",
                 "3"))
         .containsExactly(3, 4, 5);

@@ -62,9 +62,9 @@ class SinceTest {
   private String positions(String command) {
     return run(command).json().stream()
         .map(event ->
-            event.get("type").asText().equals("_varve/Missing")
+            event.get("type").asString().equals("_varve/Missing")
                 ? "gap"
-                : event.get("position").asText())
+                : event.get("position").asString())
         .collect(Collectors.joining(" "));
   }
 

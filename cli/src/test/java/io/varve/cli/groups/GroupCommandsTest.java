@@ -3,7 +3,6 @@ package io.varve.cli.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.client.Answer;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code varve group} on three nodes, through a follower. */
 @Timeout(180)
@@ -53,7 +53,7 @@ class GroupCommandsTest {
         cli.run("group", "consume", "g", "--until-idle", "--deadline=60", "--", "sh", "-c", script);
     assertThat(result.exit()).as(result.toString()).isZero();
     return result.json().stream()
-        .map(event -> event.get("source").asText() + event.get("version"))
+        .map(event -> event.get("source").asString() + event.get("version"))
         .toList();
   }
 
@@ -67,7 +67,7 @@ class GroupCommandsTest {
         TestCluster.whole(directory, 3).withFastClock().start().awaitReady()) {
       String leader = cluster.awaitLeader();
       Cli cli = new Cli().with("VARVE_TARGET", cluster.address(cluster.othersThan(leader).get(0)));
-      assertThat(cli.run("group", "describe", "g", "--json").onlyJson().get("code").asText())
+      assertThat(cli.run("group", "describe", "g", "--json").onlyJson().get("code").asString())
           .isEqualTo("GROUP_NOT_FOUND");
       append(cli, "good", "bad", "bad", "good");
       String[] create = {"group", "create", "g", "--attempts=2", "--backoff=1ms"};

@@ -2,7 +2,6 @@ package io.varve.cli.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
 import io.varve.cli.Cli;
 import io.varve.client.Answer;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Operator commands report what they did. Each test uses its own logs. */
 @Tag("integration")
@@ -262,7 +262,7 @@ class GroupOperatorTest {
     assertThat(run(update + "--prefix=s").out())
         .contains("filter: ", "after position 3 of widened-a", "after position 6 of widened-b");
     JsonNode removed = run(update + "--all-events --json").done();
-    assertThat(removed.at("/changes/0/to").asText()).isEqualTo("all events");
+    assertThat(removed.at("/changes/0/to").asString()).isEqualTo("all events");
     assertThat(removed.at("/filterAppliesAfter/widened-b").asLong()).isEqualTo(6);
     assertThat(run(update + "--all-events --prefix=s").err()).contains("--all-events excludes");
   }

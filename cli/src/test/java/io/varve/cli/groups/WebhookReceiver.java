@@ -26,7 +26,7 @@ final class WebhookReceiver implements AutoCloseable {
     }
 
     String field(String name) {
-      return Cli.json(body).path(name).asText();
+      return Cli.json(body).path(name).asString();
     }
 
     void verify(String secret) throws Exception {

@@ -2,7 +2,6 @@ package io.varve.cli.indexes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.AppendRequest;
 import io.varve.client.NewEvent;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class IndexCommandsTest {
@@ -115,8 +115,8 @@ class IndexCommandsTest {
     assertThat(run("index create cc --data /bc --type Bounced --wait").err())
         .contains("no event has a value in data /bc of Bounced");
     assertThat(run("index create cc --data /cc").exit()).isOne();
-    assertThat(done("index drop cc").get("outcome").asText()).isEqualTo("dropped");
-    assertThat(done("index drop cc").get("outcome").asText()).isEqualTo("unchanged");
+    assertThat(done("index drop cc").get("outcome").asString()).isEqualTo("dropped");
+    assertThat(done("index drop cc").get("outcome").asString()).isEqualTo("unchanged");
     assertThat(run("read --where cc=ada").exit()).isOne();
     assertThat(run("index create cc --data /cc --wait").err()).isEmpty();
     assertThat(run("index list").out())
@@ -145,7 +145,7 @@ class IndexCommandsTest {
     JsonNode report = done("erase --where to=ada --reason asked --yes");
 
     assertThat(report.path("unindexable").asInt()).isOne();
-    assertThat(report.path("expired").asText()).isEqualTo("unidentified");
+    assertThat(report.path("expired").asString()).isEqualTo("unidentified");
     assertThat(run("read --prefix a/").out())
         .doesNotContainIgnoringCase("\"ada\"")
         .contains("{\"to\":7}");

@@ -10,8 +10,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests log lines as the program's logging configuration formats them. */
 class LogFormatTest {
@@ -63,14 +63,13 @@ class LogFormatTest {
   void jsonLineIsSingleObject() throws Exception {
     assertThat(line("json").lines()).hasSize(1);
     JsonNode line = new ObjectMapper().readTree(line("json"));
-    assertThat(line.get("time").asText()).endsWith("Z");
-    assertThat(line.get("level").asText()).isEqualTo("WARN");
-    assertThat(line.get("logger").asText()).isEqualTo("io.varve.Test");
-    assertThat(line.get("message").asText()).isEqualTo("n1 leads");
+    assertThat(line.get("time").asString()).endsWith("Z");
+    assertThat(line.get("level").asString()).isEqualTo("WARN");
+    assertThat(line.get("logger").asString()).isEqualTo("io.varve.Test");
+    assertThat(line.get("message").asString()).isEqualTo("n1 leads");
     assertThat(line.get("term").asInt()).isEqualTo(7);
-    assertThat(line.get("stack").asText()).startsWith("java.io.IOException: no room");
-    assertThat(line.fieldNames())
-        .toIterable()
+    assertThat(line.get("stack").asString()).startsWith("java.io.IOException: no room");
+    assertThat(line.propertyNames())
         .containsExactlyInAnyOrder("time", "level", "logger", "thread", "message", "stack", "term");
   }
 

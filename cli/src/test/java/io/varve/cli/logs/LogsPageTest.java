@@ -104,7 +104,7 @@ class LogsPageTest {
       String timer =
           run(cli, "varve timer set payment --source order-1 --type TimedOut --in 9d --json")
               .get(0);
-      Instant point = Instant.parse(Cli.json(timer).get("recorded").asText());
+      Instant point = Instant.parse(Cli.json(timer).get("recorded").asString());
       Eventually.holds(() -> Instant.now().isAfter(point.plusMillis(1)));
       run(cli, "varve timer cancel payment --source order-1");
       run(cli, "varve append --source order-1 --type WrongEvent");

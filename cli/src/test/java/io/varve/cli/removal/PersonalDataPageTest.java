@@ -3,7 +3,6 @@ package io.varve.cli.removal;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.PageCommands;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs docs/personal-data.md on three nodes, and searches their files for the erased bytes. */
 @Timeout(400)
@@ -75,8 +75,8 @@ class PersonalDataPageTest {
       nodes.startAll();
       Cli cli = nodes.cli();
       fill(nodes);
-      old = cli.run("backup", backups, "--json").done().get("backup").asText();
-      noted = cli.run("verify", "--json").done().at("/nodes/0/chainHash").asText();
+      old = cli.run("backup", backups, "--json").done().get("backup").asString();
+      noted = cli.run("verify", "--json").done().at("/nodes/0/chainHash").asString();
       long head = cli.run("head", "--json").done().get("head").asLong();
       awaitInEveryKindOfFile(nodes);
 
@@ -89,7 +89,7 @@ class PersonalDataPageTest {
           .done();
       cli.run("log", "drop", "tenant-leaving", "--yes", "--json").done();
       assertThat(cli.run("read", "--source=customer-7", "--json").json())
-          .extracting(event -> event.get("type").asText())
+          .extracting(event -> event.get("type").asString())
           .containsExactly("_varve/Erased", "_varve/Erased", "_varve/ErasureNotice");
 
       Cli.Result pending =
@@ -97,7 +97,7 @@ class PersonalDataPageTest {
               () -> cli.run("erase", "status", "--wait", "--patience=5s", "--json"),
               result -> result.onlyJson().get("pending").size() == 1);
       assertThat(pending.exit()).isEqualTo(4);
-      assertThat(pending.onlyJson().at("/pending/0/id").asText()).isEqualTo("n3");
+      assertThat(pending.onlyJson().at("/pending/0/id").asString()).isEqualTo("n3");
       assertThat(ByteSearch.filesWith(nodes.data(2), personal.get(0))).isNotEmpty();
 
       nodes.startAll();
@@ -108,7 +108,7 @@ class PersonalDataPageTest {
 
       cli.run("log", "restore", backups, "--from=tenant-staying", "--as=tenant-copy", "--json")
           .done();
-      assertThat(cli.run("read", "--log=tenant-copy", "--json").onlyJson().get("source").asText())
+      assertThat(cli.run("read", "--log=tenant-copy", "--json").onlyJson().get("source").asString())
           .isEqualTo("other");
       cli.run("backup", directory.resolve("fresh").toString(), "--json").done();
       assertNowhere(directory.resolve("fresh"));
@@ -121,7 +121,7 @@ class PersonalDataPageTest {
       nodes.stop();
       JsonNode inspected =
           cli.run("inspect", nodes.data(2).toString(), "--position=" + head, "--json").done();
-      assertThat(inspected.get("chainHash").asText()).isEqualTo(noted);
+      assertThat(inspected.get("chainHash").asString()).isEqualTo(noted);
 
       IntStream.range(0, 3).forEach(nodes::loseDisk);
       String config = "--config=" + nodes.config(0);

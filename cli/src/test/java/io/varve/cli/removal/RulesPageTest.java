@@ -143,7 +143,7 @@ class RulesPageTest {
                 cli.run("inspect", cluster.config(id).dataDirectory().toString(), "--json")
                     .done()
                     .get("outcome")
-                    .asText())
+                    .asString())
             .isEqualTo("sound");
       }
     }

@@ -46,7 +46,7 @@ class SchemaCommandsTest {
               cli.run("schema", "add", "--type", "Sold", "--log-prefix", "t-", file, "--json")
                   .onlyJson()
                   .get("outcome")
-                  .asText())
+                  .asString())
           .isEqualTo("added");
       for (String next : cluster.othersThan(cluster.awaitLeader())) {
         assertThat(cli.run("cluster", "transfer-leader", next).exit()).isZero();

@@ -215,7 +215,7 @@ class DemoCommandTest {
   }
 
   private String identity() {
-    return cli.run("head", "--json").onlyJson().get("logIdentity").asText();
+    return cli.run("head", "--json").onlyJson().get("logIdentity").asString();
   }
 
   private void start(Path data, String... more) {

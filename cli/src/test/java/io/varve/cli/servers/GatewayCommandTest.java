@@ -2,7 +2,6 @@ package io.varve.cli.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.cli.Varve;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -88,7 +88,7 @@ class GatewayCommandTest {
                 .run("read", "--source", "gateway-command", "--json")
                 .onlyJson()
                 .get("clientId")
-                .asText())
+                .asString())
         .isEqualTo("c");
 
     gateway.stop();
@@ -132,7 +132,7 @@ class GatewayCommandTest {
     String address = address(gateway);
 
     Eventually.holds(() -> status(address, "/ready") == 200);
-    assertThat(Cli.json(get(address, "/v1/identity", "").body()).get("mode").asText())
+    assertThat(Cli.json(get(address, "/v1/identity", "").body()).get("mode").asString())
         .isEqualTo("open");
 
     assertThat(cli.run("gateway", "--config", file.toString(), "--set", "limits.waiter=1").err())
@@ -327,10 +327,10 @@ class GatewayCommandTest {
     ECPublicKey key = (ECPublicKey) pair.getPublic();
     String jwk =
         Json.object(out -> {
-          out.writeStringField("kty", "EC");
-          out.writeStringField("crv", "P-256");
-          out.writeStringField("x", coordinate(key.getW().getAffineX()));
-          out.writeStringField("y", coordinate(key.getW().getAffineY()));
+          out.writeStringProperty("kty", "EC");
+          out.writeStringProperty("crv", "P-256");
+          out.writeStringProperty("x", coordinate(key.getW().getAffineX()));
+          out.writeStringProperty("y", coordinate(key.getW().getAffineY()));
         });
     HttpResponse<String> asked =
         post(address, "/v1/identity/challenge", "", "{\"publicKey\":" + jwk + "}");
@@ -340,9 +340,9 @@ class GatewayCommandTest {
     signature.initSign(pair.getPrivate());
     signature.update(
         ("varve-identity-v1\n"
-                + challenge.get("audience").asText()
+                + challenge.get("audience").asString()
                 + "\n"
-                + challenge.get("challenge").asText())
+                + challenge.get("challenge").asString())
             .getBytes(StandardCharsets.UTF_8));
     String answer = Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign());
     HttpResponse<String> given =
@@ -353,12 +353,12 @@ class GatewayCommandTest {
             "{\"publicKey\":"
                 + jwk
                 + ",\"challenge\":\""
-                + challenge.get("challenge").asText()
+                + challenge.get("challenge").asString()
                 + "\",\"signature\":\""
                 + answer
                 + "\"}");
     assertThat(given.statusCode()).as(given.body()).isEqualTo(200);
-    return Cli.json(given.body()).get("token").asText();
+    return Cli.json(given.body()).get("token").asString();
   }
 
   private static String coordinate(BigInteger value) {

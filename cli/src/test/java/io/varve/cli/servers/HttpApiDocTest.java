@@ -2,9 +2,6 @@ package io.varve.cli.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.ReservedPorts;
@@ -26,6 +23,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the commands of {@code docs/http-api.md} in order, in one shell, against a new {@code varve
@@ -89,8 +89,8 @@ class HttpApiDocTest {
     JsonNode codes = api.at("/components/schemas/Problem/properties/code/enum");
     assertThat(codes).isNotEmpty();
     codes.forEach(code -> {
-      if (!List.of("INTERNAL", "UNIMPLEMENTED").contains(code.asText())) {
-        assertThat(page).contains("`" + code.asText() + "`");
+      if (!List.of("INTERNAL", "UNIMPLEMENTED").contains(code.asString())) {
+        assertThat(page).contains("`" + code.asString() + "`");
       }
     });
   }

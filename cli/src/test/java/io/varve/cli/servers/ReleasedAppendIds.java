@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.AppendId;
 import io.varve.client.AppendIdReusedException;
@@ -25,6 +24,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import tools.jackson.databind.JsonNode;
 
 /** Checks the appends that {@link AppendIdFixture} has left in a {@link ReleasedNode}. */
 final class ReleasedAppendIds {
@@ -36,11 +36,11 @@ final class ReleasedAppendIds {
   private record Saved(String source, AppendId id, int events, long first, Instant recorded) {
     static Saved of(JsonNode json) {
       return new Saved(
-          json.get("source").asText(),
-          new AppendId(UUID.fromString(json.get("id").asText()), json.get("known").asLong()),
+          json.get("source").asString(),
+          new AppendId(UUID.fromString(json.get("id").asString()), json.get("known").asLong()),
           json.get("events").asInt(),
           json.get("first").asLong(),
-          Instant.parse(json.get("recorded").asText()));
+          Instant.parse(json.get("recorded").asString()));
     }
 
     void assertIs(Appended result) {

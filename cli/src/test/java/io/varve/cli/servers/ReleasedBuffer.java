@@ -5,7 +5,6 @@ import static io.varve.client.localfirst.LocalIntent.State.PENDING;
 import static io.varve.client.localfirst.LocalIntent.State.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
@@ -19,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the buffers that {@link BufferFixture} and {@link RestoredBufferFixture} have written with
@@ -102,15 +102,15 @@ final class ReleasedBuffer {
   private static void assertSentOnce(LocalBuffer buffer, List<JsonNode> log) {
     List<JsonNode> sent = log.stream().filter(event -> event.has("clientSeq")).toList();
     assertThat(sent)
-        .allMatch(event -> event.get("clientId").asText().equals(buffer.clientId()))
-        .allMatch(event -> event.get("bufferId").asText().equals(buffer.bufferId()))
-        .extracting(event -> event.at("/data/seat").asText())
+        .allMatch(event -> event.get("clientId").asString().equals(buffer.clientId()))
+        .allMatch(event -> event.get("bufferId").asString().equals(buffer.bufferId()))
+        .extracting(event -> event.at("/data/seat").asString())
         .isEqualTo(WRITTEN);
     assertThat(sent.get(WRITTEN.indexOf("unsent")).at("/metadata/buildsOn"))
         .isEqualTo(sent.get(WRITTEN.indexOf("unacknowledged")).get("id"));
     assertThat(log)
-        .filteredOn(event -> event.get("source").asText().equals(BufferFixture.SOURCE))
-        .extracting(event -> event.get("key").asText())
+        .filteredOn(event -> event.get("source").asString().equals(BufferFixture.SOURCE))
+        .extracting(event -> event.get("key").asString())
         .containsExactlyInAnyOrderElementsOf(VISIBLE);
   }
 

@@ -6,7 +6,6 @@ import static io.varve.cli.servers.ReleasedFiles.unpacked;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.proto.features.Capability;
@@ -37,11 +36,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Opens data written by released versions, compares it with their own output, and finishes the
- * upgrade as {@code docs/upgrade.md} describes. {@code tests/released/store} creates a
- * release's data set. {@link ReleasedNodeTest} has the cases of the quick tier.
+ * upgrade as {@code docs/upgrade.md} describes. {@code tests/released/store} creates a release's
+ * data set. {@link ReleasedNodeTest} has the cases of the quick tier.
  *
  * <p>The integration tier opens each release's cluster once, and the oldest and the newest backup.
  * Its other cases take only the newest release, and the system tier repeats them for the rest.
@@ -293,7 +293,7 @@ class ReleasedDataTest {
 
   private static void assertSameChain(Cli cli, Path expected) throws IOException {
     JsonNode verified = cli.run("verify", "--json").onlyJson();
-    assertThat(verified.get("outcome").asText()).isEqualTo("equal");
+    assertThat(verified.get("outcome").asString()).isEqualTo("equal");
     assertThat(verified.get("nodes"))
         .extracting(node -> node.get("chainHash"))
         .containsOnly(read(expected.resolve("verify.json")).get("nodes").get(0).get("chainHash"));

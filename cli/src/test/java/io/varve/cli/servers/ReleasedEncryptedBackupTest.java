@@ -4,7 +4,6 @@ import static io.varve.cli.servers.ReleasedNode.FIRST_KEY;
 import static io.varve.cli.servers.ReleasedNode.ROTATED_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.servers.ReleasedNode.Form;
 import io.varve.client.ListSharesOptions;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Uses the encrypted target of a {@link ReleasedNode}. Between its two backups, the release rotated
@@ -84,13 +84,13 @@ class ReleasedEncryptedBackupTest {
       JsonNode backup = node.onBackups(ROTATED_KEY, "backup").done();
 
       assertThat(backup.get("copiedBytes").asLong()).isLessThan(backup.get("bytes").asLong());
-      String name = backup.get("backup").asText();
+      String name = backup.get("backup").asString();
       JsonNode verified = node.onBackups(ROTATED_KEY, "backup", "verify", "--backup", name).done();
-      assertThat(verified.get("outcome").asText()).isEqualTo("sound");
+      assertThat(verified.get("outcome").asString()).isEqualTo("sound");
     }
   }
 
   private static String firstBackup(ReleasedNode node, String field) throws IOException {
-    return ReleasedFiles.read(node.saved("first-backup.json")).get(field).asText();
+    return ReleasedFiles.read(node.saved("first-backup.json")).get(field).asString();
   }
 }

@@ -95,7 +95,7 @@ final class ReleasedErasedFields {
 
   static void assertAuditPasses(ReleasedNode stopped) {
     for (String log : LOGS) {
-      assertThat(stopped.inspect(log).done().get("outcome").asText()).as(log).isEqualTo("sound");
+      assertThat(stopped.inspect(log).done().get("outcome").asString()).as(log).isEqualTo("sound");
     }
   }
 

@@ -81,7 +81,7 @@ class ReleasedFeaturesTest {
   static void stopAndAudit() throws IOException {
     node.close();
     client.close();
-    assertThat(node.inspect("default").done().get("outcome").asText()).isEqualTo("sound");
+    assertThat(node.inspect("default").done().get("outcome").asString()).isEqualTo("sound");
     if (ReleasedErasedFields.areIn(node)) {
       ReleasedErasedFields.assertAuditPasses(node);
     }

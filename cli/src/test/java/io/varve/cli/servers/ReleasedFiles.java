@@ -1,6 +1,5 @@
 package io.varve.cli.servers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.Programs;
 import io.varve.testing.databases.PostgresServer;
@@ -16,6 +15,7 @@ import java.util.UUID;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.tukaani.xz.XZInputStream;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the files of a released data set. */
 final class ReleasedFiles {
@@ -26,7 +26,7 @@ final class ReleasedFiles {
    * purge request that follows an erasure by twelve hours is not.
    */
   static Instant openingTime(Path set) throws IOException {
-    return Instant.parse(read(set.resolve("head.json")).get("recorded").asText())
+    return Instant.parse(read(set.resolve("head.json")).get("recorded").asString())
         .plusSeconds(3_600);
   }
 

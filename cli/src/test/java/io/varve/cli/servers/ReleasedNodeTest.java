@@ -2,7 +2,6 @@ package io.varve.cli.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.servers.ReleasedNode.Form;
 import io.varve.testing.Releases;
@@ -21,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares a {@link ReleasedNode} with the release's own output. The quick tier opens only the
@@ -69,7 +69,7 @@ class ReleasedNodeTest {
         node.restore(ReleasedNode.ROTATED_KEY)
             .done()
             .get("logs")
-            .forEach(log -> restored.put(log.get("log").asText(), log));
+            .forEach(log -> restored.put(log.get("log").asString(), log));
         assertSameChains(node, restored::get);
         node.startWithIndexJobPaused();
       } else {
@@ -85,7 +85,7 @@ class ReleasedNodeTest {
       Cli.Result indexes = list(node, "index", IndexFixture.LOG);
       assertThat(indexes.out()).isEqualTo(Files.readString(node.saved("indexes.jsonl")));
       assertThat(indexes.json())
-          .map(index -> index.get("state").asText())
+          .map(index -> index.get("state").asString())
           .containsExactly("ready", "dropping", "building");
       if (ReleasedErasedFields.areIn(node)) {
         ReleasedErasedFields.assertIntact(node);

@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.Eventually;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the second cluster of a released data set: a voter, a standby, and two logs that moved
@@ -62,7 +62,7 @@ final class ReleasedSecondCluster {
               second
                   .run("group", "consume", "readers", "--log", log, "--until-idle", "--", "cat")
                   .json())
-          .extracting(event -> event.get("type").asText())
+          .extracting(event -> event.get("type").asString())
           .containsExactly("Unread");
       assertThat(append(second, log).done().get("firstPosition").asInt()).isEqualTo(3);
     }
@@ -87,7 +87,7 @@ final class ReleasedSecondCluster {
   private static String move(String log, Cli from, Cli to, String action) {
     JsonNode result =
         from.run("log", "move", log, "--to", to.variable("VARVE_TARGET"), action, "--json").done();
-    return result.get("outcome").asText();
+    return result.get("outcome").asString();
   }
 
   private static Cli.Result append(Cli cli, String log) {

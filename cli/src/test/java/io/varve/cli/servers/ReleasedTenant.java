@@ -2,7 +2,6 @@ package io.varve.cli.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
@@ -17,10 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
 
 /**
- * Checks the tenant that {@code tests/released/store} fills: stubs, holes, rules, schemas, a
- * group and its marks.
+ * Checks the tenant that {@code tests/released/store} fills: stubs, holes, rules, schemas, a group
+ * and its marks.
  *
  * @param expected the directory with the release's own output about the tenant, named after its log
  * @param target the nodes that have opened or restored the data
@@ -51,7 +51,7 @@ record ReleasedTenant(Path expected, String target) {
   /** Compares everything with the release's output, and changes nothing. */
   void assertIntact() throws IOException {
     assertThat(cli().run("log", "list", "tenant-", "--json").json())
-        .extracting(log -> log.get("log").asText())
+        .extracting(log -> log.get("log").asString())
         .isEqualTo(
             Files.exists(expected.resolveSibling(EXACT_COPY))
                 ? List.of(LOG, EXACT_COPY, BufferFixture.LOG)

@@ -2,7 +2,6 @@ package io.varve.cli.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.Eventually;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the timers that {@link TimerFixture} has left under three prefixes: {@code snapshot/},
@@ -24,7 +24,7 @@ record ReleasedTimers(Path set, String target) {
   void assertOverdueFiredOnce() throws IOException {
     List<String> distant =
         released("pending.jsonl").stream()
-            .filter(timer -> Cli.json(timer).get("name").asText().equals("distant"))
+            .filter(timer -> Cli.json(timer).get("name").asString().equals("distant"))
             .toList();
     assertThat(distant).hasSize(2 * PREFIXES.size());
     Eventually.value(() -> run("timer", "list").lines(), distant::equals);
@@ -45,14 +45,14 @@ record ReleasedTimers(Path set, String target) {
   /** Takes the {@code SOURCE KEY} of every event that has ever fired under each prefix. */
   private void assertFired(String... events) {
     assertThat(run("read").json())
-        .filteredOn(event -> event.path("type").asText().equals("Due"))
+        .filteredOn(event -> event.path("type").asString().equals("Due"))
         .map(ReleasedTimers::sourceAndKey)
         .containsExactlyInAnyOrderElementsOf(
             PREFIXES.stream().flatMap(prefix -> Stream.of(events).map(prefix::concat)).toList());
   }
 
   private static String sourceAndKey(JsonNode event) {
-    return event.get("source").asText() + " " + event.get("key").asText();
+    return event.get("source").asString() + " " + event.get("key").asString();
   }
 
   private Cli.Result run(String... command) {

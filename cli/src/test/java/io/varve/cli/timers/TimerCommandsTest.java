@@ -154,7 +154,7 @@ class TimerCommandsTest {
           run("timer set due --log shop --source a --type T --in 0s --json")
               .done()
               .get("recorded")
-              .asText();
+              .asString();
       Eventually.holds(() -> !run("read --log shop --source a").out().isEmpty());
       run("backup " + backups + " --json").done();
 
@@ -196,7 +196,7 @@ class TimerCommandsTest {
       for (String source : List.of("a", "b")) {
         run("timer set t --type T --tag person --in 9d --json --source " + source).done();
       }
-      String first = run("backup " + backups + " --json").done().get("backup").asText();
+      String first = run("backup " + backups + " --json").done().get("backup").asString();
       run("timer cancel t --source a --json").done();
       run("timer cancel t --source b --json").done();
       clockBehind = Duration.ZERO;
@@ -220,7 +220,7 @@ class TimerCommandsTest {
                   .out())
           .contains("Pending timers: 1,", "keep consumers stopped");
       node.start().awaitReady();
-      assertThat(run("timer list --json").done().get("source").asText()).isEqualTo("b");
+      assertThat(run("timer list --json").done().get("source").asString()).isEqualTo("b");
     }
   }
 

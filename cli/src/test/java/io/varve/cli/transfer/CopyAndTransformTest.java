@@ -3,7 +3,6 @@ package io.varve.cli.transfer;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the recipe for copying a log in {@code docs/changing-a-service.md}. */
 @Tag("system")
@@ -72,7 +72,7 @@ class CopyAndTransformTest {
             "FeeCharged {\"cents\":7,\"currency\":\"EUR\"}",
             "FeeCharged {\"currency\":\"EUR\"}");
     assertThat(run("timer list --log v2-ledger").json())
-        .map(timer -> timer.at("/event/type").asText() + timer.at("/event/data"))
+        .map(timer -> timer.at("/event/type").asString() + timer.at("/event/data"))
         .containsExactly("FeeCharged{\"n\":1.0,\"currency\":\"EUR\"}", "Due");
     assertThat(settings("v2-ledger")).isEqualTo(settings("ledger")).contains("account/");
     run("append --log v2-ledger --source account/a --type Later");

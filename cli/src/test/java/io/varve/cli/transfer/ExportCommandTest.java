@@ -2,7 +2,6 @@ package io.varve.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 class ExportCommandTest {
@@ -56,7 +56,7 @@ class ExportCommandTest {
     JsonNode result =
         cli.run("export", "--json", "--from", Long.toString(first), file.toString()).onlyJson();
 
-    assertThat(result.get("outcome").asText()).isEqualTo("exported");
+    assertThat(result.get("outcome").asString()).isEqualTo("exported");
     assertThat(result.get("firstPosition").asLong()).isEqualTo(first);
     assertThat(result.get("events").asLong()).isGreaterThanOrEqualTo(3);
     String before = Files.readString(file);
@@ -74,7 +74,7 @@ class ExportCommandTest {
     for (int i = 0; i < events.size(); i++) {
       assertThat(events.get(i).get("position").asLong()).isEqualTo(first + i);
     }
-    assertThat(events).filteredOn(e -> e.get("source").asText().equals(source)).hasSize(4);
+    assertThat(events).filteredOn(e -> e.get("source").asString().equals(source)).hasSize(4);
   }
 
   @Test
@@ -124,7 +124,7 @@ class ExportCommandTest {
 
     List<JsonNode> events =
         cli.run("export", "--from", Long.toString(first)).json().stream()
-            .filter(event -> event.get("source").asText().equals(source))
+            .filter(event -> event.get("source").asString().equals(source))
             .toList();
 
     assertThat(events.get(2).get("data").asInt()).isEqualTo(3);
@@ -142,7 +142,7 @@ class ExportCommandTest {
 
   private List<String> ownPayloads(Cli.Result result) {
     return result.json().stream()
-        .filter(event -> event.get("source").asText().equals(source))
+        .filter(event -> event.get("source").asString().equals(source))
         .map(event -> event.get("data").toString())
         .toList();
   }

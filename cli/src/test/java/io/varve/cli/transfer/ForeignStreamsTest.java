@@ -89,7 +89,7 @@ class ForeignStreamsTest {
     Cli.Result result = fromFile(all.toString(), "--json");
 
     assertThat(result.lines())
-        .map(line -> Cli.json(line).path("id").asText())
+        .map(line -> Cli.json(line).path("id").asString())
         .containsExactly("undone0", "cut1", "last1", "undone1", "soft2", "");
     assertThat(result.err())
         .contains("Skipped 6 events", "'undone' have a $maxAge", "'absent' without having");
@@ -118,7 +118,7 @@ class ForeignStreamsTest {
 
   private static List<String> storedIds(Cli cli, String source) {
     return cli.run("read", "--json", "--source", source).lines().stream()
-        .map(line -> Cli.json(line).path("id").asText())
+        .map(line -> Cli.json(line).path("id").asString())
         .toList();
   }
 

@@ -2,7 +2,6 @@ package io.varve.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import java.io.IOException;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -55,8 +55,8 @@ class ImportCommandTest {
     assertThat(result.err()).isEmpty();
     assertThat(result.exit()).isZero();
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("imported");
-    assertThat(answer.get("as").asText()).matches("[0-9a-f]{64}");
+    assertThat(answer.get("outcome").asString()).isEqualTo("imported");
+    assertThat(answer.get("as").asString()).matches("[0-9a-f]{64}");
     assertThat(answer.get("lines").asInt()).isEqualTo(count);
     assertThat(answer.get("events").asInt()).isEqualTo(count);
     long first = answer.get("firstPosition").asLong();
@@ -95,8 +95,8 @@ class ImportCommandTest {
 
     JsonNode second = cli.run("read", "--json", "--source", source).json().get(1);
 
-    assertThat(second.get("clientId").asText()).isEqualTo("varve-import");
-    assertThat(second.get("bufferId").asText()).isEqualTo(source);
+    assertThat(second.get("clientId").asString()).isEqualTo("varve-import");
+    assertThat(second.get("bufferId").asString()).isEqualTo(source);
     assertThat(second.get("clientSeq").asLong()).isEqualTo(2);
   }
 
@@ -129,7 +129,7 @@ class ImportCommandTest {
 
     for (Cli.Result result : new Cli.Result[] {other, shorter}) {
       assertThat(result.exit()).isEqualTo(1);
-      assertThat(result.onlyJson().get("code").asText()).isEqualTo("ORIGIN_DIVERGED");
+      assertThat(result.onlyJson().get("code").asString()).isEqualTo("ORIGIN_DIVERGED");
     }
     assertThat(data()).containsExactly("1", "2");
   }
@@ -201,7 +201,7 @@ class ImportCommandTest {
     assertThat(result.err())
         .contains("line 3: an event has no field 'sorce'")
         .contains("everything before line 3 was imported");
-    assertThat(result.onlyJson().get("code").asText()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(result.onlyJson().get("code").asString()).isEqualTo("INVALID_ARGUMENT");
     assertThat(data()).containsExactly("1", "2");
   }
 
@@ -250,7 +250,7 @@ class ImportCommandTest {
 
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.err()).startsWith("varve: line 2: ").doesNotContain("Exception");
-    assertThat(result.onlyJson().get("outcome").asText()).isEqualTo("error");
+    assertThat(result.onlyJson().get("outcome").asString()).isEqualTo("error");
     assertThat(data()).containsExactly("1");
 
     // The corrected file has a different SHA-256, so the error gives the import name to resume
@@ -350,7 +350,7 @@ class ImportCommandTest {
 
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.err()).contains("line 2: data").contains("before line 2 was imported");
-    assertThat(result.onlyJson().get("field").asText()).isEqualTo("data");
+    assertThat(result.onlyJson().get("field").asString()).isEqualTo("data");
     assertThat(data()).containsExactly("1");
   }
 
@@ -375,7 +375,7 @@ class ImportCommandTest {
     assertThat(result.onlyJson().get("events").asInt()).isEqualTo(3);
     assertThat(result.onlyJson().get("voids").asInt()).isEqualTo(4);
     assertThat(result.onlyJson().get("skipped")).isEqualTo(Cli.json("{\"invalid\":3,\"other\":1}"));
-    assertThat(result.onlyJson().get("invalidExample").asText()).startsWith("line ");
+    assertThat(result.onlyJson().get("invalidExample").asString()).startsWith("line ");
     assertThat(data()).containsExactly("1", "5", "7");
     assertThat(cli.run("read", "--json", "--source", source).json())
         .extracting(event -> event.get("clientSeq").asInt())

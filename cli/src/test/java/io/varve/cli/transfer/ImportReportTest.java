@@ -2,7 +2,6 @@ package io.varve.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.cli.transfer.formats.Entry;
@@ -15,6 +14,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 /** An import names what it skips or cannot keep. */
 @ExtendWith(SharedCluster.class)
@@ -64,7 +64,7 @@ class ImportReportTest {
         .contains("Skipped client records (1)");
     assertThat(export.run("import", "--log", name, "--as", name, "--json").done().get("skipped"))
         .isEqualTo(Cli.json("{\"clients\":1,\"other\":2}"));
-    assertThat(cli.run("read", "--log", name, "--json").onlyJson().get("type").asText())
+    assertThat(cli.run("read", "--log", name, "--json").onlyJson().get("type").asString())
         .isEqualTo("Kept");
     cli.run("log", "drop", name, "--yes", "--json").done();
   }

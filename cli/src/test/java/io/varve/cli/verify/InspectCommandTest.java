@@ -2,7 +2,6 @@ package io.varve.cli.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class InspectCommandTest {
   @TempDir Path directory;
@@ -30,9 +30,9 @@ class InspectCommandTest {
     Path node = directory.resolve("node-1");
 
     JsonNode report = new Cli().run("inspect", node.toString(), "--json").onlyJson();
-    assertThat(report.get("outcome").asText()).isEqualTo("sound");
+    assertThat(report.get("outcome").asString()).isEqualTo("sound");
     assertThat(report.get("head").asInt()).isEqualTo(3);
-    assertThat(report.get("chainHash").asText()).hasSize(64);
+    assertThat(report.get("chainHash").asString()).hasSize(64);
     JsonNode earlier =
         new Cli().run("inspect", node.toString(), "--position", "2", "--json").onlyJson();
     assertThat(earlier.get("position").asInt()).isEqualTo(2);

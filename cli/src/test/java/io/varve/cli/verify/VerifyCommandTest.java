@@ -2,7 +2,6 @@ package io.varve.cli.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
@@ -49,12 +49,12 @@ class VerifyCommandTest {
 
     assertThat(result.exit()).as(result.toString()).isZero();
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("equal");
+    assertThat(answer.get("outcome").asString()).isEqualTo("equal");
     assertThat(answer.get("position").asLong()).isPositive();
     assertThat(answer.get("nodes"))
         .hasSize(3)
-        .allMatch(node -> node.get("chainHash").asText().matches("[0-9a-f]{64}"));
-    assertThat(answer.get("nodes").findValuesAsText("chainHash").stream().distinct()).hasSize(1);
+        .allMatch(node -> node.get("chainHash").asString().matches("[0-9a-f]{64}"));
+    assertThat(answer.get("nodes").findValuesAsString("chainHash").stream().distinct()).hasSize(1);
     assertThat(cli.run("verify", "--nodes", cluster.target()).out())
         .contains("equal: all 3 nodes hold the same history up to ");
   }
@@ -67,7 +67,7 @@ class VerifyCommandTest {
 
     assertThat(result.exit()).isEqualTo(1);
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("different");
+    assertThat(answer.get("outcome").asString()).isEqualTo("different");
     assertThat(answer.get("position").asLong()).isEqualTo(1_500);
     assertThat(answer.get("equalUpTo").asLong()).isEqualTo(777);
     assertThat(answer.get("firstDifference").asLong()).isEqualTo(778);
@@ -83,7 +83,7 @@ class VerifyCommandTest {
 
     assertThat(result.exit()).isEqualTo(4);
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("incomplete");
+    assertThat(answer.get("outcome").asString()).isEqualTo("incomplete");
     assertThat(answer.get("position").asLong()).isEqualTo(1_500);
     assertThat(answer.get("nodes").get(0).has("behind")).isFalse();
     assertThat(answer.get("nodes").get(1).get("behind").asLong()).isEqualTo(500);
@@ -119,9 +119,9 @@ class VerifyCommandTest {
 
     assertThat(result.exit()).isEqualTo(4);
     JsonNode answer = result.onlyJson();
-    assertThat(answer.get("outcome").asText()).isEqualTo("incomplete");
-    assertThat(answer.get("nodes").get(1).get("address").asText()).isEqualTo(gone);
-    assertThat(answer.get("nodes").get(1).get("error").asText()).isNotEmpty();
+    assertThat(answer.get("outcome").asString()).isEqualTo("incomplete");
+    assertThat(answer.get("nodes").get(1).get("address").asString()).isEqualTo(gone);
+    assertThat(answer.get("nodes").get(1).get("error").asString()).isNotEmpty();
     assertThat(new Cli().run("verify", "--deadline", "5", "--nodes", nodes).out())
         .contains("incomplete: 2 of 3 nodes could be queried, and they are equal up to 10");
   }

@@ -1,13 +1,13 @@
 package io.varve.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.internal.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Announces that events of one source were erased. Consumers must delete any data they hold from
@@ -28,7 +28,6 @@ public record ErasureNotice(
     String reason,
     String by,
     long upToVersion) {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   public ErasureNotice {
     Objects.requireNonNull(event, "event");
@@ -51,9 +50,9 @@ public record ErasureNotice(
                 event,
                 numbers(data.path("versions")),
                 numbers(data.path("positions")),
-                data.path("reason").asText(),
-                data.path("by").asText(),
-                data.path("upToVersion").asLong()));
+                data.path("reason").asString(""),
+                data.path("by").asString(""),
+                data.path("upToVersion").asLong(0)));
   }
 
   /** The data of either kind of notice. */
@@ -62,8 +61,8 @@ public record ErasureNotice(
       return Optional.empty();
     }
     try {
-      return Optional.of(JSON.readTree(event.data().toUtf8()));
-    } catch (JsonProcessingException e) {
+      return Optional.of(Json.MAPPER.readTree(event.data().toUtf8()));
+    } catch (JacksonException e) {
       // An application event from before the type was reserved.
       return Optional.empty();
     }
@@ -71,7 +70,7 @@ public record ErasureNotice(
 
   private static List<Long> numbers(JsonNode array) {
     List<Long> numbers = new ArrayList<>();
-    array.forEach(number -> numbers.add(number.asLong()));
+    array.forEach(number -> numbers.add(number.asLong(0)));
     return numbers;
   }
 

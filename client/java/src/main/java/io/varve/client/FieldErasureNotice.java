@@ -1,10 +1,10 @@
 package io.varve.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Announces that fields of one source's events were erased. The events remain, with {@code null} in
@@ -35,13 +35,13 @@ public record FieldErasureNotice(
                 event,
                 numbers(data, "version"),
                 numbers(data, "position"),
-                data.path("reason").asText(),
-                data.path("by").asText()));
+                data.path("reason").asString(""),
+                data.path("by").asString("")));
   }
 
   private static List<Long> numbers(JsonNode data, String name) {
     List<Long> numbers = new ArrayList<>();
-    data.path(CHANGED_EVENTS).forEach(changed -> numbers.add(changed.path(name).asLong()));
+    data.path(CHANGED_EVENTS).forEach(changed -> numbers.add(changed.path(name).asLong(0)));
     return numbers;
   }
 

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Append;
@@ -30,6 +29,7 @@ import java.util.Queue;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Plays the steps of a {@link Scenario} that concern groups and intents. */
 final class GroupSteps {
@@ -51,7 +51,7 @@ final class GroupSteps {
   void step(String kind, JsonNode step) {
     JsonNode value = step.get(kind);
     switch (kind) {
-      case "group" -> value.fieldNames().forEachRemaining(key -> set(key, value.get(key)));
+      case "group" -> value.propertyNames().forEach(key -> set(key, value.get(key)));
       case "created" ->
           assertThat(
                   take("a new group", group.created)
@@ -67,8 +67,8 @@ final class GroupSteps {
           session().send(ConsumeResponse.newBuilder().addAllConfirmed(numbers(value)));
       case "late" -> session().send(ConsumeResponse.newBuilder().addAllLate(numbers(value)));
       case "cancel" -> session().send(ConsumeResponse.newBuilder().addAllCancelled(numbers(value)));
-      case "cut" -> session().cut(ErrorCode.valueOf("ERROR_CODE_" + value.asText()));
-      case "answer" -> checkAnswer(value.asText());
+      case "cut" -> session().cut(ErrorCode.valueOf("ERROR_CODE_" + value.asString()));
+      case "answer" -> checkAnswer(value.asString());
       case "renewed" ->
           Eventually.holds(step.toString(), () -> group.renewed.contains(value.asLong()));
       case "reports" -> checkReports(texts(value));
@@ -124,11 +124,11 @@ final class GroupSteps {
   private void add(JsonNode event, String defaultSource, String defaultType) {
     NewEvent.Builder added =
         NewEvent.newBuilder()
-            .setSource(event.path("source").asText(defaultSource))
-            .setType(event.path("type").asText(defaultType))
-            .setId(event.path("id").asText())
+            .setSource(event.path("source").asString(defaultSource))
+            .setType(event.path("type").asString(defaultType))
+            .setId(event.path("id").asString())
             .addAllTags(texts(event.path("tags")))
-            .setContentType(event.path("contentType").asText())
+            .setContentType(event.path("contentType").asString())
             .setData(bytes(event.path("data")))
             .setMetadata(bytes(event.path("metadata")));
     log.decide(Append.newBuilder().addEvents(added).build());
@@ -136,8 +136,8 @@ final class GroupSteps {
 
   /** A string has one character per byte, so that it can hold malformed UTF-8. */
   private static ByteString bytes(JsonNode value) {
-    return value.isTextual()
-        ? ByteString.copyFrom(value.asText(), ISO_8859_1)
+    return value.isString()
+        ? ByteString.copyFrom(value.asString(), ISO_8859_1)
         : ByteString.copyFromUtf8(value.toString());
   }
 
@@ -177,7 +177,8 @@ final class GroupSteps {
     long number = delivered.size() + 1L;
     deliver(number, List.of(intent.asLong(log.head())));
     checkAnswer(
-        number + (step.has("fails") ? " REFUSE 0 " + step.get("fails").asText() : " ACKNOWLEDGE"));
+        number
+            + (step.has("fails") ? " REFUSE 0 " + step.get("fails").asString() : " ACKNOWLEDGE"));
     checkAppended(texts(step.path("appended")));
     session().send(ConsumeResponse.newBuilder().addConfirmed(number));
   }

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.testing.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Makes the calls of a {@link Scenario} with the Java client. */
 final class JavaDriver implements Scenario.Driver, AutoCloseable {
@@ -28,7 +28,7 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
   public List<String> perform(JsonNode call) {
     List<String> results = new ArrayList<>();
     try {
-      switch (call.get("call").asText()) {
+      switch (call.get("call").asString()) {
         case "connect" -> connect(call);
         case "append" -> append(call, results);
         case "head" -> results.add(Long.toString(client().head().position()));
@@ -47,7 +47,7 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
     Duration timeout = Duration.ofMillis(call.get("timeoutMs").asLong());
     client =
         settings
-            .apply(VarveClient.builder().target(call.get("targets").asText()).deadline(timeout))
+            .apply(VarveClient.builder().target(call.get("targets").asString()).deadline(timeout))
             .build();
   }
 
@@ -82,10 +82,10 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
   private void read(JsonNode call, List<String> results) {
     ReadOptions.Builder options = ReadOptions.builder();
     if (call.has("source")) {
-      options.source(call.get("source").asText());
+      options.source(call.get("source").asString());
     }
     if (call.has("type")) {
-      options.filter(Filter.types(call.get("type").asText()));
+      options.filter(Filter.types(call.get("type").asString()));
     }
     if (call.has("backward")) {
       options.backward();
@@ -104,10 +104,10 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
   private void subscribe(JsonNode call) {
     SubscribeOptions.Builder options = SubscribeOptions.builder();
     if (call.has("source")) {
-      options.source(call.get("source").asText());
+      options.source(call.get("source").asString());
     }
     if (call.has("type")) {
-      options.filter(Filter.types(call.get("type").asText()));
+      options.filter(Filter.types(call.get("type").asString()));
     }
     subscription = client().follow(options.build());
   }

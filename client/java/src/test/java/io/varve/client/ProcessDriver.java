@@ -3,8 +3,6 @@ package io.varve.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Lets a program make the calls of a {@link Scenario}: one line of JSON goes each way. */
 final class ProcessDriver implements Scenario.Driver, AutoCloseable {

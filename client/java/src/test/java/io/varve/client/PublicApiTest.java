@@ -42,11 +42,9 @@ class PublicApiTest {
     return type.isPrimitive()
         || type.getName().startsWith("java.")
         || type.getName().startsWith("javax.sql.")
-        || type.getName().equals("com.fasterxml.jackson.databind.ObjectMapper")
-        || type.getName().equals("com.fasterxml.jackson.core.JsonGenerator")
+        || type.getName().startsWith("tools.jackson.databind.json.JsonMapper")
         || type.getName().equals("com.codahale.metrics.MetricRegistry")
         || type.getName().equals("io.opentelemetry.api.OpenTelemetry")
-        || type.getName().equals("com.fasterxml.jackson.core.JsonProcessingException")
         || publicTypes.stream().anyMatch(own -> own.getPackageName().equals(type.getPackageName()));
   }
 

@@ -22,7 +22,7 @@ class PythonScenariosTest {
   static Stream<Scenario> withoutIntents() throws IOException {
     return Scenario.all().stream()
         .filter(one ->
-            one.steps().stream().noneMatch(step -> step.path("call").asText().equals("decide")));
+            one.steps().stream().noneMatch(step -> step.path("call").asString().equals("decide")));
   }
 
   @ParameterizedTest

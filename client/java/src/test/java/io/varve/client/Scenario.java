@@ -1,7 +1,5 @@
 package io.varve.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.varve.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * One scenario of {@code client/scenarios}, whose README describes the format.
@@ -17,6 +18,12 @@ import java.util.stream.Stream;
  * @param timeoutMs how long the client's calls may take; 0 = a minute
  */
 record Scenario(String name, boolean renames, long timeoutMs, List<JsonNode> steps) {
+
+  private static final YAMLMapper YAML =
+      YAMLMapper.builder()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
 
   /** A client under test. */
   interface Driver {
@@ -28,7 +35,7 @@ record Scenario(String name, boolean renames, long timeoutMs, List<JsonNode> ste
     List<Scenario> all = new ArrayList<>();
     try (Stream<Path> files = Files.list(Checkout.file("client/scenarios"))) {
       for (Path file : files.filter(one -> one.toString().endsWith(".yaml")).sorted().toList()) {
-        all.addAll(List.of(new YAMLMapper().readValue(file.toFile(), Scenario[].class)));
+        all.addAll(List.of(YAML.readValue(file.toFile(), Scenario[].class)));
       }
     }
     return all;
@@ -37,7 +44,7 @@ record Scenario(String name, boolean renames, long timeoutMs, List<JsonNode> ste
   /** The elements of an array as texts; none if it is missing. */
   static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
-    array.forEach(element -> texts.add(element.asText()));
+    array.forEach(element -> texts.add(element.asString()));
     return texts;
   }
 

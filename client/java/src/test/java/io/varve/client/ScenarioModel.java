@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Commands;
@@ -14,6 +13,7 @@ import io.varve.client.serialization.EventSerializationException;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /** The event types, aggregate and command that {@code client/scenarios/README.md} specifies. */
 final class ScenarioModel {

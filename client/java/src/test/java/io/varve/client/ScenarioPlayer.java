@@ -7,9 +7,6 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadRequest;
@@ -25,6 +22,9 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs a {@link Scenario} with scripted nodes, and fails if the client deviates from it. */
 final class ScenarioPlayer {
@@ -73,12 +73,12 @@ final class ScenarioPlayer {
   }
 
   private void step(JsonNode step) throws Exception {
-    String kind = step.fieldNames().next();
+    String kind = step.propertyNames().iterator().next();
     JsonNode value = step.get(kind);
     switch (kind) {
       case "call" -> perform(step);
       case "node" ->
-          step.fieldNames().forEachRemaining(key -> set(node(value.asText()), key, step.get(key)));
+          step.propertyNames().forEach(key -> set(node(value.asString()), key, step.get(key)));
       case "leader" -> nodes.values().forEach(node -> set(node, kind, value));
       case "members" -> {
         String members =
@@ -87,22 +87,22 @@ final class ScenarioPlayer {
             .values()
             .forEach(node -> node.membersHeader = step.required("version") + " " + members);
       }
-      case "kill" -> node(value.asText()).kill();
-      case "fill" -> log.fill(step.path("source").asText("s"), value.asInt());
+      case "kill" -> node(value.asString()).kill();
+      case "fill" -> log.fill(step.path("source").asString("s"), value.asInt());
       case "remember" -> {
         log.forget();
         log.window = value.asLong();
       }
-      case "appendUntil" -> appendUntil(node(value.asText()));
+      case "appendUntil" -> appendUntil(node(value.asString()));
       case "awaitAppend" ->
-          Eventually.holds(step.toString(), () -> !node(value.asText()).received.isEmpty());
+          Eventually.holds(step.toString(), () -> !node(value.asString()).received.isEmpty());
       case "awaitProbe" ->
-          Eventually.holds(step.toString(), () -> node(value.asText()).probes.get() > 0);
+          Eventually.holds(step.toString(), () -> node(value.asString()).probes.get() > 0);
       case "log" ->
           assertThat(log.events().stream().map(event -> event.getData().toStringUtf8()))
               .as("the log")
               .isEqualTo(texts(value));
-      case "received" -> value.fieldNames().forEachRemaining(name -> checkReceived(name, value));
+      case "received" -> value.propertyNames().forEach(name -> checkReceived(name, value));
       case "readFrom" ->
           assertThat(node("a").readRequests)
               .last()
@@ -119,7 +119,7 @@ final class ScenarioPlayer {
   }
 
   private void perform(JsonNode step) throws Exception {
-    JsonNode call = step.<ObjectNode>deepCopy().without(List.of("expect", "eventually"));
+    JsonNode call = ((ObjectNode) step).deepCopy().without(List.of("expect", "eventually"));
     List<String> expected = texts(step.path("expect"));
     if (step.has("eventually")) {
       Eventually.holds(step.toString(), () -> driver.perform(call).equals(expected));
@@ -133,14 +133,15 @@ final class ScenarioPlayer {
       case "node" -> {}
       case "appends" -> script(node, texts(value));
       case "retryAfterMs" -> node.overloadedFor = Duration.ofMillis(value.asLong());
-      case "leader" -> node.leader = node(value.asText())::address;
-      case "reaches" -> reaches(node, node(value.asText()));
+      case "leader" -> node.leader = node(value.asString())::address;
+      case "reaches" -> reaches(node, node(value.asString()));
       case "cutAfter" -> node.cutAfterBatches = value.asInt();
       case "applied" -> node.applied = value.asLong();
       case "refuse" ->
           node.refuse =
               Optional.of(
-                  FakeLog.error(ErrorCode.valueOf("ERROR_CODE_" + value.asText()), "as scripted"));
+                  FakeLog.error(
+                      ErrorCode.valueOf("ERROR_CODE_" + value.asString()), "as scripted"));
       case "silent" -> node.silent = value.asBoolean();
       case "slow" -> node.slow = value.asBoolean();
       case "lagging" -> node.lagging = value.isNull() ? null : value.asBoolean();

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
@@ -25,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The group and intent handlers that {@code client/scenarios/README.md} specifies. */
 @SuppressWarnings("deprecation") // Released calls keep working.
@@ -42,7 +42,7 @@ final class ScenarioWorker implements AutoCloseable {
   }
 
   void perform(VarveClient client, JsonNode call, List<String> results) {
-    switch (call.get("call").asText()) {
+    switch (call.get("call").asString()) {
       case "consume" -> consume(client, call);
       case "decide" ->
           start(
@@ -54,8 +54,8 @@ final class ScenarioWorker implements AutoCloseable {
       case "load", "spend" -> results.add(model(client).perform(call));
       case "handle" -> start(model(client).consumer(reports::add));
       case "finish" ->
-          Objects.requireNonNull(waiting.remove(call.get("handler").asText()))
-              .add(call.path("by").asText());
+          Objects.requireNonNull(waiting.remove(call.get("handler").asString()))
+              .add(call.path("by").asString());
       case "stop" -> consumers.forEach(ScenarioWorker::stop);
       case "reports" -> reports.drainTo(results);
       default -> throw new IllegalArgumentException("no such call: " + call);

@@ -2,7 +2,6 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Checks the Java client against {@code client/scenarios}, and that the scenarios detect faulty
@@ -66,7 +66,7 @@ class ScenariosTest {
         client ->
             call -> {
               if (call.has("count")) {
-                client.perform(call.<ObjectNode>deepCopy().put("call", "subscribe"));
+                client.perform(((ObjectNode) call).deepCopy().put("call", "subscribe"));
               }
               return client.perform(call);
             },

@@ -1,7 +1,5 @@
 package io.varve.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.LogMovedException;
@@ -9,18 +7,19 @@ import io.varve.client.LogNotFoundException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
 import java.util.UUID;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Keeps the history that an exact copy shares with its original from reaching Kafka twice. */
 final class ExactCopies {
   private static final Logger LOG = LoggerFactory.getLogger(ExactCopies.class);
   private static final String RESTORES = "_varve/restores";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final VarveClient client;
   private final SourceConfig config;
@@ -42,7 +41,7 @@ final class ExactCopies {
         client.log(log).read(ReadOptions.builder().source(RESTORES).backward().build())) {
       for (Event record : newestFirst) {
         JsonNode restore = parse(record);
-        if (restore.has("copyOf") && isCopied(restore.get("copyOf").asText())) {
+        if (restore.has("copyOf") && isCopied(restore.get("copyOf").asString(""))) {
           throw choiceNeeded(log, identity, restore);
         }
       }
@@ -72,20 +71,20 @@ final class ExactCopies {
 
   private static JsonNode parse(Event record) {
     try {
-      return JSON.readTree(record.data().toByteArray());
-    } catch (IOException notJson) {
+      return Json.MAPPER.readTree(record.data().toByteArray());
+    } catch (JacksonException notJson) {
       LOG.warn("Ignoring the record at position {} of {}: not JSON", record.position(), RESTORES);
-      return JSON.missingNode();
+      return Json.MAPPER.missingNode();
     }
   }
 
   private static ConnectException choiceNeeded(String log, UUID identity, JsonNode restore) {
-    long shared = restore.path("lastPosition").asLong();
+    long shared = restore.path("lastPosition").asLong(0);
     return new ConnectException(
         ("The log %s is an exact copy of %s up to position %d, so Kafka would get those events twice."
                 + " Stop the connector, set this log's offset to {\"position\": %d, \"identity\": \"%s\"},"
                 + " and resume. To copy those events too, use the position 0. If the original was"
                 + " dropped with a lower offset, use that position.")
-            .formatted(log, restore.get("copyOf").asText(), shared, shared, identity));
+            .formatted(log, restore.get("copyOf").asString(""), shared, shared, identity));
   }
 }

@@ -2,16 +2,8 @@ package io.varve.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.NumberOutput;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
@@ -25,6 +17,15 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.io.NumberOutput;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The form in which a payload goes to the transforms and the value converter. It follows from the
@@ -48,7 +49,7 @@ enum PayloadFormat {
                       StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
                   .build())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .build();
 
@@ -106,7 +107,7 @@ enum PayloadFormat {
       return json.isMissingNode()
           ? Optional.empty()
           : Optional.of(new SchemaAndValue(schema, valueOf(json)));
-    } catch (IOException | NumberFormatException e) {
+    } catch (JacksonException | NumberFormatException e) {
       return Optional.empty();
     }
   }
@@ -125,19 +126,19 @@ enum PayloadFormat {
     if (json.isNumber()) {
       return numberOf(json);
     }
-    return json.isBoolean() ? (Object) json.booleanValue() : json.textValue();
+    return json.isBoolean() ? (Object) json.booleanValue() : json.stringValue();
   }
 
   /** Without a schema, Connect has only longs and doubles. Text keeps the digits of the rest. */
   private static Object numberOf(JsonNode number) {
     if (number.isIntegralNumber()) {
-      return number.canConvertToLong() ? (Object) number.longValue() : number.asText();
+      return number.canConvertToLong() ? (Object) number.longValue() : number.asString();
     }
-    double rounded = number.doubleValue();
+    double rounded = number.decimalValue().doubleValue();
     boolean exact =
         Double.isFinite(rounded)
             && new BigDecimal(NumberOutput.toString(rounded, true)).compareTo(number.decimalValue())
                 == 0;
-    return exact ? (Object) rounded : number.asText();
+    return exact ? (Object) rounded : number.asString();
   }
 }

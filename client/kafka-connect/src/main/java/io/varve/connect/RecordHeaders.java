@@ -1,13 +1,13 @@
 package io.varve.connect;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.varve.client.Event;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Headers;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Maps the parts of an event beside its payload to a record's headers. */
 final class RecordHeaders {

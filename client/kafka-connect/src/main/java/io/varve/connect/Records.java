@@ -2,7 +2,6 @@ package io.varve.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.varve.client.Event;
 import io.varve.client.projections.Projection;
 import java.util.Map;
@@ -13,6 +12,7 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Maps events to Connect's records. */
 final class Records {

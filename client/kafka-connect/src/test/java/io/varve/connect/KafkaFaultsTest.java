@@ -4,7 +4,6 @@ import static io.varve.connect.KafkaServers.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.client.AppendRequest;
@@ -45,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares a topic with the logs, after kills of Connect's workers, Varve and the broker, and after
@@ -353,7 +353,7 @@ class KafkaFaultsTest {
   private String traces(NodeProcess worker) throws IOException {
     return kafka
         .call(worker, "GET", "/connectors/events/status", null)
-        .findValuesAsText("trace")
+        .findValuesAsString("trace")
         .toString();
   }
 
@@ -361,7 +361,7 @@ class KafkaFaultsTest {
     JsonNode tasks = kafka.call(worker, "GET", "/connectors/events/status", null).get("tasks");
     return tasks
         .valueStream()
-        .filter(task -> task.get("state").asText().equals("RUNNING"))
+        .filter(task -> task.get("state").asString().equals("RUNNING"))
         .map(task -> task.get("worker_id"))
         .distinct()
         .count();

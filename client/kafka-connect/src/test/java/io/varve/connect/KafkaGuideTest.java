@@ -3,9 +3,6 @@ package io.varve.connect;
 import static io.varve.connect.KafkaServers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.cli.CliNodes;
 import io.varve.cli.Varve;
 import io.varve.testing.Checkout;
@@ -29,6 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs docs/kafka-connect.md from top to bottom, on other ports. */
 @Tag("system")
@@ -162,8 +162,8 @@ class KafkaGuideTest {
   @Test
   @Order(4)
   void oneRequestResumesAfterARestore() throws Exception {
-    String position = loseEventByRestore(5).get("position").asText();
-    String identity = JSON.readTree(run("./varve head --json")).get("logIdentity").asText();
+    String position = loseEventByRestore(5).get("position").asString();
+    String identity = JSON.readTree(run("./varve head --json")).get("logIdentity").asString();
 
     run(Manual.snippet("kafka-set-offset").replace("1200", position).replace("IDENTITY", identity));
 
@@ -260,7 +260,7 @@ class KafkaGuideTest {
 
   private void awaitHeartbeat(String connector) throws IOException, InterruptedException {
     run("./varve append --source other --type Omitted");
-    String head = JSON.readTree(run("./varve head --json")).get("head").asText();
+    String head = JSON.readTree(run("./varve head --json")).get("head").asString();
     Eventually.holds(
         "a heartbeat to advance the offset",
         TIMEOUT,
@@ -268,7 +268,7 @@ class KafkaGuideTest {
             kafka
                 .call(worker, "GET", "/connectors/" + connector + "/offsets", null)
                 .at("/offsets/0/offset/position")
-                .asText()
+                .asString()
                 .equals(head));
   }
 }

@@ -2,8 +2,6 @@ package io.varve.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
@@ -24,6 +22,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A Kafka broker and Connect workers from Maven's artifacts, each a process. */
 final class KafkaServers implements AutoCloseable {

@@ -1,7 +1,5 @@
 package io.varve.connect;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.NewEvent;
@@ -10,6 +8,9 @@ import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Saves a connector's offsets in the middle of three logs. {@code
@@ -18,7 +19,7 @@ import java.util.Map;
 public final class OffsetsFixture {
   /** A worker stores offsets as JSON too, and reads each integer as a long. */
   static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
+      JsonMapper.builder().enable(DeserializationFeature.USE_LONG_FOR_INTS).build();
 
   record Stored(Map<String, ?> partition, Map<String, Object> offset) {}
 

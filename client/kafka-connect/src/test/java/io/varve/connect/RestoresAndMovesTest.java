@@ -2,7 +2,6 @@ package io.varve.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tasks while their logs are restored, move between clusters, or are unavailable. */
 @Tag("integration")
@@ -92,7 +92,7 @@ class RestoresAndMovesTest {
             "position",
             restore.at("/data/lastPosition").asLong(),
             "identity",
-            run(first, "head --json --log " + LOG).onlyJson().get("logIdentity").asText()));
+            run(first, "head --json --log " + LOG).onlyJson().get("logIdentity").asString()));
     connector.start(1).await(3);
     assertThat(connector.headers("ce_type")).containsExactly("Kept", "Lost", "New");
     assertThat(connector.headers("varve_version")).containsExactly("1", "2", "2");
@@ -139,7 +139,7 @@ class RestoresAndMovesTest {
       run(first, "log drop " + LOG + " --yes");
     }
     String identity =
-        run(first, "head --json --log tenant-a-2").onlyJson().get("logIdentity").asText();
+        run(first, "head --json --log tenant-a-2").onlyJson().get("logIdentity").asString();
 
     assertThat(connector.awaitFailure())
         .contains(

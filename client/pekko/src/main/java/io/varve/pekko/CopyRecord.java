@@ -1,8 +1,5 @@
 package io.varve.pekko;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
@@ -15,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.TimeBasedUUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The state of a copy from another journal: the newest event of one source.
@@ -42,7 +42,7 @@ record CopyRecord(Optional<Long> position, Set<String> tags) {
       return Optional.of(STARTED).filter(started -> record.type().equals(STARTED_TYPE));
     }
     Set<String> tags = new HashSet<>();
-    Payloads.parse(record.data()).path("tags").forEach(tag -> tags.add(tag.asText()));
+    Payloads.parse(record.data()).path("tags").forEach(tag -> tags.add(tag.asString()));
     return Optional.of(new CopyRecord(Optional.of(record.position()), tags));
   }
 
@@ -110,8 +110,8 @@ record CopyRecord(Optional<Long> position, Set<String> tags) {
     putOffset(expected, offset);
     return Payloads.parse(event.metadata())
         .path(OFFSET)
-        .asText()
-        .equals(expected.path(OFFSET).asText());
+        .asString("")
+        .equals(expected.path(OFFSET).asString(""));
   }
 
   /** Whether a tag's event comes after an offset of the other journal. */
@@ -124,7 +124,7 @@ record CopyRecord(Optional<Long> position, Set<String> tags) {
         && compare(
                 copied.isNumber()
                     ? Offset.sequence(copied.asLong())
-                    : Offset.timeBasedUUID(UUID.fromString(copied.asText())),
+                    : Offset.timeBasedUUID(UUID.fromString(copied.asString())),
                 offset)
             > 0;
   }

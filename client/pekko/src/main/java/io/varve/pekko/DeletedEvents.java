@@ -1,9 +1,9 @@
 package io.varve.pekko;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * What Pekko has deleted of an entity's events, as versions; 0 = none. The newest record in a
@@ -28,9 +28,9 @@ record DeletedEvents(long discarded, long replaced, long deleted) {
       return NONE;
     }
     JsonNode data = Payloads.parse(record.data());
-    long deleted = data.path("upToVersion").asLong();
+    long deleted = data.path("upToVersion").asLong(0);
     return new DeletedEvents(
-        data.path("discardedUpToVersion").asLong(),
+        data.path("discardedUpToVersion").asLong(0),
         data.path("replacedUpToVersion").asLong(deleted),
         deleted);
   }

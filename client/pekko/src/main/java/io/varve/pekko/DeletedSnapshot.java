@@ -1,9 +1,9 @@
 package io.varve.pekko;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Takes the key of a deleted snapshot or chunk. Unlike a tombstone, it shows in a listing of keys,
@@ -23,7 +23,8 @@ record DeletedSnapshot(long version, boolean allEarlier) {
     JsonNode data = Payloads.parse(event.data());
     return Optional.of(
         new DeletedSnapshot(
-            data.path("version").asLong(event.version() - 1), data.path("allEarlier").asBoolean()));
+            data.path("version").asLong(event.version() - 1),
+            data.path("allEarlier").asBoolean(false)));
   }
 
   NewEvent toRecord(String persistenceId, String key) {

@@ -2,8 +2,6 @@ package io.varve.pekko;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
@@ -20,6 +18,8 @@ import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.Offset;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Maps Pekko's events to Varve's: the persistence id is the source, and its number the version. */
 final class JournalEvents {
@@ -96,10 +96,10 @@ final class JournalEvents {
                 payloads.deserialize(event.data().toByteArray(), metadata),
                 event.version(),
                 event.source(),
-                metadata.path("adapterManifest").asText(),
+                metadata.path("adapterManifest").asString(""),
                 false,
                 ActorRef.noSender(),
-                metadata.path("writerUuid").asText())
+                metadata.path("writerUuid").asString(""))
             .withTimestamp(timestamp(event));
     Option<Object> about = payloads.pekkoMetadata(metadata);
     return about.isDefined() ? repr.withMetadata(about.get()) : repr;

@@ -1,12 +1,8 @@
 package io.varve.pekko;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
 import java.util.Base64;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -15,6 +11,10 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.serialization.jackson.JacksonJsonSerializer;
 import scala.Option;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts events and snapshots with Pekko's serializers. The payload has only the serializer's
@@ -23,8 +23,6 @@ import scala.Option;
 final class Payloads {
   /** The nodes' default limit. */
   static final int MAX_BYTES = 1 << 20;
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   record Serialized(Bytes data, String contentType, ObjectNode metadata) {}
 
@@ -39,7 +37,8 @@ final class Payloads {
     Serializer serializer = serialization.findSerializerFor(value);
     byte[] data = serialization.serialize(value).get();
     ObjectNode metadata =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("serializerId", serializer.identifier())
             .put("serializerManifest", Serializers.manifestFor(serializer, value));
     if (about.isDefined()) {
@@ -63,7 +62,9 @@ final class Payloads {
   Object deserialize(byte[] data, JsonNode metadata) {
     return serialization
         .deserialize(
-            data, metadata.get("serializerId").asInt(), metadata.get("serializerManifest").asText())
+            data,
+            metadata.get("serializerId").asInt(),
+            metadata.get("serializerManifest").asString())
         .get();
   }
 
@@ -85,7 +86,7 @@ final class Payloads {
     return nested == null
         ? Option.empty()
         : Option.apply(
-            deserialize(Base64.getDecoder().decode(nested.get("data").asText()), nested));
+            deserialize(Base64.getDecoder().decode(nested.get("data").asString()), nested));
   }
 
   /** Parses the metadata of an event that has a serialized value. */
@@ -102,9 +103,9 @@ final class Payloads {
   /** Returns a missing node for anything but JSON. */
   static JsonNode parse(Bytes json) {
     try {
-      return JSON.readTree(json.toByteArray());
-    } catch (IOException notJson) {
-      return JSON.missingNode();
+      return Json.MAPPER.readTree(json.toByteArray());
+    } catch (JacksonException notJson) {
+      return Json.MAPPER.missingNode();
     }
   }
 
@@ -115,10 +116,10 @@ final class Payloads {
   }
 
   private static boolean isJson(byte[] data) {
-    try (JsonParser parser = JSON.createParser(data)) {
+    try (JsonParser parser = Json.MAPPER.createParser(data)) {
       parser.nextToken();
       return parser.skipChildren().nextToken() == null;
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       return false;
     }
   }

@@ -1,6 +1,5 @@
 package io.varve.pekko;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Bytes;
@@ -26,6 +25,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Keeps snapshots as keyed events, in a source per entity. Keys sort from the highest sequence
@@ -165,7 +165,7 @@ final class Snapshots {
         .keys(
             log,
             LatestOptions.builder(snapshot.source())
-                .keyPrefix(metadata.get("chunkKeyPrefix").asText())
+                .keyPrefix(metadata.get("chunkKeyPrefix").asString())
                 .build(),
             chunk -> {
               if (hasState(chunk)) {

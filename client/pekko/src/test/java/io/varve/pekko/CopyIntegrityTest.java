@@ -268,7 +268,7 @@ class CopyIntegrityTest extends OnOneNode {
     copy("jdbc-read-journal.class = \"" + QueriesWithoutAdapters.class.getName() + "\"");
 
     try (EventStream events = log.read(ReadOptions.builder().source("a").build())) {
-      assertThat(events.stream().map(e -> Payloads.metadata(e).path("adapterManifest").asText()))
+      assertThat(events.stream().map(e -> Payloads.metadata(e).path("adapterManifest").asString()))
           .containsExactly("v1", "v1");
     }
   }

@@ -3,7 +3,6 @@ package io.varve.pekko;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.varve.client.Event;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class JournalTest extends OnOneNode {
@@ -170,7 +170,7 @@ class JournalTest extends OnOneNode {
     node.cli().run("index", "create", "text", "--data", "/text", "--wait", "--log", name);
     JsonNode found =
         node.cli().run("read", "--where", "text=hello", "--log", name, "--json").json().get(0);
-    assertThat(found.at("/data/text").asText()).isEqualTo("hello");
+    assertThat(found.at("/data/text").asString()).isEqualTo("hello");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.varve.testkit;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
@@ -13,11 +12,11 @@ import io.varve.client.VarveClient;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.Rejection;
+import io.varve.client.internal.json.Json;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
 import io.varve.sources.SystemSource;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.opentest4j.AssertionFailedError;
+import tools.jackson.core.JacksonException;
 
 /**
  * The outcome of a command that a {@link Specification} executed. Each {@code then…} method throws
@@ -261,8 +261,8 @@ public final class Outcome {
     try {
       return json.isEmpty()
           ? Map.of()
-          : new ObjectMapper().readerForMapOf(String.class).readValue(json.toByteArray());
-    } catch (IOException e) {
+          : Json.MAPPER.readerForMapOf(String.class).readValue(json.toByteArray());
+    } catch (JacksonException e) {
       throw new AssertionError("the metadata is not that of an EventWith: " + json.toUtf8(), e);
     }
   }

@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.SchemaViolation;
@@ -38,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A record's schema accepts the serializer's output, and rejects unreadable payloads. */
 @VarveTest
@@ -108,7 +108,8 @@ class EventSchemasTest {
             Duration.ofDays(1),
             Year.of(2026),
             Month.MAY);
-    return JsonEventSerializer.standardMapper()
+    return JsonEventSerializer.standard()
+        .mapper()
         .valueToTree(
             new Everything(
                 UUID.randomUUID(),

@@ -3,9 +3,6 @@ package io.varve.deployment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
 import java.io.IOException;
@@ -16,6 +13,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** Each alert fires when it should, and names only metrics and sections that the manual has. */
 class AlertRulesTest {
@@ -36,7 +36,7 @@ class AlertRulesTest {
             .readTree(RULES.toFile())
             .requiredAt("/groups/0/rules")) {
       assertThat(CASES).content().contains("alertname=" + rule.get("alert"));
-      URI runbook = URI.create(rule.at("/annotations/runbook").asText());
+      URI runbook = URI.create(rule.at("/annotations/runbook").asString());
       assertThat(Checkout.file(runbook.getPath()))
           .content(UTF_8)
           .containsIgnoringCase("# " + runbook.getFragment().replace('-', ' ') + "\n");

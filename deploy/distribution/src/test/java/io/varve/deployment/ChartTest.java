@@ -4,9 +4,6 @@ import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.google.common.collect.Streams;
 import io.varve.cli.backup.BackupCommand;
 import io.varve.cli.backup.RestoreCommand;
@@ -43,6 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** Tests the output of {@code helm template}, and that the Kustomize files match it. */
 @Tag("system")
@@ -195,7 +195,7 @@ class ChartTest {
   }
 
   private static List<String> arguments(JsonNode job) {
-    return Streams.stream(job.findValue("args")).map(JsonNode::asText).toList();
+    return Streams.stream(job.findValue("args")).map(JsonNode::asString).toList();
   }
 
   /** Flattens the objects to one line per value, without tool-specific metadata. */
@@ -203,7 +203,9 @@ class ChartTest {
     List<String> lines = new ArrayList<>();
     for (JsonNode object : objects) {
       flatten(
-          object.path("kind").asText() + " " + object.at("/metadata/name").asText(), object, lines);
+          object.path("kind").asString() + " " + object.at("/metadata/name").asString(),
+          object,
+          lines);
     }
     Pattern ofHelm =
         Pattern.compile(
@@ -228,10 +230,12 @@ class ChartTest {
     } else if (node.isArray()) {
       for (int i = 0; i < node.size(); i++) {
         flatten(
-            path + "/" + node.get(i).path("name").asText(Integer.toString(i)), node.get(i), lines);
+            path + "/" + node.get(i).path("name").asString(Integer.toString(i)),
+            node.get(i),
+            lines);
       }
     } else if (path.endsWith(".yaml")) {
-      flatten(path, YAML.readTree(node.asText()), lines);
+      flatten(path, YAML.readTree(node.asString()), lines);
     } else {
       lines.add(path + " = " + node);
     }
@@ -262,7 +266,7 @@ class ChartTest {
     assertThat(
             SigningKeys.open(write(all, "Secret", "orders-gateway-keys", "keys.json"), false).ids())
         .hasSize(1);
-    assertThat(all.only("Ingress").findValuesAsText("path")).contains("/v1").doesNotContain("/");
+    assertThat(all.only("Ingress").findValuesAsString("path")).contains("/v1").doesNotContain("/");
   }
 
   @Test
@@ -275,8 +279,8 @@ class ChartTest {
                 + "gateways.volumeMounts[0].name=b,gateways.volumeMounts[0].mountPath=/etc/b");
     JsonNode pod = all.named("Deployment", "varve-gateway").at("/spec/template/spec");
 
-    assertThat(pod.path("volumes").findValuesAsText("secretName")).contains("cluster-b");
-    assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("mountPath"))
+    assertThat(pod.path("volumes").findValuesAsString("secretName")).contains("cluster-b");
+    assertThat(pod.at("/containers/0/volumeMounts").findValuesAsString("mountPath"))
         .contains("/etc/b");
     assertThat(write(all, "ConfigMap", "varve-gateway", "gateway.yaml"))
         .content()
@@ -287,7 +291,7 @@ class ChartTest {
     JsonNode value = manifest.named(kind, name).path("data").required(key);
     return Files.write(
         directory.resolve(name + "-" + key),
-        kind.equals("Secret") ? value.binaryValue() : value.asText().getBytes(UTF_8));
+        kind.equals("Secret") ? value.binaryValue() : value.asString().getBytes(UTF_8));
   }
 
   @Test
@@ -296,10 +300,10 @@ class ChartTest {
     Manifest other = chart("other", EVERYTHING);
 
     assertThat(one.objects())
-        .allMatch(object -> object.at("/metadata/name").asText().matches("(data-)?one(-.*)?"));
+        .allMatch(object -> object.at("/metadata/name").asString().matches("(data-)?one(-.*)?"));
     assertThat(
             one.objects().stream()
-                .flatMap(object -> object.findValuesAsText("app.kubernetes.io/name").stream()))
+                .flatMap(object -> object.findValuesAsString("app.kubernetes.io/name").stream()))
         .containsOnly("one", "one-gateway");
     assertThat(one.only("StatefulSet").toString()).contains("one-node.shop");
     assertThat(other.only("StatefulSet").toString()).contains("other-node.shop");
@@ -313,10 +317,10 @@ class ChartTest {
     JsonNode trust =
         all.named(
             "Secret",
-            annotations.get("route.openshift.io/destination-ca-certificate-secret").asText());
+            annotations.get("route.openshift.io/destination-ca-certificate-secret").asString());
 
     assertThat(all.only("Ingress").at("/spec/tls").isMissingNode()).isTrue();
-    assertThat(annotations.get("route.openshift.io/termination").asText()).isEqualTo("reencrypt");
+    assertThat(annotations.get("route.openshift.io/termination").asString()).isEqualTo("reencrypt");
     assertThat(trust.at("/data/tls.crt"))
         .isEqualTo(all.named("Secret", "varve-gateway-tls").at("/data/ca.crt"));
     assertThat(chart("varve", "ingress.host=varve.example.com").only("Ingress").at("/spec/tls"))
@@ -329,7 +333,7 @@ class ChartTest {
         chart("varve", EVERYTHING)
             .named("Job", "varve-restore")
             .at("/spec/template/spec/containers/0/command/2")
-            .asText();
+            .asString();
     Path data = directory.resolve("data");
     Path varve =
         Files.writeString(
@@ -363,11 +367,11 @@ class ChartTest {
     JsonNode claim = all.only("PersistentVolumeClaim").at("/metadata/annotations");
     JsonNode job = all.named("Job", "varve-restore").at("/metadata/annotations");
 
-    assertThat(claim.fieldNames()).toIterable().noneMatch(name -> name.contains("hook"));
-    assertThat(claim.path("helm.sh/resource-policy").asText()).isEqualTo("keep");
-    assertThat(claim.path("argocd.argoproj.io/sync-options").asText())
+    assertThat(claim.propertyNames()).noneMatch(name -> name.contains("hook"));
+    assertThat(claim.path("helm.sh/resource-policy").asString()).isEqualTo("keep");
+    assertThat(claim.path("argocd.argoproj.io/sync-options").asString())
         .isEqualTo("Prune=false,Delete=false");
-    assertThat(job.path("argocd.argoproj.io/hook").asText()).isEqualTo("Sync");
+    assertThat(job.path("argocd.argoproj.io/hook").asString()).isEqualTo("Sync");
     assertThat(job.path("argocd.argoproj.io/sync-wave").asInt())
         .isNegative()
         .isEqualTo(claim.path("argocd.argoproj.io/sync-wave").asInt());
@@ -398,7 +402,7 @@ class ChartTest {
   @Test
   void everyPodGetsTheLabels() throws Exception {
     assertThat(pods("podLabels.team=all,nodes.podLabels.team=data,gateways.podLabels.team=web"))
-        .extracting(pod -> pod.at("/metadata/labels/team").asText())
+        .extracting(pod -> pod.at("/metadata/labels/team").asString())
         .containsExactlyInAnyOrder("data", "web", "all", "all", "all", "all");
   }
 
@@ -465,9 +469,9 @@ class ChartTest {
     Manifest made = chart("varve", "tls.mode=certManager,tls.issuerRef.name=mine,tls.trust=bundle");
 
     assertThat(made.ofKind("Certificate"))
-        .extracting(certificate -> certificate.at("/spec/secretName").asText())
+        .extracting(certificate -> certificate.at("/spec/secretName").asString())
         .containsExactlyInAnyOrder("varve-tls", "varve-gateway-tls", "varve-client-tls");
-    assertThat(made.named("Certificate", "varve-tls").at("/spec/dnsNames/0").asText())
+    assertThat(made.named("Certificate", "varve-tls").at("/spec/dnsNames/0").asString())
         .isEqualTo("varve-node.shop");
     assertThat(made.only("StatefulSet").findValue("sources"))
         .hasToString("[{\"configMap\":{\"name\":\"bundle\"}}]");
@@ -482,13 +486,13 @@ class ChartTest {
 
     assertThat(Programs.run(List.of("promtool", "check", "rules", file.toString())))
         .contains("SUCCESS");
-    assertThat(rules.at("/metadata/labels/release").asText()).isEqualTo("stack");
+    assertThat(rules.at("/metadata/labels/release").asString()).isEqualTo("stack");
     String own = Pattern.quote("{namespace=\"shop\",job=~\"orders|orders-gateway\"");
     assertThat(rules.at("/spec/groups/0/rules"))
         .isNotEmpty()
         .allSatisfy(rule -> {
-          assertThat(rule.at("/labels/team").asText()).isEqualTo("data");
-          assertThat(rule.get("expr").asText())
+          assertThat(rule.at("/labels/team").asString()).isEqualTo("data");
+          assertThat(rule.get("expr").asString())
               .containsPattern(own)
               .doesNotContainPattern("\\b(varve_\\w++|up)(?!" + own + ")");
         });

@@ -4,7 +4,6 @@ import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.faults.CallersProcess;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Follows docs/containers.md with the machine's Compose and Prometheus, then breaks each node under
@@ -164,7 +164,7 @@ class ComposeIT {
     Path monitoring = Checkout.file("deploy/monitoring");
     List<String> queries = new ArrayList<>(List.of("sum(up) == 5"));
     queries.addAll(
-        JSON.readTree(monitoring.resolve("dashboard.json").toFile()).findValuesAsText("expr"));
+        JSON.readTree(monitoring.resolve("dashboard.json").toFile()).findValuesAsString("expr"));
     Pattern.compile("varve_\\w+")
         .matcher(Files.readString(monitoring.resolve("alerts.yaml")))
         .results()

@@ -3,7 +3,6 @@ package io.varve.deployment;
 import static io.varve.testing.Checkout.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.config.ConfigKey;
 import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Renders {@code k8s/gateway} with {@code kubectl kustomize}, and checks that its objects are
@@ -50,14 +50,14 @@ class GatewayManifestTest {
 
     Manifest overlay = Manifest.rendered("kubectl kustomize " + directory);
 
-    assertThat(overlay.only("Deployment").findValuesAsText("image"))
+    assertThat(overlay.only("Deployment").findValuesAsString("image"))
         .containsOnly("registry.example.com/varve:1");
   }
 
   @Test
   void rendersDeploymentServiceConfigMapAndDisruptionBudget() {
     assertThat(gateway.objects())
-        .extracting(object -> object.path("kind").asText())
+        .extracting(object -> object.path("kind").asString())
         .containsExactlyInAnyOrder("Deployment", "Service", "ConfigMap", "PodDisruptionBudget");
     assertThat(deployment().at("/spec/replicas").asInt()).isGreaterThan(1);
     assertThat(gateway.only("PodDisruptionBudget").at("/spec/maxUnavailable").asInt()).isEqualTo(1);
@@ -68,11 +68,11 @@ class GatewayManifestTest {
     JsonNode labels = deployment().at("/spec/template/metadata/labels");
     assertThat(labels).isNotEmpty();
     for (JsonNode object : gateway.objects()) {
-      switch (object.path("kind").asText()) {
+      switch (object.path("kind").asString()) {
         case "Service" -> assertThat(object.at("/spec/selector")).isEqualTo(labels);
         case "Deployment", "PodDisruptionBudget" ->
             assertThat(object.at("/spec/selector/matchLabels")).isEqualTo(labels);
-        default -> assertThat(object.path("kind").asText()).isEqualTo("ConfigMap");
+        default -> assertThat(object.path("kind").asString()).isEqualTo("ConfigMap");
       }
     }
     assertThat(
@@ -88,8 +88,8 @@ class GatewayManifestTest {
   void configTargetsEveryNode() throws IOException {
     GatewayConfig config = config();
     JsonNode nodes = base.only("StatefulSet");
-    String name = nodes.at("/metadata/name").asText();
-    String service = nodes.at("/spec/serviceName").asText();
+    String name = nodes.at("/metadata/name").asString();
+    String service = nodes.at("/spec/serviceName").asString();
     List<String> addresses = new ArrayList<>();
     for (int pod = 0; pod < nodes.at("/spec/replicas").asInt(); pod++) {
       addresses.add(name + "-" + pod + "." + service + ":");
@@ -113,15 +113,15 @@ class GatewayManifestTest {
     assertThat(config.listen().getPort()).isEqualTo(4580);
     assertThat(container().path("ports")).hasSize(1);
     assertThat(port(container().path("ports"), "http")).isEqualTo(4580);
-    assertThat(container().at("/livenessProbe/httpGet/path").asText()).isEqualTo("/live");
-    assertThat(container().at("/startupProbe/httpGet/path").asText()).isEqualTo("/live");
-    assertThat(container().at("/readinessProbe/httpGet/path").asText()).isEqualTo("/ready");
+    assertThat(container().at("/livenessProbe/httpGet/path").asString()).isEqualTo("/live");
+    assertThat(container().at("/startupProbe/httpGet/path").asString()).isEqualTo("/live");
+    assertThat(container().at("/readinessProbe/httpGet/path").asString()).isEqualTo("/ready");
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      assertThat(container().at("/" + probe + "/httpGet/port").asText()).isEqualTo("http");
+      assertThat(container().at("/" + probe + "/httpGet/port").asString()).isEqualTo("http");
     }
     // A gateway takes up to 2 s to find out that no node answers.
     assertThat(container().at("/readinessProbe/timeoutSeconds").asInt()).isGreaterThan(2);
-    assertThat(gateway.only("Service").at("/spec/ports/0/targetPort").asText()).isEqualTo("http");
+    assertThat(gateway.only("Service").at("/spec/ports/0/targetPort").asString()).isEqualTo("http");
   }
 
   @Test
@@ -137,7 +137,7 @@ class GatewayManifestTest {
     assertThat(container().path("image"))
         .isEqualTo(base.only("StatefulSet").at("/spec/template/spec/containers/0/image"));
     assertThat(container().path("args"))
-        .extracting(JsonNode::asText)
+        .extracting(JsonNode::asString)
         .containsExactly("gateway", "--config", "/etc/varve/gateway.yaml");
   }
 
@@ -147,16 +147,17 @@ class GatewayManifestTest {
     Path keys = config().identity().signingKeys().orElseThrow();
 
     assertThat(container().path("volumeMounts"))
-        .extracting(mount -> mount.path("name").asText() + "=" + mount.path("mountPath").asText())
+        .extracting(
+            mount -> mount.path("name").asString() + "=" + mount.path("mountPath").asString())
         .containsExactly("config=/etc/varve", "keys=" + keys.getParent(), "tmp=/tmp");
-    assertThat(config.at("/metadata/name").asText()).matches("varve-gateway-[a-z0-9]+");
+    assertThat(config.at("/metadata/name").asString()).matches("varve-gateway-[a-z0-9]+");
     assertThat(pod().path("volumes"))
         .anyMatch(volume ->
-            volume.at("/name").asText().equals("config")
+            volume.at("/name").asString().equals("config")
                 && volume.at("/configMap/name").equals(config.at("/metadata/name")))
         .anyMatch(volume ->
-            volume.at("/name").asText().equals("keys")
-                && volume.at("/secret/secretName").asText().equals("varve-gateway-keys"));
+            volume.at("/name").asString().equals("keys")
+                && volume.at("/secret/secretName").asString().equals("varve-gateway-keys"));
     // The manual's command must use the same secret name and file name.
     assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
         .contains("secret generic varve-gateway-keys --from-file " + keys.getFileName() + "\n");
@@ -178,16 +179,16 @@ class GatewayManifestTest {
         .contains("VARVE_SECURITY_GATEWAY_TOKENS");
     for (JsonNode secret : List.of(shown, asked)) {
       assertThat(secret.path("optional").asBoolean()).isTrue();
-      assertThat(secret.path("name").asText()).isEqualTo("varve-gateway-tokens");
+      assertThat(secret.path("name").asString()).isEqualTo("varve-gateway-tokens");
       assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
-          .contains("--from-literal " + secret.path("key").asText() + "=TOKEN");
+          .contains("--from-literal " + secret.path("key").asString() + "=TOKEN");
     }
     assertThat(shown.path("key")).isNotEqualTo(asked.path("key"));
   }
 
   private static JsonNode variable(JsonNode container, String name) {
     for (JsonNode variable : container.path("env")) {
-      if (variable.path("name").asText().equals(name)) {
+      if (variable.path("name").asString().equals(name)) {
         return variable.at("/valueFrom/secretKeyRef");
       }
     }
@@ -210,21 +211,21 @@ class GatewayManifestTest {
     JsonNode context = container().path("securityContext");
     assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();
     assertThat(context.path("readOnlyRootFilesystem").asBoolean()).isTrue();
-    assertThat(context.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
+    assertThat(context.at("/capabilities/drop/0").asString()).isEqualTo("ALL");
     assertThat(pod().path("automountServiceAccountToken").asBoolean(true)).isFalse();
     assertThat(pod().path("enableServiceLinks").asBoolean(true)).isFalse();
   }
 
   private GatewayConfig config() throws IOException {
     Path file = directory.resolve("gateway.yaml");
-    Files.writeString(file, gateway.only("ConfigMap").at("/data/gateway.yaml").asText());
+    Files.writeString(file, gateway.only("ConfigMap").at("/data/gateway.yaml").asString());
     return GatewayConfigFile.load(
         file, GatewayConfigFile.overrides(), MemoryBudget.ofGateway(2L << 30));
   }
 
   private static int port(JsonNode ports, String name) {
     for (JsonNode port : ports) {
-      if (port.path("name").asText().equals(name)) {
+      if (port.path("name").asString().equals(name)) {
         return port.path("containerPort").asInt();
       }
     }

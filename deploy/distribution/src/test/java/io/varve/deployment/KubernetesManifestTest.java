@@ -4,7 +4,6 @@ import static io.varve.testing.Checkout.ROOT;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.config.HostAndPort;
 import io.varve.node.NodeConfig;
 import io.varve.node.config.JoinConfig;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Renders {@code k8s/base} with {@code kubectl kustomize}, and checks that its objects are
@@ -54,7 +54,7 @@ class KubernetesManifestTest {
     Manifest rendered = Manifest.rendered("kubectl kustomize " + mine);
 
     for (String kind : List.of("StatefulSet", "Deployment")) {
-      assertThat(rendered.only(kind).findValuesAsText("image"))
+      assertThat(rendered.only(kind).findValuesAsString("image"))
           .isNotEmpty()
           .containsOnly("registry.example.com/varve:1");
     }
@@ -63,7 +63,7 @@ class KubernetesManifestTest {
   @Test
   void rendersStatefulSetServicesConfigMapAndDisruptionBudget() {
     assertThat(manifest.objects())
-        .extracting(object -> object.path("kind").asText())
+        .extracting(object -> object.path("kind").asString())
         .containsExactlyInAnyOrder(
             "StatefulSet", "Service", "Service", "ConfigMap", "PodDisruptionBudget");
   }
@@ -71,8 +71,8 @@ class KubernetesManifestTest {
   @Test
   void configuredMembersMatchPods() throws IOException {
     int replicas = statefulSet().path("spec").path("replicas").asInt();
-    String name = statefulSet().path("metadata").path("name").asText();
-    String service = statefulSet().path("spec").path("serviceName").asText();
+    String name = statefulSet().path("metadata").path("name").asString();
+    String service = statefulSet().path("spec").path("serviceName").asString();
     assertThat(replicas).isEqualTo(3);
 
     for (int pod = 0; pod < replicas; pod++) {
@@ -88,8 +88,8 @@ class KubernetesManifestTest {
       // The pod's own DNS name may still resolve to its predecessor's address.
       assertThat(config.peerListen()).map(HostAndPort::text).contains("0.0.0.0:4521");
     }
-    assertThat(container().path("env").get(0).path("name").asText()).isEqualTo("VARVE_NODE_ID");
-    assertThat(container().at("/env/0/valueFrom/fieldRef/fieldPath").asText())
+    assertThat(container().path("env").get(0).path("name").asString()).isEqualTo("VARVE_NODE_ID");
+    assertThat(container().at("/env/0/valueFrom/fieldRef/fieldPath").asString())
         .isEqualTo("metadata.name");
   }
 
@@ -100,10 +100,10 @@ class KubernetesManifestTest {
     for (JsonNode variable : container().path("env")) {
       if (variable.has("value")) {
         environment.put(
-            variable.path("name").asText(),
+            variable.path("name").asString(),
             variable
                 .path("value")
-                .asText()
+                .asString()
                 .replace("$(VARVE_NODE_ID)", "varve-3")
                 .replace("$(POD_NAMESPACE)", "shop"));
       }
@@ -125,23 +125,23 @@ class KubernetesManifestTest {
 
   @Test
   void podsStartInParallelAndResolveBeforeReady() {
-    String name = statefulSet().path("spec").path("serviceName").asText();
+    String name = statefulSet().path("spec").path("serviceName").asString();
     JsonNode service = manifest.named("Service", name).path("spec");
 
-    assertThat(service.path("clusterIP").asText()).isEqualTo("None");
+    assertThat(service.path("clusterIP").asString()).isEqualTo("None");
     assertThat(service.path("publishNotReadyAddresses").asBoolean()).isTrue();
-    assertThat(statefulSet().at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+    assertThat(statefulSet().at("/spec/podManagementPolicy").asString()).isEqualTo("Parallel");
   }
 
   @Test
   void selectorsMatchPodLabels() {
     JsonNode labels = podLabels();
     for (JsonNode object : manifest.objects()) {
-      switch (object.path("kind").asText()) {
+      switch (object.path("kind").asString()) {
         case "Service" -> assertThat(object.at("/spec/selector")).isEqualTo(labels);
         case "StatefulSet", "PodDisruptionBudget" ->
             assertThat(object.at("/spec/selector/matchLabels")).isEqualTo(labels);
-        default -> assertThat(object.path("kind").asText()).isEqualTo("ConfigMap");
+        default -> assertThat(object.path("kind").asString()).isEqualTo("ConfigMap");
       }
     }
     assertThat(
@@ -156,14 +156,15 @@ class KubernetesManifestTest {
 
   @Test
   void probesUseAdminPort() throws IOException {
-    assertThat(container().at("/livenessProbe/httpGet/path").asText()).isEqualTo("/live");
-    assertThat(container().at("/startupProbe/httpGet/path").asText()).isEqualTo("/live");
-    assertThat(container().at("/readinessProbe/httpGet/path").asText()).isEqualTo("/ready");
+    assertThat(container().at("/livenessProbe/httpGet/path").asString()).isEqualTo("/live");
+    assertThat(container().at("/startupProbe/httpGet/path").asString()).isEqualTo("/live");
+    assertThat(container().at("/readinessProbe/httpGet/path").asString()).isEqualTo("/ready");
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      assertThat(container().at("/" + probe + "/httpGet/port").asText()).isEqualTo("admin");
+      assertThat(container().at("/" + probe + "/httpGet/port").asString()).isEqualTo("admin");
     }
     assertThat(container().path("ports"))
-        .extracting(port -> port.path("name").asText() + "=" + port.path("containerPort").asText())
+        .extracting(
+            port -> port.path("name").asString() + "=" + port.path("containerPort").asString())
         .containsExactly("grpc=4520", "peer=4521", "admin=4522");
     assertThat(configText()).contains("adminListen: 0.0.0.0:4522");
   }
@@ -180,12 +181,13 @@ class KubernetesManifestTest {
     assertThat(pod().at("/securityContext/runAsUser").asInt()).isEqualTo(10001);
     assertThat(pod().at("/securityContext/fsGroup").asInt()).isEqualTo(10001);
     assertThat(container().path("args"))
-        .extracting(JsonNode::asText)
+        .extracting(JsonNode::asString)
         .containsExactly("node", "--config", "/etc/varve/varve.yaml");
     assertThat(container().path("volumeMounts"))
-        .extracting(mount -> mount.path("name").asText() + "=" + mount.path("mountPath").asText())
+        .extracting(
+            mount -> mount.path("name").asString() + "=" + mount.path("mountPath").asString())
         .containsExactly("data=/var/lib/varve", "config=/etc/varve", "tmp=/tmp");
-    assertThat(statefulSet().at("/spec/volumeClaimTemplates/0/metadata/name").asText())
+    assertThat(statefulSet().at("/spec/volumeClaimTemplates/0/metadata/name").asString())
         .isEqualTo("data");
     assertThat(config("varve-0").dataDirectory()).hasToString("/var/lib/varve/data");
   }
@@ -196,7 +198,7 @@ class KubernetesManifestTest {
     JsonNode context = container().path("securityContext");
     assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();
     assertThat(context.path("readOnlyRootFilesystem").asBoolean()).isTrue();
-    assertThat(context.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
+    assertThat(context.at("/capabilities/drop/0").asString()).isEqualTo("ALL");
     assertThat(pod().path("automountServiceAccountToken").asBoolean(true)).isFalse();
     assertThat(pod().path("enableServiceLinks").asBoolean(true)).isFalse();
   }
@@ -205,14 +207,14 @@ class KubernetesManifestTest {
   void podMountsConfigMapWithHashSuffix() {
     JsonNode config = manifest.only("ConfigMap");
 
-    assertThat(config.at("/metadata/name").asText()).matches("varve-[a-z0-9]+");
+    assertThat(config.at("/metadata/name").asString()).matches("varve-[a-z0-9]+");
     assertThat(pod().path("volumes"))
         .anyMatch(volume ->
-            volume.at("/configMap/name").asText().equals(config.at("/metadata/name").asText()));
+            volume.at("/configMap/name").asString().equals(config.at("/metadata/name").asString()));
   }
 
   private String configText() {
-    return manifest.only("ConfigMap").at("/data/varve.yaml").asText();
+    return manifest.only("ConfigMap").at("/data/varve.yaml").asString();
   }
 
   private NodeConfig config(String nodeId) throws IOException {

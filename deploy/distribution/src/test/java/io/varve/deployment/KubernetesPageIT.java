@@ -3,7 +3,6 @@ package io.varve.deployment;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.Checkout;
 import io.varve.testing.Releases;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Follows docs/kubernetes.md and docs/kustomize.md on a real Kubernetes, while a service calls and
@@ -167,7 +167,7 @@ class KubernetesPageIT {
           new ObjectMapper()
               .readTree(operator.type(IN_A_NODE + "cluster describe --json"))
               .required("leaderId")
-              .asText();
+              .asString();
       if (!operator.machineOf(leader).equals(service.machine())) {
         return leader;
       }

@@ -3,18 +3,17 @@ package io.varve.deployment;
 import static io.varve.testing.Checkout.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.kubernetes.client.openapi.JSON;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /**
  * The parsed output of {@code kubectl kustomize} or {@code helm template}.
@@ -53,24 +52,22 @@ public record Manifest(List<JsonNode> objects) {
 
   /** Parses a stream of YAML documents. */
   static Manifest parse(String yaml) {
-    try {
-      return new Manifest(
-          YAML.readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll().stream()
-              .filter(JsonNode::isObject)
-              .toList());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new Manifest(
+        YAML.readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll().stream()
+            .filter(JsonNode::isObject)
+            .toList());
   }
 
   /** Validates an object against the Kubernetes model classes, which reject unknown fields. */
   static void requireKnown(JsonNode object) throws Exception {
-    String kind = object.path("kind").asText();
+    String kind = object.path("kind").asString();
     Class<?> operators =
         Map.of("ServiceMonitor", ServiceMonitor.class, "PrometheusRule", PrometheusRule.class)
             .get(kind);
     if (operators != null) {
-      assertThat(new ObjectMapper().treeToValue(object, operators).toString())
+      // These models are annotated for Jackson 2.
+      var mapper = new com.fasterxml.jackson.databind.ObjectMapper();
+      assertThat(mapper.readValue(object.toString(), operators).toString())
           .doesNotContainPattern("additionalProperties=\\{[^}]");
     } else {
       Class<?> model = Class.forName("io.kubernetes.client.openapi.models.V1" + kind);
@@ -88,12 +85,12 @@ public record Manifest(List<JsonNode> objects) {
   /** The object of a kind and a name. */
   public JsonNode named(String kind, String name) {
     return ofKind(kind).stream()
-        .filter(object -> object.at("/metadata/name").asText().equals(name))
+        .filter(object -> object.at("/metadata/name").asString().equals(name))
         .findFirst()
         .orElseThrow(() -> new AssertionError("there is no " + kind + " " + name));
   }
 
   List<JsonNode> ofKind(String kind) {
-    return objects.stream().filter(object -> object.path("kind").asText().equals(kind)).toList();
+    return objects.stream().filter(object -> object.path("kind").asString().equals(kind)).toList();
   }
 }

@@ -2,7 +2,6 @@ package io.varve.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.deployment.sbom.ShadedLibraries;
 import io.varve.deployment.sbom.ShadedLibraries.Copy;
 import io.varve.testing.Checkout;
@@ -14,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the libraries that the distribution's jars shade. */
 class ShadedLibrariesTest {
@@ -74,7 +74,7 @@ class ShadedLibrariesTest {
 
     ShadedLibraries.main(new String[] {LIB.toString(), sbom.toString()});
 
-    assertThat(new ObjectMapper().readTree(sbom.toFile()).findValuesAsText("bom-ref"))
+    assertThat(new ObjectMapper().readTree(sbom.toFile()).findValuesAsString("bom-ref"))
         .doesNotHaveDuplicates()
         .anyMatch(ref -> ref.matches("ratis-thirdparty.*!pkg:maven/io.netty/netty-codec-http2@.*"))
         .anyMatch(ref -> ref.matches("armeria.*!pkg:maven/org.bouncycastle/bcprov.*"))

@@ -38,8 +38,8 @@ final class AppendLookupEndpoint implements Endpoint {
           HttpResponses.object(
               identity,
               out -> {
-                out.writeStringField("outcome", "unknown-id");
-                out.writeNumberField("head", lookup.head());
+                out.writeStringProperty("outcome", "unknown-id");
+                out.writeNumberProperty("head", lookup.head());
               }));
     }
     for (String source : lookup.appended().get().versions().keySet()) {

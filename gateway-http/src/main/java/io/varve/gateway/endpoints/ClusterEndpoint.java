@@ -43,28 +43,28 @@ final class ClusterEndpoint implements Endpoint {
             identity,
             out -> {
               if (described.clusterId().isPresent()) {
-                out.writeStringField("clusterId", described.clusterId().get().toString());
+                out.writeStringProperty("clusterId", described.clusterId().get().toString());
               }
               if (described.leaderId().isPresent()) {
-                out.writeStringField("leader", described.leaderId().get());
+                out.writeStringProperty("leader", described.leaderId().get());
               }
               if (clusters > 1) {
-                out.writeNumberField("clusters", clusters);
+                out.writeNumberProperty("clusters", clusters);
               }
-              out.writeNumberField("term", described.term());
-              out.writeNumberField("head", head);
-              out.writeArrayFieldStart("members");
+              out.writeNumberProperty("term", described.term());
+              out.writeNumberProperty("head", head);
+              out.writeArrayPropertyStart("members");
               for (Member member : described.members()) {
                 out.writeStartObject();
-                out.writeStringField("id", member.id());
-                out.writeStringField("clientAddress", member.clientAddress());
-                out.writeStringField("peerAddress", member.peerAddress());
-                out.writeStringField("role", member.role().name().toLowerCase(Locale.ROOT));
-                out.writeBooleanField("reachable", member.reachable());
-                out.writeNumberField("head", member.head());
-                out.writeNumberField("appliedIndex", member.appliedIndex());
+                out.writeStringProperty("id", member.id());
+                out.writeStringProperty("clientAddress", member.clientAddress());
+                out.writeStringProperty("peerAddress", member.peerAddress());
+                out.writeStringProperty("role", member.role().name().toLowerCase(Locale.ROOT));
+                out.writeBooleanProperty("reachable", member.reachable());
+                out.writeNumberProperty("head", member.head());
+                out.writeNumberProperty("appliedIndex", member.appliedIndex());
                 if (member.reachable()) {
-                  out.writeNumberField("lag", head - member.head());
+                  out.writeNumberProperty("lag", head - member.head());
                 }
                 out.writeEndObject();
               }

@@ -105,7 +105,7 @@ final class DeliveriesEndpoint {
 
   private static Json.Writing written(List<Delivery> deliveries) {
     return out -> {
-      out.writeArrayFieldStart("deliveries");
+      out.writeArrayPropertyStart("deliveries");
       for (Delivery delivery : deliveries) {
         out.writeStartObject();
         GroupJson.writeFields(out, delivery);
@@ -133,7 +133,7 @@ final class DeliveriesEndpoint {
     return out -> {
       for (Map.Entry<String, List<Long>> numbers :
           List.of(Map.entry("confirmed", receipt.confirmed()), Map.entry("late", receipt.late()))) {
-        out.writeFieldName(numbers.getKey());
+        out.writeName(numbers.getKey());
         out.writeArray(
             numbers.getValue().stream().mapToLong(Long::longValue).toArray(),
             0,

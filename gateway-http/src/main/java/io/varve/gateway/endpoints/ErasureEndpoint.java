@@ -1,11 +1,5 @@
 package io.varve.gateway.endpoints;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.AmbiguousLogException;
 import io.varve.client.ErasedFields;
@@ -34,6 +28,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** {@code /v1/erasures}: erases events or fields, and reports purge status. Administrators only. */
 final class ErasureEndpoint {
@@ -43,11 +39,6 @@ final class ErasureEndpoint {
   private static final List<String> OPTIONS = List.of("reason", "fields", UP_TO_POSITION);
   private static final List<String> SELECTIONS = List.of("source", "prefix", "filter", "positions");
   private static final List<String> FIELD_KINDS = List.of("data", "metadata", "tagNames");
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
 
   private final Set<String> administrators;
   private final Workers working;
@@ -82,7 +73,7 @@ final class ErasureEndpoint {
                 Json.Writing report = work.apply(erasures.upToPosition(upTo));
                 return out -> {
                   report.to(out);
-                  out.writeNumberField(UP_TO_POSITION, upTo);
+                  out.writeNumberProperty(UP_TO_POSITION, upTo);
                 };
               });
         });
@@ -170,16 +161,16 @@ final class ErasureEndpoint {
 
   private static JsonNode parse(String text) {
     try {
-      return JSON.readTree(text);
-    } catch (JsonProcessingException e) {
+      return Json.STRICT.readTree(text);
+    } catch (JacksonException e) {
       throw ProblemException.invalid(
           Bodies.BODY, "the body is not JSON: " + e.getOriginalMessage());
     }
   }
 
   private static Erasures.Selection selection(JsonNode body) {
-    body.fieldNames()
-        .forEachRemaining(name -> {
+    body.propertyNames()
+        .forEach(name -> {
           if (!SELECTIONS.contains(name) && !OPTIONS.contains(name)) {
             throw ProblemException.invalid(
                 Query.shortened(name),
@@ -198,7 +189,8 @@ final class ErasureEndpoint {
       case "source" -> new Erasures.Selection.Source(text(body, "source"));
       case "prefix" -> new Erasures.Selection.Prefix(text(body, "prefix"));
       case "filter" ->
-          new Erasures.Selection.Matching(FilterJson.readFilter(body.get("filter").toString()));
+          new Erasures.Selection.Matching(
+              FilterJson.readFilter(Json.MAPPER.writeValueAsString(body.get("filter"))));
       default -> new Erasures.Selection.Positions(positions(body.get("positions")));
     };
   }
@@ -220,11 +212,11 @@ final class ErasureEndpoint {
   private static List<String> texts(JsonNode fields, String kind) {
     JsonNode array = fields.path(kind);
     if (!array.isMissingNode()
-        && !(array.isArray() && array.valueStream().allMatch(JsonNode::isTextual))) {
+        && !(array.isArray() && array.valueStream().allMatch(JsonNode::isString))) {
       throw ProblemException.invalid(
           "fields." + kind, "'fields." + kind + "' must be an array of strings");
     }
-    return array.valueStream().map(JsonNode::asText).toList();
+    return array.valueStream().map(JsonNode::asString).toList();
   }
 
   private static List<Long> positions(JsonNode array) {
@@ -254,9 +246,9 @@ final class ErasureEndpoint {
   }
 
   private static String text(JsonNode body, String name) {
-    if (!body.path(name).isTextual() || body.get(name).asText().isEmpty()) {
+    if (!body.path(name).isString() || body.get(name).asString().isEmpty()) {
       throw ProblemException.invalid(name, "'" + name + "' must be a non-empty string");
     }
-    return body.get(name).asText();
+    return body.get(name).asString();
   }
 }

@@ -43,7 +43,7 @@ final class GroupsEndpoint {
         groups -> {
           List<Group> all = groups.list();
           return out -> {
-            out.writeArrayFieldStart("groups");
+            out.writeArrayPropertyStart("groups");
             for (Group group : all) {
               out.writeStartObject();
               GroupJson.writeFields(out, group);
@@ -75,7 +75,7 @@ final class GroupsEndpoint {
               source
                   .map(one -> groups.resume(name(exchange), one))
                   .orElseGet(() -> groups.resumeAll(name(exchange)));
-          return out -> out.writeNumberField("resumed", resumed);
+          return out -> out.writeNumberProperty("resumed", resumed);
         });
   }
 
@@ -90,9 +90,9 @@ final class GroupsEndpoint {
         groups -> {
           OptionalLong last = groups.skipUpTo(name(exchange), source, upToVersion);
           return out -> {
-            out.writeBooleanField("skipped", last.isPresent());
+            out.writeBooleanProperty("skipped", last.isPresent());
             if (last.isPresent()) {
-              out.writeNumberField("upToVersion", last.getAsLong());
+              out.writeNumberProperty("upToVersion", last.getAsLong());
             }
           };
         });

@@ -26,9 +26,9 @@ final class HeadEndpoint implements Endpoint {
                             HttpResponses.object(
                                 head.logIdentity(),
                                 out -> {
-                                  out.writeNumberField("head", head.position());
+                                  out.writeNumberProperty("head", head.position());
                                   if (head.recorded().isPresent()) {
-                                    out.writeStringField(
+                                    out.writeStringProperty(
                                         "recorded", Json.time(head.recorded().get()));
                                   }
                                 }))));

@@ -37,7 +37,7 @@ final class IndexesEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeArrayFieldStart("indexes");
+              out.writeArrayPropertyStart("indexes");
               for (IndexStatus index : indexes) {
                 out.writeStartObject();
                 IndexJson.writeFields(out, index);

@@ -82,12 +82,12 @@ final class IntentEndpoint implements Endpoint {
         verdict(log, source, id)
             .or(() -> intent.flatMap(any -> verdict(log, source, Intents.keyAt(position))));
     return out -> {
-      out.writeBooleanField("decided", decided || verdict.isPresent());
+      out.writeBooleanProperty("decided", decided || verdict.isPresent());
       if (verdict.isPresent()) {
-        out.writeFieldName("verdict");
+        out.writeName("verdict");
         out.writeRawValue(EventJson.write(verdict.get()));
       } else if (!decided && intent.isEmpty()) {
-        out.writeBooleanField("lost", true);
+        out.writeBooleanProperty("lost", true);
       }
     };
   }

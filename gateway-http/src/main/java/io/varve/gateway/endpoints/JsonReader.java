@@ -1,30 +1,21 @@
 package io.varve.gateway.endpoints;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import io.varve.client.internal.json.Json;
 import io.varve.gateway.http.Nesting;
 import io.varve.gateway.http.ProblemException;
 import io.varve.gateway.http.Query;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * A strict, single-pass parser for JSON bodies. Rejects duplicate fields, wrong value types and
  * unpaired surrogates, and names the offending path. Not thread-safe.
  */
 final class JsonReader implements AutoCloseable {
-  private static final JsonFactory STRICT =
-      Nesting.bounded(new JsonFactoryBuilder())
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .build();
 
   private final String json;
   private final JsonParser in;
@@ -32,9 +23,9 @@ final class JsonReader implements AutoCloseable {
   /** Whether strings may hold unpaired surrogates, which in valid UTF-8 requires an escape. */
   private final boolean surrogates;
 
-  private JsonReader(String json) throws IOException {
+  private JsonReader(String json) {
     this.json = json;
-    this.in = STRICT.createParser(json);
+    this.in = Json.STRICT.createParser(json);
     this.surrogates = json.contains("\\ud") || json.contains("\\uD");
   }
 
@@ -46,8 +37,6 @@ final class JsonReader implements AutoCloseable {
       if (reader.next() != null) {
         throw ProblemException.invalid("body", "unexpected content after the JSON object");
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -96,7 +85,8 @@ final class JsonReader implements AutoCloseable {
         depth++;
       } else if (token.isStructEnd()) {
         depth--;
-      } else if (surrogates && (token == JsonToken.VALUE_STRING || token == JsonToken.FIELD_NAME)) {
+      } else if (surrogates
+          && (token == JsonToken.VALUE_STRING || token == JsonToken.PROPERTY_NAME)) {
         text();
       }
       if (depth == 0) {
@@ -133,50 +123,44 @@ final class JsonReader implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     in.close();
   }
 
   private String text() {
     try {
-      String text = in.getText();
+      String text = in.getString();
       if (surrogates && Json.halfSurrogate(text, 0) >= 0) {
         throw ProblemException.invalid(
             "body", "a string is not valid Unicode: it contains an unpaired surrogate");
       }
       return text;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw malformed(e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
   private void finish() {
     try {
       in.finishToken();
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw malformed(e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
   private @Nullable JsonToken next() {
     try {
       JsonToken token = in.nextToken();
-      if (token == null && !in.getParsingContext().inRoot()) {
+      if (token == null && !in.streamReadContext().inRoot()) {
         throw ProblemException.invalid("body", "unexpected end of JSON input");
       }
       return token;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw malformed(e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
-  private ProblemException malformed(JsonProcessingException failure) {
+  private ProblemException malformed(JacksonException failure) {
     Optional<String> deep = Nesting.tooDeepAt(in);
     if (deep.isPresent()) {
       return ProblemException.invalid(deep.get(), Nesting.tooDeep(deep.get()));

@@ -94,19 +94,19 @@ final class LatestEndpoint implements Endpoint {
             identity,
             out -> {
               if (asked.sourcePrefix().isEmpty()) {
-                out.writeStringField("source", asked.source());
+                out.writeStringProperty("source", asked.source());
               } else {
-                out.writeStringField(
+                out.writeStringProperty(
                     "lastSource", page.next().map(LatestOptions::afterSource).orElse(""));
               }
-              out.writeNumberField("asOf", page.asOf());
-              out.writeArrayFieldStart("events");
+              out.writeNumberProperty("asOf", page.asOf());
+              out.writeArrayPropertyStart("events");
               for (Event event : events) {
                 out.writeRawValue(EventJson.write(event));
               }
               out.writeEndArray();
-              out.writeBooleanField("more", page.next().isPresent());
-              out.writeStringField("lastKey", lastKey);
+              out.writeBooleanProperty("more", page.next().isPresent());
+              out.writeStringProperty("lastKey", lastKey);
             });
     return body.getBytes(StandardCharsets.UTF_8);
   }

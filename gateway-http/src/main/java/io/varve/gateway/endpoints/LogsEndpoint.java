@@ -59,8 +59,8 @@ final class LogsEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeStringField("own", logs.own().name());
-              out.writeArrayFieldStart("logs");
+              out.writeStringProperty("own", logs.own().name());
+              out.writeArrayPropertyStart("logs");
               for (LogDescription log : listed) {
                 out.writeStartObject();
                 LogJson.writeFields(out, log);

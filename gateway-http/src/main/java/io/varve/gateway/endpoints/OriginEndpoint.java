@@ -50,17 +50,17 @@ final class OriginEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeStringField("clientId", clientId);
-              out.writeStringField("bufferId", bufferId);
-              out.writeNumberField("landedThrough", progress.lastSequence());
-              out.writeNumberField("head", progress.head());
+              out.writeStringProperty("clientId", clientId);
+              out.writeStringProperty("bufferId", bufferId);
+              out.writeNumberProperty("landedThrough", progress.lastSequence());
+              out.writeNumberProperty("head", progress.head());
               if (progress.lostEvents() > 0) {
-                out.writeNumberField("lostEvents", progress.lostEvents());
+                out.writeNumberProperty("lostEvents", progress.lostEvents());
               }
               if (cut.isPresent()) {
-                out.writeNumberField("cutAfter", cut.get().lastSequence());
-                out.writeNumberField("cutPosition", cut.get().position());
-                out.writeArrayFieldStart("cutVoids");
+                out.writeNumberProperty("cutAfter", cut.get().lastSequence());
+                out.writeNumberProperty("cutPosition", cut.get().position());
+                out.writeArrayPropertyStart("cutVoids");
                 for (long number : cut.get().voids()) {
                   out.writeNumber(number);
                 }

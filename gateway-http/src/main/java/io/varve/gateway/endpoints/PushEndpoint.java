@@ -122,20 +122,20 @@ final class PushEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeStringField("clientId", run.client());
-              out.writeStringField("bufferId", body.bufferId());
-              out.writeNumberField("landedThrough", body.lastSequence());
-              out.writeNumberField("head", head);
+              out.writeStringProperty("clientId", run.client());
+              out.writeStringProperty("bufferId", body.bufferId());
+              out.writeNumberProperty("landedThrough", body.lastSequence());
+              out.writeNumberProperty("head", head);
               if (appended.uncompared()) {
-                out.writeNumberField(
+                out.writeNumberProperty(
                     "uncomparedThrough", body.firstSequence() + committedBefore(appended) - 1);
               }
-              out.writeArrayFieldStart("positions");
+              out.writeArrayPropertyStart("positions");
               long number = body.firstSequence();
               for (long position : appended.originPositions()) {
                 out.writeStartObject();
-                out.writeNumberField("clientSeq", number++);
-                out.writeNumberField("position", position);
+                out.writeNumberProperty("clientSeq", number++);
+                out.writeNumberProperty("position", position);
                 out.writeEndObject();
               }
               out.writeEndArray();

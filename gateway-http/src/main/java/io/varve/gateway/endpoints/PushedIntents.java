@@ -50,13 +50,13 @@ final class PushedIntents {
     String asker =
         Json.object(out -> {
           if (caller.user().isPresent()) {
-            out.writeStringField("user", caller.user().get());
+            out.writeStringProperty("user", caller.user().get());
           }
           for (Map.Entry<String, List<String>> right :
               List.of(
                   Map.entry("read", caller.grants().read()),
                   Map.entry("append", caller.grants().append()))) {
-            out.writeFieldName(right.getKey());
+            out.writeName(right.getKey());
             out.writeArray(right.getValue().toArray(String[]::new), 0, right.getValue().size());
           }
         });

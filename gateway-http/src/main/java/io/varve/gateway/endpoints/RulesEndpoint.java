@@ -36,7 +36,7 @@ final class RulesEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeArrayFieldStart("rules");
+              out.writeArrayPropertyStart("rules");
               for (Rule rule : rules) {
                 out.writeStartObject();
                 RuleJson.writeFields(out, rule);

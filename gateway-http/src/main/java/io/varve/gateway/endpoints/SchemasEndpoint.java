@@ -51,8 +51,8 @@ final class SchemasEndpoint {
           SchemaMode mode = schemas.mode();
           List<RegisteredSchema> all = schemas.list();
           return out -> {
-            out.writeStringField("mode", mode.word());
-            out.writeArrayFieldStart("schemas");
+            out.writeStringProperty("mode", mode.word());
+            out.writeArrayPropertyStart("schemas");
             for (RegisteredSchema schema : all) {
               out.writeStartObject();
               SchemaJson.writeFields(out, schema);
@@ -71,7 +71,7 @@ final class SchemasEndpoint {
                 exchange,
                 schemas -> {
                   boolean added = schemas.add(schema);
-                  return out -> out.writeBooleanField("added", added);
+                  return out -> out.writeBooleanProperty("added", added);
                 }));
   }
 
@@ -97,7 +97,7 @@ final class SchemasEndpoint {
             schemas.setMode(SchemaMode.valueOf(word.toUpperCase(Locale.ROOT)));
           }
           SchemaMode mode = schemas.mode();
-          return out -> out.writeStringField("mode", mode.word());
+          return out -> out.writeStringProperty("mode", mode.word());
         });
   }
 

@@ -1,6 +1,5 @@
 package io.varve.gateway.endpoints;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.AppendRequest;
 import io.varve.client.ListSharesOptions;
@@ -17,11 +16,11 @@ import io.varve.gateway.http.HttpResponses;
 import io.varve.gateway.http.Permissions;
 import io.varve.gateway.http.ProblemException;
 import io.varve.gateway.http.Query;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * {@code /v1/grants}, a caller's own access, and {@code /v1/shares}, with which the console manages
@@ -51,11 +50,11 @@ final class SharesEndpoint {
                         HttpResponses.object(identity, out -> write(out, caller.grants())))));
   }
 
-  private static void write(JsonGenerator out, Permissions grants) throws IOException {
-    out.writeStringField("tag", grants.tag());
+  private static void write(JsonGenerator out, Permissions grants) {
+    out.writeStringProperty("tag", grants.tag());
     Json.writeTexts(out, "read", grants.read());
     Json.writeTexts(out, "append", grants.append());
-    out.writeArrayFieldStart("shares");
+    out.writeArrayPropertyStart("shares");
     for (String prefix :
         grants.shares().stream()
             .flatMap(held -> held.prefixes().stream())
@@ -63,8 +62,8 @@ final class SharesEndpoint {
             .sorted()
             .toList()) {
       out.writeStartObject();
-      out.writeStringField("prefix", prefix);
-      out.writeStringField(
+      out.writeStringProperty("prefix", prefix);
+      out.writeStringProperty(
           "access",
           ShareJson.word(
               grants.mayAppend(prefix) ? Share.Access.READ_AND_APPEND : Share.Access.READ));
@@ -91,17 +90,17 @@ final class SharesEndpoint {
                 .thenApply(page -> HttpResponses.object(identity, out -> writePage(out, page))));
   }
 
-  private void writePage(JsonGenerator out, SharesPage page) throws IOException {
+  private void writePage(JsonGenerator out, SharesPage page) {
     Json.writeTexts(out, "shareable", cache.shareable().toList());
-    out.writeArrayFieldStart("shares");
+    out.writeArrayPropertyStart("shares");
     for (Share share : page.shares()) {
       out.writeStartObject();
       ShareJson.writeFields(out, share);
       out.writeEndObject();
     }
     out.writeEndArray();
-    out.writeBooleanField("more", page.next().isPresent());
-    out.writeStringField("next", page.next().map(ListSharesOptions::after).orElse(""));
+    out.writeBooleanProperty("more", page.next().isPresent());
+    out.writeStringProperty("next", page.next().map(ListSharesOptions::after).orElse(""));
   }
 
   CompletableFuture<HttpResponse> change(Exchange exchange) {
@@ -127,7 +126,8 @@ final class SharesEndpoint {
                 .thenApply(result ->
                     HttpResponses.object(
                         identity,
-                        out -> out.writeNumberField("position", result.orThrow().lastPosition()))));
+                        out ->
+                            out.writeNumberProperty("position", result.orThrow().lastPosition()))));
   }
 
   private static Optional<Share.Holder> holder(Query query) {

@@ -1,6 +1,5 @@
 package io.varve.gateway.endpoints;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.SourceState;
 import io.varve.gateway.cluster.ServedLogs;
@@ -8,9 +7,9 @@ import io.varve.gateway.http.Access;
 import io.varve.gateway.http.Endpoint;
 import io.varve.gateway.http.Exchange;
 import io.varve.gateway.http.HttpResponses;
-import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code GET /v1/source}: a source's state, with its version as the ETag. */
 final class SourceEndpoint implements Endpoint {
@@ -35,18 +34,18 @@ final class SourceEndpoint implements Endpoint {
                           HttpResponses.object(
                               identity,
                               out -> {
-                                out.writeStringField("source", source);
-                                out.writeNumberField("version", state.version());
-                                out.writeNumberField("lastPosition", state.lastPosition());
+                                out.writeStringProperty("source", source);
+                                out.writeNumberProperty("version", state.version());
+                                out.writeNumberProperty("lastPosition", state.lastPosition());
                                 writeExpired(out, state);
-                                out.writeNumberField("head", state.head());
+                                out.writeNumberProperty("head", state.head());
                               }));
                     }));
   }
 
-  static void writeExpired(JsonGenerator out, SourceState state) throws IOException {
+  static void writeExpired(JsonGenerator out, SourceState state) {
     if (state.expiredUpToVersion() > 0) {
-      out.writeNumberField("expiredUpToVersion", state.expiredUpToVersion());
+      out.writeNumberProperty("expiredUpToVersion", state.expiredUpToVersion());
     }
   }
 }

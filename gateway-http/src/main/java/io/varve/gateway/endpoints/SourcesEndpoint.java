@@ -55,19 +55,19 @@ final class SourcesEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeNumberField("head", page.head());
-              out.writeArrayFieldStart("sources");
+              out.writeNumberProperty("head", page.head());
+              out.writeArrayPropertyStart("sources");
               for (SourceState state : shown) {
                 out.writeStartObject();
-                out.writeStringField("source", state.source());
-                out.writeNumberField("version", state.version());
-                out.writeNumberField("lastPosition", state.lastPosition());
+                out.writeStringProperty("source", state.source());
+                out.writeNumberProperty("version", state.version());
+                out.writeNumberProperty("lastPosition", state.lastPosition());
                 SourceEndpoint.writeExpired(out, state);
                 out.writeEndObject();
               }
               out.writeEndArray();
-              out.writeBooleanField("more", page.next().isPresent());
-              out.writeStringField(
+              out.writeBooleanProperty("more", page.next().isPresent());
+              out.writeStringProperty(
                   "next", page.next().map(ListSourcesOptions::afterSource).orElse(""));
             }));
   }

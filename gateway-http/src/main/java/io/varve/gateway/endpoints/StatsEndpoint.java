@@ -3,7 +3,6 @@ package io.varve.gateway.endpoints;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.ReadConsistency;
 import io.varve.client.internal.json.Json;
@@ -15,7 +14,6 @@ import io.varve.gateway.http.HttpResponses;
 import io.varve.gateway.http.RequestMetrics;
 import io.varve.gateway.http.RequestMetrics.RouteMetrics;
 import io.varve.metrics.Metrics;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * {@code GET /v1/stats}: statistics of the gateway and each node, sampled at most once a second.
@@ -103,12 +102,12 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     Totals earlier = before;
     before = now;
     return Json.object(out -> {
-      out.writeStringField("at", Json.time(Instant.now()));
-      out.writeNumberField("head", head);
-      out.writeObjectFieldStart("gateway");
+      out.writeStringProperty("at", Json.time(Instant.now()));
+      out.writeNumberProperty("head", head);
+      out.writeObjectPropertyStart("gateway");
       gateway(out, now, earlier);
       out.writeEndObject();
-      out.writeArrayFieldStart("nodes");
+      out.writeArrayPropertyStart("nodes");
       for (NodeStats node : nodes) {
         node(out, node);
       }
@@ -116,21 +115,21 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     });
   }
 
-  private void gateway(JsonGenerator out, Totals now, Totals earlier) throws IOException {
-    out.writeStringField("started", Json.time(started));
-    out.writeNumberField("waiting", waiters.count());
-    out.writeObjectFieldStart("totals");
-    out.writeNumberField("requests", now.requests());
-    out.writeNumberField("pushes", now.runs());
-    out.writeNumberField("pushesReplayed", appends.replayedRuns());
-    out.writeNumberField("pushedEvents", now.events());
-    out.writeNumberField("pushedVoids", appends.pushedVoids());
-    out.writeNumberField("appends", appends.appends());
-    out.writeNumberField("conflicts", appends.conflicts());
+  private void gateway(JsonGenerator out, Totals now, Totals earlier) {
+    out.writeStringProperty("started", Json.time(started));
+    out.writeNumberProperty("waiting", waiters.count());
+    out.writeObjectPropertyStart("totals");
+    out.writeNumberProperty("requests", now.requests());
+    out.writeNumberProperty("pushes", now.runs());
+    out.writeNumberProperty("pushesReplayed", appends.replayedRuns());
+    out.writeNumberProperty("pushedEvents", now.events());
+    out.writeNumberProperty("pushedVoids", appends.pushedVoids());
+    out.writeNumberProperty("appends", appends.appends());
+    out.writeNumberProperty("conflicts", appends.conflicts());
     out.writeEndObject();
     if (earlier.nanos() != 0) {
       double seconds = (now.nanos() - earlier.nanos()) / 1e9;
-      out.writeObjectFieldStart("perSecond");
+      out.writeObjectPropertyStart("perSecond");
       rate(out, "positions", now.head() - earlier.head(), seconds);
       rate(out, "requests", now.requests() - earlier.requests(), seconds);
       rate(out, "pushes", now.runs() - earlier.runs(), seconds);
@@ -139,20 +138,20 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
       out.writeEndObject();
     }
     streams(out);
-    out.writeArrayFieldStart("routes");
+    out.writeArrayPropertyStart("routes");
     for (Map.Entry<String, RouteMetrics> route : requests.routes().entrySet()) {
       Timer timer = route.getValue().timer();
       Snapshot took = timer.getSnapshot();
       out.writeStartObject();
-      out.writeStringField("route", route.getKey());
-      out.writeNumberField("count", timer.getCount());
-      out.writeNumberField("perSecond", timer.getOneMinuteRate());
-      out.writeNumberField("p50Micros", took.getMedian() / MICROS);
-      out.writeNumberField("p99Micros", took.get99thPercentile() / MICROS);
-      out.writeNumberField("maxMicros", took.getMax() / MICROS);
-      out.writeObjectFieldStart("statuses");
+      out.writeStringProperty("route", route.getKey());
+      out.writeNumberProperty("count", timer.getCount());
+      out.writeNumberProperty("perSecond", timer.getOneMinuteRate());
+      out.writeNumberProperty("p50Micros", took.getMedian() / MICROS);
+      out.writeNumberProperty("p99Micros", took.get99thPercentile() / MICROS);
+      out.writeNumberProperty("maxMicros", took.getMax() / MICROS);
+      out.writeObjectPropertyStart("statuses");
       for (Map.Entry<Integer, Counter> status : route.getValue().statuses().entrySet()) {
-        out.writeNumberField(status.getKey().toString(), status.getValue().getCount());
+        out.writeNumberProperty(status.getKey().toString(), status.getValue().getCount());
       }
       out.writeEndObject();
       out.writeEndObject();
@@ -160,32 +159,32 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     out.writeEndArray();
   }
 
-  private void streams(JsonGenerator out) throws IOException {
+  private void streams(JsonGenerator out) {
     Optional<StreamStats> streams = StreamStats.of(registry);
     if (streams.isEmpty()) {
       return;
     }
-    out.writeObjectFieldStart("streams");
-    out.writeNumberField("open", streams.get().open());
-    out.writeNumberField("upstreams", streams.get().upstreams());
-    out.writeNumberField("events", streams.get().events());
+    out.writeObjectPropertyStart("streams");
+    out.writeNumberProperty("open", streams.get().open());
+    out.writeNumberProperty("upstreams", streams.get().upstreams());
+    out.writeNumberProperty("events", streams.get().events());
     Snapshot delivery = streams.get().delivery();
     if (delivery.size() > 0) {
-      out.writeNumberField("deliveryP50Micros", delivery.getMedian() / MICROS);
-      out.writeNumberField("deliveryP99Micros", delivery.get99thPercentile() / MICROS);
+      out.writeNumberProperty("deliveryP50Micros", delivery.getMedian() / MICROS);
+      out.writeNumberProperty("deliveryP99Micros", delivery.get99thPercentile() / MICROS);
     }
     out.writeEndObject();
   }
 
-  private static void node(JsonGenerator out, NodeStats node) throws IOException {
+  private static void node(JsonGenerator out, NodeStats node) {
     out.writeStartObject();
-    out.writeStringField("address", node.address());
-    out.writeBooleanField("reachable", node.error().isEmpty());
+    out.writeStringProperty("address", node.address());
+    out.writeBooleanProperty("reachable", node.error().isEmpty());
     if (!node.error().isEmpty()) {
-      out.writeStringField("error", node.error());
+      out.writeStringProperty("error", node.error());
     } else {
       for (Map.Entry<String, String> word : node.words().entrySet()) {
-        out.writeStringField(word.getKey(), word.getValue());
+        out.writeStringProperty(word.getKey(), word.getValue());
       }
       for (Map.Entry<String, Double> number : node.numbers().entrySet()) {
         number(out, number.getKey(), number.getValue());
@@ -196,29 +195,27 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     out.writeEndObject();
   }
 
-  private static void numbers(JsonGenerator out, String field, Map<String, Double> numbers)
-      throws IOException {
-    out.writeObjectFieldStart(field);
+  private static void numbers(JsonGenerator out, String field, Map<String, Double> numbers) {
+    out.writeObjectPropertyStart(field);
     for (Map.Entry<String, Double> one : numbers.entrySet()) {
       number(out, one.getKey(), one.getValue());
     }
     out.writeEndObject();
   }
 
-  private static void rate(JsonGenerator out, String field, long change, double seconds)
-      throws IOException {
-    out.writeNumberField(field, Math.max(0, change) / seconds);
+  private static void rate(JsonGenerator out, String field, long change, double seconds) {
+    out.writeNumberProperty(field, Math.max(0, change) / seconds);
   }
 
   /** No exponent, and counts without a fraction, so that a position does not read as 1.0E7. */
-  private static void number(JsonGenerator out, String field, double value) throws IOException {
+  private static void number(JsonGenerator out, String field, double value) {
     if (value == Math.rint(value) && Math.abs(value) < 1L << 53) {
-      out.writeNumberField(field, (long) value);
+      out.writeNumberProperty(field, (long) value);
     } else if (Double.isFinite(value)) {
-      out.writeFieldName(field);
+      out.writeName(field);
       out.writeNumber(BigDecimal.valueOf(value).toPlainString());
     } else {
-      out.writeNumberField(field, value);
+      out.writeNumberProperty(field, value);
     }
   }
 

@@ -43,8 +43,8 @@ final class StatsHistory implements AutoCloseable {
   /** Returns all samples, oldest first. */
   synchronized String json(UUID identity) {
     return Json.object(out -> {
-      out.writeStringField("at", Json.time(Instant.now()));
-      out.writeArrayFieldStart("samples");
+      out.writeStringProperty("at", Json.time(Instant.now()));
+      out.writeArrayPropertyStart("samples");
       for (String sample : samples) {
         out.writeRawValue(HttpResponses.withIdentity(identity, sample));
       }

@@ -53,16 +53,16 @@ final class TimersEndpoint implements Endpoint {
         HttpResponses.object(
             identity,
             out -> {
-              out.writeNumberField("head", page.head());
-              out.writeArrayFieldStart("timers");
+              out.writeNumberProperty("head", page.head());
+              out.writeArrayPropertyStart("timers");
               for (PendingTimer timer : page.timers()) {
                 out.writeStartObject();
                 TimerJson.writeFields(out, timer);
                 out.writeEndObject();
               }
               out.writeEndArray();
-              out.writeBooleanField("more", page.next().isPresent());
-              out.writeStringField(
+              out.writeBooleanProperty("more", page.next().isPresent());
+              out.writeStringProperty(
                   "next",
                   page.next().map(next -> next.afterPosition() + "@" + next.afterDue()).orElse(""));
             }));

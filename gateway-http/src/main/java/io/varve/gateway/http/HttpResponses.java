@@ -71,7 +71,7 @@ public final class HttpResponses {
   /** Returns a JSON object with {@code logIdentity} and the given fields. */
   public static String object(UUID identity, Json.Writing fields) {
     return Json.object(out -> {
-      out.writeStringField("logIdentity", identity.toString());
+      out.writeStringProperty("logIdentity", identity.toString());
       fields.to(out);
     });
   }

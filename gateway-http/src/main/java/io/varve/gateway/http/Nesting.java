@@ -1,40 +1,30 @@
 package io.varve.gateway.http;
 
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.varve.client.internal.json.Json;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.TokenStreamContext;
 
-/** Limits JSON nesting depth and locates violations. */
+/** Locates JSON that is nested too deeply. */
 public final class Nesting {
-
-  /** The maximum depth of objects and arrays, counted from the root. */
-  public static final int MAX_DEPTH = 1_000;
 
   /** Enough for {@code events[0].data}; deeper levels belong to the payload. */
   private static final int NAMED_LEVELS = 3;
 
   private Nesting() {}
 
-  /** Makes the factory's parsers enforce {@link #MAX_DEPTH}. */
-  public static JsonFactoryBuilder bounded(JsonFactoryBuilder factory) {
-    return factory.streamReadConstraints(
-        StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
-  }
-
   /**
    * Returns the path, up to three levels such as {@code events[0].data}, at which a parser exceeded
    * the limit; empty if it failed for another reason.
    */
   public static Optional<String> tooDeepAt(JsonParser parser) {
-    JsonStreamContext context = parser.getParsingContext();
-    if (context.getNestingDepth() <= MAX_DEPTH) {
+    TokenStreamContext context = parser.streamReadContext();
+    if (context.getNestingDepth() <= Json.MAX_DEPTH) {
       return Optional.empty();
     }
-    Deque<JsonStreamContext> fromTheTop = new ArrayDeque<>();
+    Deque<TokenStreamContext> fromTheTop = new ArrayDeque<>();
     for (; context != null && !context.inRoot(); context = context.getParent()) {
       fromTheTop.push(context);
     }
@@ -45,7 +35,7 @@ public final class Nesting {
           if (level.inArray()) {
             path.append('[').append(level.getCurrentIndex()).append(']');
           } else {
-            path.append(path.length() == 0 ? "" : ".").append(level.getCurrentName());
+            path.append(path.length() == 0 ? "" : ".").append(level.currentName());
           }
         });
     return Optional.of(path.indexOf("[") == 0 ? Bodies.BODY : path.toString());
@@ -56,7 +46,7 @@ public final class Nesting {
     return "'"
         + path
         + "' is nested too deeply (limit "
-        + MAX_DEPTH
+        + Json.MAX_DEPTH
         + " levels of objects and arrays)";
   }
 }

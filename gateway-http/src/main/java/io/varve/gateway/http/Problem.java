@@ -1,6 +1,5 @@
 package io.varve.gateway.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
@@ -14,13 +13,13 @@ import io.varve.client.SchemaViolation;
 import io.varve.client.internal.json.Json;
 import io.varve.client.internal.json.ResultJson;
 import io.varve.client.internal.json.SchemaJson;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * An error as RFC 9457 problem details ({@code application/problem+json}). Varve's extension
@@ -242,12 +241,12 @@ public record Problem(
     return AggregatedHttpResponse.of(headers.build(), HttpData.ofUtf8(toJson()));
   }
 
-  private void write(JsonGenerator out) throws IOException {
-    out.writeStringField("type", "urn:varve:problem:" + kebab(code));
-    out.writeStringField("title", code.title());
+  private void write(JsonGenerator out) {
+    out.writeStringProperty("type", "urn:varve:problem:" + kebab(code));
+    out.writeStringProperty("title", code.title());
     writeDetails(out);
     if (!others.isEmpty()) {
-      out.writeArrayFieldStart("others");
+      out.writeArrayPropertyStart("others");
       for (Problem other : others) {
         out.writeStartObject();
         other.writeDetails(out);
@@ -257,21 +256,21 @@ public record Problem(
     }
   }
 
-  private void writeDetails(JsonGenerator out) throws IOException {
-    out.writeNumberField("status", status.code());
-    out.writeStringField("detail", detail);
-    out.writeStringField("code", code.name());
+  private void writeDetails(JsonGenerator out) {
+    out.writeNumberProperty("status", status.code());
+    out.writeStringProperty("detail", detail);
+    out.writeStringProperty("code", code.name());
     if (!field.isEmpty()) {
-      out.writeStringField("field", field);
+      out.writeStringProperty("field", field);
     }
     if (retryAfter.isPresent()) {
-      out.writeNumberField("retryAfterMs", retryAfter.get().toMillis());
+      out.writeNumberProperty("retryAfterMs", retryAfter.get().toMillis());
     }
     if (expectedSeq.isPresent()) {
-      out.writeNumberField("expectedSeq", expectedSeq.getAsLong());
+      out.writeNumberProperty("expectedSeq", expectedSeq.getAsLong());
     }
     if (clientSeq.isPresent()) {
-      out.writeNumberField("clientSeq", clientSeq.getAsLong());
+      out.writeNumberProperty("clientSeq", clientSeq.getAsLong());
     }
     if (violation.isPresent()) {
       SchemaJson.writeFields(out, violation.get());

@@ -102,7 +102,7 @@ final class ClientAdministration {
           }
           NewEvent event =
               IdentityRecords.building(type, change.apply(known.record()))
-                  .metadata(Json.object(out -> out.writeStringField("by", by)))
+                  .metadata(Json.object(out -> out.writeStringProperty("by", by)))
                   .build();
           AppendRequest request =
               AppendRequest.of(

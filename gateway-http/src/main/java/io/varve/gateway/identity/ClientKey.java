@@ -1,7 +1,5 @@
 package io.varve.gateway.identity;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -10,14 +8,14 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.util.Base64URL;
 import io.varve.client.internal.json.Json;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECFieldFp;
-import java.util.Iterator;
 import java.util.Objects;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A client's P-256 public key. The client id is the key's SHA-256 thumbprint (RFC 7638) in
@@ -78,8 +76,7 @@ public final class ClientKey {
     if (!jwk.isObject()) {
       throw new IdentityFormatException("", "a key must be a JSON object (a JSON Web Key)");
     }
-    for (Iterator<String> names = jwk.fieldNames(); names.hasNext(); ) {
-      String name = names.next();
+    for (String name : jwk.propertyNames()) {
       if (PRIVATE.contains(name)) {
         throw new IdentityFormatException(
             name, "'" + name + "' belongs to a private key, which must never leave its owner");
@@ -120,11 +117,11 @@ public final class ClientKey {
     }
   }
 
-  void write(JsonGenerator out) throws IOException {
-    out.writeStringField("crv", "P-256");
-    out.writeStringField("kty", "EC");
-    out.writeStringField("x", jwk.getX().toString());
-    out.writeStringField("y", jwk.getY().toString());
+  void write(JsonGenerator out) {
+    out.writeStringProperty("crv", "P-256");
+    out.writeStringProperty("kty", "EC");
+    out.writeStringProperty("x", jwk.getX().toString());
+    out.writeStringProperty("y", jwk.getY().toString());
   }
 
   @Override
@@ -186,9 +183,9 @@ public final class ClientKey {
 
   private static String string(JsonNode jwk, String name) {
     JsonNode value = jwk.path(name);
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw new IdentityFormatException(name, "'" + name + "' is required and must be a string");
     }
-    return value.textValue();
+    return value.stringValue();
   }
 }

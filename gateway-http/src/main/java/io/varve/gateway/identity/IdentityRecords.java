@@ -2,8 +2,6 @@ package io.varve.gateway.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Event;
 import io.varve.client.Filter;
@@ -13,7 +11,6 @@ import io.varve.client.NewEvent;
 import io.varve.client.internal.json.Json;
 import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
-import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +19,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Encodes the records in {@link SystemSource#IDENTITY}. The newest event with key {@code client/ID}
@@ -154,11 +153,11 @@ public final class IdentityRecords {
         .contentType(JSON)
         .data(
             Json.object(out -> {
-              out.writeStringField("tokenId", revocation.tokenId().toString());
+              out.writeStringProperty("tokenId", revocation.tokenId().toString());
               if (revocation.clientId().isPresent()) {
-                out.writeStringField("clientId", revocation.clientId().get());
+                out.writeStringProperty("clientId", revocation.clientId().get());
               }
-              out.writeStringField("expires", revocation.expires().toString());
+              out.writeStringProperty("expires", revocation.expires().toString());
             }))
         .build();
   }
@@ -170,9 +169,9 @@ public final class IdentityRecords {
         .contentType(JSON)
         .data(
             Json.object(out -> {
-              out.writeStringField("clientId", clientId);
-              out.writeStringField("tokenId", tokenId.toString());
-              out.writeStringField("expires", expires.toString());
+              out.writeStringProperty("clientId", clientId);
+              out.writeStringProperty("tokenId", tokenId.toString());
+              out.writeStringProperty("expires", expires.toString());
             }))
         .build();
   }
@@ -227,7 +226,7 @@ public final class IdentityRecords {
     }
   }
 
-  public static void write(JsonGenerator out, Grants grants) throws IOException {
+  public static void write(JsonGenerator out, Grants grants) {
     prefixes(out, "read", grants.read());
     prefixes(out, "append", grants.append());
     // Older gateways reject records with unknown fields, so they cannot ignore these restrictions.
@@ -239,9 +238,8 @@ public final class IdentityRecords {
     }
   }
 
-  private static void prefixes(JsonGenerator out, String name, List<String> prefixes)
-      throws IOException {
-    out.writeArrayFieldStart(name);
+  private static void prefixes(JsonGenerator out, String name, List<String> prefixes) {
+    out.writeArrayPropertyStart(name);
     for (String prefix : prefixes) {
       out.writeString(prefix);
     }
@@ -249,26 +247,26 @@ public final class IdentityRecords {
   }
 
   /** Writes a client record's fields in their stored form. */
-  public static void write(JsonGenerator out, ClientRecord record) throws IOException {
-    out.writeStringField("clientId", record.clientId());
-    out.writeStringField("status", record.revoked() ? "revoked" : "active");
+  public static void write(JsonGenerator out, ClientRecord record) {
+    out.writeStringProperty("clientId", record.clientId());
+    out.writeStringProperty("status", record.revoked() ? "revoked" : "active");
     if (record.key().isPresent()) {
-      out.writeObjectFieldStart("jwk");
+      out.writeObjectPropertyStart("jwk");
       record.key().get().write(out);
       out.writeEndObject();
     }
     if (record.grants().isPresent()) {
-      out.writeObjectFieldStart("grants");
+      out.writeObjectPropertyStart("grants");
       write(out, record.grants().get());
       out.writeEndObject();
     }
     if (!record.name().isEmpty()) {
-      out.writeStringField("name", record.name());
+      out.writeStringProperty("name", record.name());
     }
-    out.writeStringField("registered", record.registered().toString());
-    out.writeNumberField("generation", record.generation());
+    out.writeStringProperty("registered", record.registered().toString());
+    out.writeNumberProperty("generation", record.generation());
     if (record.user().isPresent()) {
-      out.writeStringField("user", record.user().get());
+      out.writeStringProperty("user", record.user().get());
     }
   }
 
@@ -288,20 +286,20 @@ public final class IdentityRecords {
       throw new IdentityFormatException(name, "'" + name + "' must be an array of prefixes");
     }
     for (JsonNode prefix : list) {
-      if (!prefix.isTextual()) {
+      if (!prefix.isString()) {
         throw new IdentityFormatException(name, "'" + name + "' must be an array of strings");
       }
-      prefixes.add(prefix.textValue());
+      prefixes.add(prefix.stringValue());
     }
     return prefixes;
   }
 
   private static String text(JsonNode json, String name) {
     JsonNode value = json.path(name);
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw new IdentityFormatException(name, "'" + name + "' is required and must be a string");
     }
-    return value.textValue();
+    return value.stringValue();
   }
 
   private static long number(JsonNode json, String name) {

@@ -1,7 +1,5 @@
 package io.varve.gateway.identity;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -21,7 +19,6 @@ import io.varve.gateway.http.ProblemCode;
 import io.varve.gateway.http.ProblemException;
 import io.varve.gateway.http.Router;
 import io.varve.gateway.identity.TokenAuthenticator.Identified;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /** Serves {@code /v1/identity}, {@code …/challenge}, {@code …/token} and {@code …/renew}. */
 final class IdentityRoutes {
@@ -84,18 +83,18 @@ final class IdentityRoutes {
         .thenApply(client -> json(out -> describe(out, Optional.of(client))));
   }
 
-  private void describe(JsonGenerator out, Optional<Identified> client) throws IOException {
-    out.writeStringField("mode", options.mode().word());
-    out.writeStringField("audience", options.audience());
-    out.writeBooleanField("selfRegistration", options.selfRegistration());
-    out.writeNumberField("tokenLifetimeSeconds", options.tokenLifetime().toSeconds());
+  private void describe(JsonGenerator out, Optional<Identified> client) {
+    out.writeStringProperty("mode", options.mode().word());
+    out.writeStringProperty("audience", options.audience());
+    out.writeBooleanProperty("selfRegistration", options.selfRegistration());
+    out.writeNumberProperty("tokenLifetimeSeconds", options.tokenLifetime().toSeconds());
     if (client.isPresent()) {
       if (client.get().user().isPresent()) {
-        out.writeStringField("user", client.get().user().get());
+        out.writeStringProperty("user", client.get().user().get());
       }
-      out.writeStringField("clientId", client.get().clientId());
+      out.writeStringProperty("clientId", client.get().clientId());
       grants(out, client.get().grants());
-      out.writeStringField("expires", client.get().expires().toString());
+      out.writeStringProperty("expires", client.get().expires().toString());
     }
   }
 
@@ -110,9 +109,9 @@ final class IdentityRoutes {
             }))
         .thenApply(challenge ->
             json(out -> {
-              out.writeStringField("challenge", challenge.text());
-              out.writeStringField("audience", options.audience());
-              out.writeStringField("expires", challenge.expires().toString());
+              out.writeStringProperty("challenge", challenge.text());
+              out.writeStringProperty("audience", options.audience());
+              out.writeStringProperty("expires", challenge.expires().toString());
             }));
   }
 
@@ -153,9 +152,9 @@ final class IdentityRoutes {
   private HttpResponse answer(Exchange exchange, TokenIssuer.Token token, boolean cookie) {
     return json(
         out -> {
-          out.writeStringField("clientId", token.clientId());
-          out.writeStringField("token", token.text());
-          out.writeStringField("expires", token.expires().toString());
+          out.writeStringProperty("clientId", token.clientId());
+          out.writeStringProperty("token", token.text());
+          out.writeStringProperty("expires", token.expires().toString());
           grants(out, token.grants());
         },
         headers -> {
@@ -261,10 +260,10 @@ final class IdentityRoutes {
   }
 
   private static String text(JsonNode body, String field) {
-    if (!body.path(field).isTextual()) {
+    if (!body.path(field).isString()) {
       throw ProblemException.invalid(field, "'" + field + "' is required and must be a string");
     }
-    return body.get(field).textValue();
+    return body.get(field).stringValue();
   }
 
   private static boolean cookie(JsonNode body) {
@@ -301,8 +300,8 @@ final class IdentityRoutes {
         + (secure ? "; Secure" : "");
   }
 
-  private static void grants(JsonGenerator out, Grants grants) throws IOException {
-    out.writeObjectFieldStart("grants");
+  private static void grants(JsonGenerator out, Grants grants) {
+    out.writeObjectPropertyStart("grants");
     IdentityRecords.write(out, grants);
     out.writeEndObject();
   }

@@ -1,7 +1,5 @@
 package io.varve.gateway.identity;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -21,6 +19,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Signs and verifies the gateways' JSON Web Tokens (RFC 7519), with ES256 only. Each kind has its
@@ -66,12 +66,12 @@ final class JwtCodec {
                 .build(),
             new Payload(
                 Json.object(out -> {
-                  out.writeStringField("iss", kind.issuer);
-                  out.writeStringField("aud", audience);
-                  out.writeStringField("sub", subject);
-                  out.writeStringField("jti", id.toString());
-                  out.writeNumberField("iat", issued.getEpochSecond());
-                  out.writeNumberField("exp", expires.getEpochSecond());
+                  out.writeStringProperty("iss", kind.issuer);
+                  out.writeStringProperty("aud", audience);
+                  out.writeStringProperty("sub", subject);
+                  out.writeStringProperty("jti", id.toString());
+                  out.writeNumberProperty("iat", issued.getEpochSecond());
+                  out.writeNumberProperty("exp", expires.getEpochSecond());
                   more.to(out);
                 })));
     try {
@@ -137,10 +137,10 @@ final class JwtCodec {
     } catch (IdentityFormatException e) {
       throw kind.refused("has no claims");
     }
-    if (!json.path("iss").asText().equals(kind.issuer)) {
+    if (!json.path("iss").asString("").equals(kind.issuer)) {
       throw kind.refused("was not issued by '" + kind.issuer + "'");
     }
-    if (!json.path("aud").isTextual() || !json.path("aud").textValue().equals(audience)) {
+    if (!json.path("aud").isString() || !json.path("aud").stringValue().equals(audience)) {
       throw kind.refused("is not for the audience '" + audience + "'");
     }
     JsonNode issued = json.path("iat");
@@ -153,8 +153,8 @@ final class JwtCodec {
       claims =
           new Claims(
               keyId,
-              UUID.fromString(json.path("jti").asText()),
-              IdentityRecords.requireClientId(json.path("sub").asText()),
+              UUID.fromString(json.path("jti").asString("")),
+              IdentityRecords.requireClientId(json.path("sub").asString("")),
               Instant.ofEpochSecond(issued.longValue()),
               Instant.ofEpochSecond(expires.longValue()),
               ((ObjectNode) json).remove(STANDARD_CLAIMS));

@@ -1,8 +1,5 @@
 package io.varve.gateway.identity;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -12,12 +9,14 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.interfaces.ECPublicKey;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Private P-256 keys as JSON Web Keys. */
 final class PrivateKeys {
@@ -47,12 +46,12 @@ final class PrivateKeys {
    */
   static ECKey parse(JsonNode node, String what) {
     StrictJson.requireOnly(node, what, FIELDS);
-    if (!node.path("d").isTextual()) {
+    if (!node.path("d").isString()) {
       throw new IdentityFormatException("d", "'d' is missing: " + what + " must be a private key");
     }
     byte[] d;
     try {
-      d = StrictBase64.decode(node.get("d").textValue());
+      d = StrictBase64.decode(node.get("d").stringValue());
     } catch (IllegalArgumentException e) {
       throw new IdentityFormatException("d", "'d' " + e.getMessage());
     }
@@ -60,7 +59,7 @@ final class PrivateKeys {
       throw new IdentityFormatException("d", "'d' must be 32 bytes: " + d.length);
     }
     ClientKey point = ClientKey.of(((ObjectNode) node.deepCopy()).without("d"));
-    String kid = node.has("kid") ? node.get("kid").asText() : point.clientId();
+    String kid = node.has("kid") ? node.get("kid").asString("") : point.clientId();
     if (kid.isEmpty() || kid.length() > MAX_KID) {
       throw new IdentityFormatException("kid", "'kid' must be 1 to " + MAX_KID + " characters");
     }
@@ -71,13 +70,13 @@ final class PrivateKeys {
   }
 
   /** Writes a key's fields, the private one included. */
-  static void write(JsonGenerator out, ECKey key) throws IOException {
-    out.writeStringField("kid", key.getKeyID());
-    out.writeStringField("kty", "EC");
-    out.writeStringField("crv", "P-256");
-    out.writeStringField("x", key.getX().toString());
-    out.writeStringField("y", key.getY().toString());
-    out.writeStringField("d", key.getD().toString());
+  static void write(JsonGenerator out, ECKey key) {
+    out.writeStringProperty("kid", key.getKeyID());
+    out.writeStringProperty("kty", "EC");
+    out.writeStringProperty("crv", "P-256");
+    out.writeStringProperty("x", key.getX().toString());
+    out.writeStringProperty("y", key.getY().toString());
+    out.writeStringProperty("d", key.getD().toString());
   }
 
   /** Signs UTF-8 text with ES256. Returns {@code r} and {@code s} concatenated, in base64url. */

@@ -1,26 +1,14 @@
 package io.varve.gateway.identity;
 
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.varve.client.internal.json.Json;
 import io.varve.gateway.http.Nesting;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Iterator;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
 
 /** Parses JSON, rejecting trailing content and duplicate fields. */
 final class StrictJson {
-
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder(Nesting.bounded(new JsonFactoryBuilder()).build())
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
 
   private StrictJson() {}
 
@@ -30,21 +18,19 @@ final class StrictJson {
    * @throws IdentityFormatException if the text is anything else
    */
   static JsonNode parse(String text) {
-    try (JsonParser parser = MAPPER.createParser(text)) {
+    try (JsonParser parser = Json.STRICT.createParser(text)) {
       return parse(parser);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read JSON from a string", e);
     }
   }
 
-  private static JsonNode parse(JsonParser parser) throws IOException {
+  private static JsonNode parse(JsonParser parser) {
     try {
-      JsonNode node = MAPPER.readTree(parser);
-      if (node == null) {
+      JsonNode node = Json.STRICT.readTree(parser);
+      if (node == null || node.isMissingNode()) {
         throw new IdentityFormatException("", "there is no JSON value");
       }
       return node;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       String deep = Nesting.tooDeepAt(parser).orElse("");
       throw new IdentityFormatException(
           deep,
@@ -61,8 +47,7 @@ final class StrictJson {
     if (!object.isObject()) {
       throw new IdentityFormatException("", what + " must be a JSON object");
     }
-    for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
-      String name = names.next();
+    for (String name : object.propertyNames()) {
       if (!fields.contains(name)) {
         throw new IdentityFormatException(name, "unknown field '" + name + "' in " + what);
       }

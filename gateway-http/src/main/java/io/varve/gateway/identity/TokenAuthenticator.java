@@ -223,7 +223,7 @@ final class TokenAuthenticator implements Authenticator {
         grants(record),
         claims.expires(),
         record.user(),
-        claims.more().path(TokenIssuer.UNGRANTED).asText(),
+        claims.more().path(TokenIssuer.UNGRANTED).asString(""),
         Optional.of(claims));
   }
 

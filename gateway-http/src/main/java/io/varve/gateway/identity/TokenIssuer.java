@@ -104,8 +104,8 @@ final class TokenIssuer {
             now,
             expires,
             out -> {
-              out.writeNumberField("pos", head.position());
-              out.writeStringField("log", head.logIdentity().toString());
+              out.writeNumberProperty("pos", head.position());
+              out.writeStringProperty("log", head.logIdentity().toString());
             }),
         expires);
   }
@@ -137,11 +137,11 @@ final class TokenIssuer {
     }
     UUID log;
     try {
-      log = UUID.fromString(claims.more().path("log").asText());
+      log = UUID.fromString(claims.more().path("log").asString(""));
     } catch (IllegalArgumentException e) {
       throw Kind.CHALLENGE.refused("lacks a claim");
     }
-    AppendId once = new AppendId(claims.id(), claims.more().path("pos").asLong());
+    AppendId once = new AppendId(claims.id(), claims.more().path("pos").asLong(0));
     return new Exchange(key, once, log, UUID.randomUUID(), login);
   }
 
@@ -185,7 +185,7 @@ final class TokenIssuer {
         sign(
             token.id(),
             token.clientId(),
-            token.more().path("gen").asLong(),
+            token.more().path("gen").asLong(0),
             token.issued(),
             maxExpiry,
             Optional.of(login));
@@ -396,10 +396,10 @@ final class TokenIssuer {
         issued,
         end(login, maxExpiry),
         out -> {
-          out.writeNumberField("gen", generation);
+          out.writeNumberProperty("gen", generation);
           if (login.isPresent()) {
-            out.writeNumberField(MAX_EXPIRY, maxExpiry.getEpochSecond());
-            out.writeStringField(UNGRANTED, login.get().ungranted());
+            out.writeNumberProperty(MAX_EXPIRY, maxExpiry.getEpochSecond());
+            out.writeStringProperty(UNGRANTED, login.get().ungranted());
           }
         });
   }

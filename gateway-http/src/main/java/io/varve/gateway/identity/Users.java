@@ -49,8 +49,8 @@ public final class Users {
     client
         .append(
             record(user, IdentityRecords.CLIENT_REVOKED)
-                .data(Json.object(out -> out.writeStringField("user", user)))
-                .metadata(by.isEmpty() ? "" : Json.object(out -> out.writeStringField("by", by)))
+                .data(Json.object(out -> out.writeStringProperty("user", user)))
+                .metadata(by.isEmpty() ? "" : Json.object(out -> out.writeStringProperty("by", by)))
                 .build())
         .orThrow();
     ClientRecord keyless =

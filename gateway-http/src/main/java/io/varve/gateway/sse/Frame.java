@@ -91,8 +91,8 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
     return named(
         "hello",
         Json.object(out -> {
-          out.writeStringField("logIdentity", logIdentity.toString());
-          out.writeNumberField("head", head);
+          out.writeStringProperty("logIdentity", logIdentity.toString());
+          out.writeNumberProperty("head", head);
         }));
   }
 
@@ -115,29 +115,31 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
         "reset",
         Json.object(out -> {
           if (logIdentity.isPresent()) {
-            out.writeStringField("logIdentity", logIdentity.get().toString());
+            out.writeStringProperty("logIdentity", logIdentity.get().toString());
           } else {
-            out.writeNullField("logIdentity");
+            out.writeNullProperty("logIdentity");
           }
-          out.writeStringField("reason", reason);
+          out.writeStringProperty("reason", reason);
         }));
   }
 
   static Frame reauthenticate(Instant expires) {
     return named(
-        "reauthenticate", Json.object(out -> out.writeStringField("expires", expires.toString())));
+        "reauthenticate",
+        Json.object(out -> out.writeStringProperty("expires", expires.toString())));
   }
 
   static Frame renew(Instant expires) {
-    return named("renew", Json.object(out -> out.writeStringField("expires", expires.toString())));
+    return named(
+        "renew", Json.object(out -> out.writeStringProperty("expires", expires.toString())));
   }
 
   static Frame grants(String tag) {
-    return named("grants", Json.object(out -> out.writeStringField("tag", tag)));
+    return named("grants", Json.object(out -> out.writeStringProperty("tag", tag)));
   }
 
   static Frame reconnect(String reason) {
-    return named("reconnect", Json.object(out -> out.writeStringField("reason", reason)));
+    return named("reconnect", Json.object(out -> out.writeStringProperty("reason", reason)));
   }
 
   static Frame problem(Problem problem) {

@@ -2,7 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class AppendEndpointTest extends RouteTest {
@@ -44,7 +44,7 @@ class AppendEndpointTest extends RouteTest {
     assertThat(event.data().toUtf8()).isEqualTo("{\"a\":1}");
     assertThat(event.clientId()).isEmpty();
     JsonNode json = answer.json();
-    assertThat(json.path("outcome").asText()).isEqualTo("appended");
+    assertThat(json.path("outcome").asString()).isEqualTo("appended");
     assertThat(json.path("firstPosition").asLong()).isEqualTo(event.position());
     assertThat(json.path("versions").path(source).asLong()).isEqualTo(1);
     assertThat(json.path("replayed").asBoolean()).isFalse();
@@ -106,8 +106,8 @@ class AppendEndpointTest extends RouteTest {
     assertThat(failed.path("condition").asInt()).isZero();
     assertThat(failed.path("expected").asLong()).isZero();
     assertThat(failed.path("found").asLong()).isEqualTo(1);
-    assertThat(failed.path("source").asText()).isEqualTo(source);
-    assertThat(failed.path("type").asText()).isEqualTo("First");
+    assertThat(failed.path("source").asString()).isEqualTo(source);
+    assertThat(failed.path("type").asString()).isEqualTo("First");
     assertThat(failed.path("position").asLong()).isEqualTo(events().get(0).position());
     assertThat(appended.header("etag")).isEqualTo("\"2\"");
     assertThat(events()).hasSize(2);
@@ -162,7 +162,7 @@ class AppendEndpointTest extends RouteTest {
             "\"7\"");
 
     assertProblem(answer, 412, "CONFLICT", "");
-    assertThat(answer.json().path("failed").findValuesAsText("condition"))
+    assertThat(answer.json().path("failed").findValuesAsString("condition"))
         .containsExactly("0", "1", "3");
     assertThat(answer.json().path("failed").get(2).path("found").asLong()).isEqualTo(first);
     assertThat(events()).hasSize(1);
@@ -197,7 +197,7 @@ class AppendEndpointTest extends RouteTest {
         "APPEND_ID_REUSED",
         "");
     JsonNode lookup = http.get("/v1/appends/" + key + "?knownPosition=0").json();
-    assertThat(lookup.path("outcome").asText()).isEqualTo("appended");
+    assertThat(lookup.path("outcome").asString()).isEqualTo("appended");
     assertThat(lookup.path("lastPosition")).isEqualTo(first.json().path("lastPosition"));
     assertThat(lookup.path("head").asLong()).isGreaterThan(0);
   }
@@ -206,7 +206,7 @@ class AppendEndpointTest extends RouteTest {
   void appendLookupReportsUnknownIdAndRejectsInvalidRequest() {
     Http.Answer answer = http.get("/v1/appends/" + UUID.randomUUID() + "?knownPosition=0");
 
-    assertThat(answer.json().path("outcome").asText()).isEqualTo("unknown-id");
+    assertThat(answer.json().path("outcome").asString()).isEqualTo("unknown-id");
     assertProblem(
         http.get("/v1/appends/" + UUID.randomUUID()), 400, "INVALID_ARGUMENT", "knownPosition");
     assertProblem(http.get("/v1/appends/7?knownPosition=0"), 400, "INVALID_ARGUMENT", "id");
@@ -378,7 +378,7 @@ class AppendEndpointTest extends RouteTest {
 
     assertProblem(refused, 412, "CONFLICT", "");
     JsonNode failed = refused.json().path("failed").get(0);
-    assertThat(failed.path("type").asText()).isEqualTo("Painted");
+    assertThat(failed.path("type").asString()).isEqualTo("Painted");
     assertThat(failed.path("position"))
         .isEqualTo(pushed.json().path("positions").get(0).path("position"));
   }

@@ -1,7 +1,5 @@
 package io.varve.gateway.endpoints;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.gateway.TestCallers;
 import io.varve.testing.Eventually;
 import java.io.ByteArrayInputStream;
@@ -19,6 +17,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A plain HTTP client of one gateway, with a token. */
 public final class Http {
@@ -152,11 +152,7 @@ public final class Http {
     }
 
     public JsonNode json() {
-      try {
-        return JSON.readTree(response.body());
-      } catch (IOException e) {
-        throw new UncheckedIOException(text(), e);
-      }
+      return JSON.readTree(response.body());
     }
 
     public String header(String name) {

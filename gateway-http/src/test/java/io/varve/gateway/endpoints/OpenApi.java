@@ -2,9 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -19,6 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Validates responses against the OpenAPI specification. */
 final class OpenApi {
@@ -111,18 +111,18 @@ final class OpenApi {
 
   /** Compiles a schema together with the components that it may reference. */
   Schema schema(JsonNode schema) {
-    ObjectNode root = schema.deepCopy();
+    ObjectNode root = (ObjectNode) schema.deepCopy();
     root.set("components", document.path("components"));
     return schemas.getSchema(root);
   }
 
   private JsonNode resolved(JsonNode node) {
-    return node.has("$ref") ? document.at(node.path("$ref").asText().substring(1)) : node;
+    return node.has("$ref") ? document.at(node.path("$ref").asString().substring(1)) : node;
   }
 
   private static List<String> fieldNames(JsonNode node) {
     List<String> names = new ArrayList<>();
-    node.fieldNames().forEachRemaining(names::add);
+    node.propertyNames().forEach(names::add);
     return names;
   }
 }

@@ -3,9 +3,6 @@ package io.varve.gateway.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.Index;
@@ -20,6 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks a running gateway against the OpenAPI specification that it serves. */
 @Tag("integration")
@@ -216,7 +216,7 @@ class OpenApiTest extends RouteTest {
 
   @Test
   void validatorDetectsUndocumentedFieldStatusAndRoute() throws Exception {
-    ObjectNode poorer = api.document().deepCopy();
+    ObjectNode poorer = (ObjectNode) api.document().deepCopy();
     ((ObjectNode) poorer.at("/components/schemas/Head/properties")).remove("head");
     ((ObjectNode) poorer.at("/paths/~1v1~1source/get/responses")).remove("400");
     OpenApi seeded = new OpenApi(poorer);
@@ -237,8 +237,8 @@ class OpenApiTest extends RouteTest {
 
     assertThat(references).isNotEmpty();
     for (JsonNode reference : references) {
-      assertThat(api.document().at(reference.asText().substring(1)).isMissingNode())
-          .as(reference.asText())
+      assertThat(api.document().at(reference.asString().substring(1)).isMissingNode())
+          .as(reference.asString())
           .isFalse();
     }
   }

@@ -2,7 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.NewEvent;
 import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class PullEndpointTest extends RouteTest {
@@ -65,10 +65,10 @@ class PullEndpointTest extends RouteTest {
     assertThat(answer.header("x-content-type-options")).isEqualTo("nosniff");
     assertThat(answer.text()).contains("\"data\":{\"colour\":1.50}");
     JsonNode event = answer.json().path("events").get(0);
-    assertThat(event.path("source").asText()).isEqualTo(source);
-    assertThat(event.path("type").asText()).isEqualTo("Painted");
+    assertThat(event.path("source").asString()).isEqualTo(source);
+    assertThat(event.path("type").asString()).isEqualTo("Painted");
     assertThat(event.path("version").asLong()).isEqualTo(1);
-    assertThat(answer.json().path("logIdentity").asText())
+    assertThat(answer.json().path("logIdentity").asString())
         .isEqualTo(log.head().logIdentity().toString());
   }
 
@@ -153,7 +153,8 @@ class PullEndpointTest extends RouteTest {
       String name = source + UUID.randomUUID();
       long position = append(name, "T", "{}");
 
-      assertThat(http.get("/v1/source?source=" + Http.encoded(name)).json().path("source").asText())
+      assertThat(
+              http.get("/v1/source?source=" + Http.encoded(name)).json().path("source").asString())
           .isEqualTo(name);
       assertThat(positions(http.get(of(name)).json())).as(name).containsExactly(position);
     }

@@ -2,7 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 class PushEndpointTest extends RouteTest {
   private String buffer = "";
@@ -72,11 +72,11 @@ class PushEndpointTest extends RouteTest {
         });
     assertThat(committed.get(1).clientSequence()).isEqualTo(3);
     JsonNode json = answer.json();
-    assertThat(json.path("logIdentity").asText())
+    assertThat(json.path("logIdentity").asString())
         .isEqualTo(log.logIdentity().orElseThrow().toString())
         .isEqualTo(answer.header("Varve-Log-Identity"));
-    assertThat(json.path("clientId").asText()).isEqualTo(DEVICE);
-    assertThat(json.path("bufferId").asText()).isEqualTo(buffer);
+    assertThat(json.path("clientId").asString()).isEqualTo(DEVICE);
+    assertThat(json.path("bufferId").asString()).isEqualTo(buffer);
     assertThat(json.path("landedThrough").asLong()).isEqualTo(3);
     assertThat(json.path("head").asLong()).isGreaterThanOrEqualTo(committed.get(1).position());
     assertThat(json.path("positions").toString())
@@ -196,7 +196,7 @@ class PushEndpointTest extends RouteTest {
 
     assertProblem(answer, 413, "PAYLOAD_TOO_LARGE", "events[1].data");
     assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(2);
-    assertThat(answer.json().path("detail").asText()).contains("1048576");
+    assertThat(answer.json().path("detail").asString()).contains("1048576");
     assertThat(committed()).isEmpty();
   }
 

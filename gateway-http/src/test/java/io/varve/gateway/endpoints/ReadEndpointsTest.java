@@ -2,7 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.NewEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * {@code /v1/events/…}, {@code /v1/source(s)}, {@code /v1/latest}, {@code /v1/head}, {@code
@@ -107,7 +107,7 @@ class ReadEndpointsTest extends RouteTest {
     Http.Answer answer = http.as(DEVICE).get(source("/v1/source", source));
 
     assertThat(answer.header("etag")).isEqualTo("\"1\"");
-    assertThat(answer.json().path("source").asText()).isEqualTo(source);
+    assertThat(answer.json().path("source").asString()).isEqualTo(source);
     assertThat(answer.json().path("lastPosition").asLong()).isEqualTo(position);
     assertThat(answer.json().path("head").asLong()).isGreaterThanOrEqualTo(position);
     assertThat(http.get(source("/v1/source", source), "If-None-Match", "W/\"1\"").status())
@@ -125,12 +125,13 @@ class ReadEndpointsTest extends RouteTest {
     String path = "/v1/sources?limit=2&prefix=" + Http.encoded(prefix);
 
     JsonNode first = http.as(DEVICE).get(path).json();
-    JsonNode second = http.get(path + "&after=" + Http.encoded(first.path("next").asText())).json();
+    JsonNode second =
+        http.get(path + "&after=" + Http.encoded(first.path("next").asString())).json();
 
-    assertThat(first.path("sources").findValuesAsText("source"))
+    assertThat(first.path("sources").findValuesAsString("source"))
         .containsExactly(prefix + "/a", prefix + "/b");
     assertThat(first.path("more").asBoolean()).isTrue();
-    assertThat(second.path("sources").findValuesAsText("source")).containsExactly(prefix + "/c");
+    assertThat(second.path("sources").findValuesAsString("source")).containsExactly(prefix + "/c");
     assertThat(second.path("more").asBoolean()).isFalse();
   }
 
@@ -161,15 +162,15 @@ class ReadEndpointsTest extends RouteTest {
         http.get(
                 path
                     + "&afterKey="
-                    + first.path("lastKey").asText()
+                    + first.path("lastKey").asString()
                     + "&asOf="
                     + first.path("asOf").asLong())
             .json();
 
-    assertThat(first.path("events").findValuesAsText("key")).containsExactly("a", "b");
+    assertThat(first.path("events").findValuesAsString("key")).containsExactly("a", "b");
     assertThat(first.path("events").get(1).path("version").asLong()).isEqualTo(3);
     assertThat(first.path("more").asBoolean()).isTrue();
-    assertThat(second.path("events").findValuesAsText("key")).containsExactly("c");
+    assertThat(second.path("events").findValuesAsString("key")).containsExactly("c");
     assertThat(second.path("asOf")).isEqualTo(first.path("asOf"));
     assertThat(http.get(path + "&prefix=c").json().path("events")).hasSize(1);
     String tag = http.get(path).header("etag");
@@ -184,7 +185,7 @@ class ReadEndpointsTest extends RouteTest {
     JsonNode head = http.as(NOBODY).get("/v1/head").json();
 
     assertThat(head.path("head").asLong()).isGreaterThanOrEqualTo(position);
-    assertThat(head.path("recorded").asText()).endsWith("Z");
+    assertThat(head.path("recorded").asString()).endsWith("Z");
     assertThat(http.get("/v1/head?consistency=local&atLeast=" + position).status()).isEqualTo(200);
   }
 
@@ -207,7 +208,7 @@ class ReadEndpointsTest extends RouteTest {
 
     assertThat(cluster.path("members")).hasSize(1);
     JsonNode member = cluster.path("members").get(0);
-    assertThat(member.path("role").asText()).isEqualTo("leader");
+    assertThat(member.path("role").asString()).isEqualTo("leader");
     assertThat(member.path("id")).isEqualTo(cluster.path("leader"));
     assertThat(member.path("lag").asLong()).isZero();
     assertProblem(http.as(DEVICE).get("/v1/cluster"), 403, "PERMISSION_DENIED", "");

@@ -2,7 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.gateway.TestCallers;
@@ -14,6 +13,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /** Base class that provides a real node, a gateway and an HTTP client. */
 @VarveTest
@@ -61,10 +61,10 @@ abstract class RouteTest {
     assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
     assertThat(answer.header("content-type")).startsWith("application/problem+json");
     JsonNode problem = answer.json();
-    assertThat(problem.path("code").asText()).as(answer.toString()).isEqualTo(code);
-    assertThat(problem.path("field").asText()).as(answer.toString()).isEqualTo(field);
+    assertThat(problem.path("code").asString()).as(answer.toString()).isEqualTo(code);
+    assertThat(problem.path("field").asString()).as(answer.toString()).isEqualTo(field);
     assertThat(problem.path("status").asInt()).isEqualTo(status);
-    assertThat(problem.path("title").asText()).isNotEmpty();
-    assertThat(problem.path("detail").asText()).isNotEmpty();
+    assertThat(problem.path("title").asString()).isNotEmpty();
+    assertThat(problem.path("detail").asString()).isNotEmpty();
   }
 }

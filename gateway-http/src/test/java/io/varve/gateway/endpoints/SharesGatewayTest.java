@@ -181,7 +181,7 @@ class SharesGatewayTest {
     assertThat(read(project + "&log=theirs")).isEqualTo(404);
     assertThat(push(project, "Other")).isEqualTo(403);
     assertThat(push(ShareRecords.SOURCES, "Set")).isEqualTo(403);
-    assertThat(http.get("/v1/grants").json().findValuesAsText("prefix")).containsExactly(project);
+    assertThat(http.get("/v1/grants").json().findValuesAsString("prefix")).containsExactly(project);
   }
 
   @Test
@@ -198,7 +198,7 @@ class SharesGatewayTest {
       try (Http1Sse stream = stream("under=" + project)) {
         stream.next("caught-up");
         end.run();
-        assertThat(stream.next("problem").json().path("code").asText())
+        assertThat(stream.next("problem").json().path("code").asString())
             .isEqualTo("PERMISSION_DENIED");
       }
     }
@@ -264,13 +264,13 @@ class SharesGatewayTest {
 
   @Test
   void streamReportsChangedGrants() {
-    String known = http.get("/v1/grants").json().path("tag").asText();
+    String known = http.get("/v1/grants").json().path("tag").asString();
     try (Http1Sse stream = stream("source=public&grants=" + known)) {
       stream.next("caught-up");
       append(log, user.read(project));
-      assertThat(stream.next("grants").json().path("tag").asText())
+      assertThat(stream.next("grants").json().path("tag").asString())
           .isNotEqualTo(known)
-          .isEqualTo(http.get("/v1/grants").json().path("tag").asText());
+          .isEqualTo(http.get("/v1/grants").json().path("tag").asString());
     }
   }
 
@@ -323,7 +323,7 @@ class SharesGatewayTest {
     assertThat(http.get("/v1/shares").status()).isEqualTo(403);
     assertThat(operator.post(change + "secret/", "").text()).contains("identity.shareable");
     assertThat(operator.post(change + project, "").status()).isEqualTo(200);
-    assertThat(operator.get("/v1/shares?under=" + project).json().findValuesAsText("user"))
+    assertThat(operator.get("/v1/shares?under=" + project).json().findValuesAsString("user"))
         .containsExactly(user.id());
   }
 }

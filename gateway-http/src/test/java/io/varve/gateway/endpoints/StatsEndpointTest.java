@@ -2,7 +2,6 @@ package io.varve.gateway.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class StatsEndpointTest extends RouteTest {
@@ -65,7 +65,7 @@ class StatsEndpointTest extends RouteTest {
         Eventually.value(
             () -> {
               for (JsonNode route : http.get("/v1/stats").json().at("/gateway/routes")) {
-                if (route.path("route").asText().equals("push")) {
+                if (route.path("route").asString().equals("push")) {
                   return route;
                 }
               }
@@ -104,13 +104,13 @@ class StatsEndpointTest extends RouteTest {
               () -> client.get("/v1/stats").json().path("nodes"),
               nodes -> nodes.path(0).path("reachable").asBoolean());
 
-      assertThat(first.get(0).path("id").asText()).isEqualTo("n1");
-      assertThat(first.get(0).path("role").asText()).isEqualTo("leader");
+      assertThat(first.get(0).path("id").asString()).isEqualTo("n1");
+      assertThat(first.get(0).path("role").asString()).isEqualTo("leader");
       assertThat(first.get(0).path("head").asLong()).isGreaterThanOrEqualTo(500);
       assertThat(first.get(0).at("/appends/appended").asLong()).isGreaterThanOrEqualTo(1_000);
       assertThat(first.get(0).has("appendsPerSecond")).isFalse();
       assertThat(first.get(1).path("reachable").asBoolean()).isFalse();
-      assertThat(first.get(1).path("error").asText()).isNotEmpty();
+      assertThat(first.get(1).path("error").asString()).isNotEmpty();
 
       JsonNode later =
           Eventually.value(

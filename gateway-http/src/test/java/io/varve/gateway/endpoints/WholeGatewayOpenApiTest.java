@@ -54,15 +54,16 @@ class WholeGatewayOpenApiTest {
           .isEqualTo(413);
       Http.Answer challenged = anonymous.post("/v1/identity/challenge", device.challengeRequest());
       assertThat(challenged.status()).as(challenged.toString()).isEqualTo(200);
-      String challenge = challenged.json().get("challenge").asText();
-      String exchange = device.cookieRequest(challenged.json().get("audience").asText(), challenge);
+      String challenge = challenged.json().get("challenge").asString();
+      String exchange =
+          device.cookieRequest(challenged.json().get("audience").asString(), challenge);
       Http.Answer issued = anonymous.post("/v1/identity/token", exchange);
       assertThat(issued.status()).as(issued.toString()).isEqualTo(200);
       assertThat(anonymous.post("/v1/identity/token", exchange).status())
           .as("replayed")
           .isEqualTo(401);
-      Http client = anonymous.as(issued.json().get("token").asText());
-      assertThat(client.get("/v1/identity").json().get("clientId").asText())
+      Http client = anonymous.as(issued.json().get("token").asString());
+      assertThat(client.get("/v1/identity").json().get("clientId").asString())
           .isEqualTo(device.clientId());
 
       assertThat(anonymous.get("/v1/stream?source=mine%2Fx").status()).isEqualTo(401);

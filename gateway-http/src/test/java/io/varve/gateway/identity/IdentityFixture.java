@@ -1,6 +1,5 @@
 package io.varve.gateway.identity;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
@@ -14,6 +13,7 @@ import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import java.time.Clock;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** A {@link TestGateway} with the identity routes, and an HTTP client for them. */
 final class IdentityFixture implements AutoCloseable {
@@ -60,7 +60,7 @@ final class IdentityFixture implements AutoCloseable {
     return send(HttpMethod.POST, "/v1/identity/challenge", device.challengeRequest())
         .ok()
         .get("challenge")
-        .textValue();
+        .stringValue(null);
   }
 
   Answer exchange(Device device, String challenge) {
@@ -74,7 +74,7 @@ final class IdentityFixture implements AutoCloseable {
 
   /** Obtains a token for a device. */
   String token(Device device) {
-    return exchange(device, challenge(device)).ok().get("token").textValue();
+    return exchange(device, challenge(device)).ok().get("token").stringValue(null);
   }
 
   @Override
@@ -105,15 +105,15 @@ final class IdentityFixture implements AutoCloseable {
       if (status() < 400) {
         throw new AssertionError(this);
       }
-      return status() + " " + json().get("code").textValue();
+      return status() + " " + json().get("code").stringValue(null);
     }
 
     String field() {
-      return json().path("field").asText();
+      return json().path("field").asString();
     }
 
     String detail() {
-      return json().path("detail").asText();
+      return json().path("detail").asString();
     }
 
     String setCookie() {

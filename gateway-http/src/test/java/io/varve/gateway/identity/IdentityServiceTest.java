@@ -97,16 +97,16 @@ class IdentityServiceTest {
 
     IdentityFixture.Answer answer = one.exchange(device, one.challenge(device));
 
-    assertThat(answer.ok().get("clientId").textValue()).isEqualTo(device.clientId());
-    assertThat(answer.ok().get("expires").textValue())
+    assertThat(answer.ok().get("clientId").stringValue(null)).isEqualTo(device.clientId());
+    assertThat(answer.ok().get("expires").stringValue(null))
         .isEqualTo(CLOCK.instant().plus(Duration.ofMinutes(15)).toString());
-    assertThat(answer.ok().at("/grants/append/0").textValue())
+    assertThat(answer.ok().at("/grants/append/0").stringValue(null))
         .isEqualTo("clients/" + device.clientId() + "/");
     assertThat(answer.setCookie()).isEmpty();
     assertThat(answer.response().headers().get("cache-control")).isEqualTo("no-store");
     assertThat(answer.response().headers().get("varve-log-identity"))
         .isEqualTo(varve.client().head().logIdentity().toString());
-    String token = answer.ok().get("token").textValue();
+    String token = answer.ok().get("token").stringValue(null);
     assertThat(one.who(token).response().contentUtf8()).isEqualTo(device.clientId());
     assertThat(other.who(token).response().contentUtf8()).isEqualTo(device.clientId());
 
@@ -137,10 +137,10 @@ class IdentityServiceTest {
 
     IdentityFixture.Answer mine =
         one.get("/v1/identity", "authorization", "Bearer " + one.token(device));
-    assertThat(mine.ok().get("clientId").textValue()).isEqualTo(device.clientId());
-    assertThat(mine.ok().at("/grants/read/0").textValue())
+    assertThat(mine.ok().get("clientId").stringValue(null)).isEqualTo(device.clientId());
+    assertThat(mine.ok().at("/grants/read/0").stringValue(null))
         .isEqualTo("clients/" + device.clientId() + "/");
-    assertThat(Instant.parse(mine.ok().get("expires").textValue())).isAfter(CLOCK.instant());
+    assertThat(Instant.parse(mine.ok().get("expires").stringValue(null))).isAfter(CLOCK.instant());
 
     assertThat(one.get("/v1/identity", "authorization", "Bearer x.y.z").problem())
         .isEqualTo("401 UNAUTHENTICATED");
@@ -155,7 +155,7 @@ class IdentityServiceTest {
       String challenge = gateway.challenge(device);
       tokens.add(
           CompletableFuture.supplyAsync(
-              () -> gateway.exchange(device, challenge).ok().get("token").textValue()));
+              () -> gateway.exchange(device, challenge).ok().get("token").stringValue(null)));
     }
 
     for (CompletableFuture<String> token : tokens) {
@@ -479,7 +479,7 @@ class IdentityServiceTest {
             .exchange(device.jwk(), challenge, device.sign("staging", challenge))
             .ok()
             .get("token")
-            .textValue();
+            .stringValue(null);
 
     assertThat(staging.who(token).status()).isEqualTo(200);
     assertThat(one.who(token).problem()).isEqualTo("401 UNAUTHENTICATED");
@@ -532,7 +532,7 @@ class IdentityServiceTest {
   void cookieAuthenticatesOnlyGetAndHead() {
     String challenge = one.challenge(device);
     IdentityFixture.Answer answer = post(TOKEN, device.cookieRequest("varve", challenge));
-    String token = answer.ok().get("token").textValue();
+    String token = answer.ok().get("token").stringValue(null);
     assertThat(answer.setCookie())
         .isEqualTo("varve_token=" + token + "; Max-Age=900; Path=/; HttpOnly; SameSite=Strict");
 
@@ -699,8 +699,8 @@ class IdentityServiceTest {
             .withGrants(new Grants(List.of("*"), List.of("canvas/{client}/"))));
 
     IdentityFixture.Answer answer = closed.exchange(device, challenge);
-    assertThat(answer.ok().at("/grants/read/0").textValue()).isEqualTo("*");
-    assertThat(answer.ok().at("/grants/append/0").textValue())
+    assertThat(answer.ok().at("/grants/read/0").stringValue(null)).isEqualTo("*");
+    assertThat(answer.ok().at("/grants/append/0").stringValue(null))
         .isEqualTo("canvas/" + device.clientId() + "/");
   }
 
@@ -735,7 +735,7 @@ class IdentityServiceTest {
                 .get("/v1/grants", "authorization", "Bearer " + token)
                 .ok()
                 .at("/append/0")
-                .asText())
+                .asString())
         .isEqualTo("canvas/");
   }
 
@@ -820,7 +820,7 @@ class IdentityServiceTest {
   void openModeRequiresNoAuthentication() {
     IdentityFixture open = gateway(IdentityOptions.open());
 
-    assertThat(open.get("/v1/identity").ok().get("mode").textValue()).isEqualTo("open");
+    assertThat(open.get("/v1/identity").ok().get("mode").stringValue(null)).isEqualTo("open");
     assertThat(open.get("/who").response().contentUtf8()).isEqualTo("(anybody)");
     assertThat(open.who("nonsense").response().contentUtf8()).isEqualTo("(anybody)");
     assertThat(post(open, CHALLENGE, device.challengeRequest()).problem())
@@ -899,7 +899,7 @@ class IdentityServiceTest {
         .get("/v1/identity", "authorization", "Bearer " + token)
         .ok()
         .at("/grants/append")
-        .forEach(prefix -> prefixes.add(prefix.textValue()));
+        .forEach(prefix -> prefixes.add(prefix.stringValue(null)));
     return prefixes;
   }
 

@@ -1,9 +1,7 @@
 package io.varve.gateway.sse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One message of an SSE stream.
@@ -24,10 +22,6 @@ public record SseMessage(String event, String id, String data) {
   }
 
   public JsonNode json() {
-    try {
-      return JSON.readTree(data);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(data);
   }
 }

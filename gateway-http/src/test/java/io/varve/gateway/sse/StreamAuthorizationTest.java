@@ -191,7 +191,8 @@ class StreamAuthorizationTest {
     try (Http1Sse client = follow("?source=mine/a")) {
       client.next("caught-up");
       tokens.known.put("t", () -> Tokens.refused(ProblemCode.CLIENT_REVOKED, "out"));
-      assertThat(client.next("problem").json().get("code").textValue()).isEqualTo("CLIENT_REVOKED");
+      assertThat(client.next("problem").json().get("code").stringValue(null))
+          .isEqualTo("CLIENT_REVOKED");
       assertThat(client.rest()).isEmpty();
     }
   }
@@ -204,7 +205,7 @@ class StreamAuthorizationTest {
       mine.next("caught-up");
       ours.next("caught-up");
       tokens.grant("t", Optional.empty(), "ours/");
-      assertThat(mine.next("problem").json().get("code").textValue())
+      assertThat(mine.next("problem").json().get("code").stringValue(null))
           .isEqualTo("PERMISSION_DENIED");
       assertThat(mine.rest()).isEmpty();
       ours.next("comment");
@@ -258,13 +259,13 @@ class StreamAuthorizationTest {
       client.next("caught-up");
       assertThat(client.next().event()).isEqualTo("comment");
       clock.advance(Duration.ofMinutes(14));
-      assertThat(client.next("reauthenticate").json().get("expires").textValue())
+      assertThat(client.next("reauthenticate").json().get("expires").stringValue(null))
           .isEqualTo(expires.toString());
       // The warning is not repeated.
       assertThat(client.next().event()).isEqualTo("comment");
       assertThat(client.next().event()).isEqualTo("comment");
       clock.advance(Duration.ofSeconds(60));
-      assertThat(client.next("reauthenticate").json().get("expires").textValue())
+      assertThat(client.next("reauthenticate").json().get("expires").stringValue(null))
           .isEqualTo(expires.toString());
       assertThat(client.rest()).isEmpty();
     }

@@ -99,14 +99,14 @@ class StreamServiceTest {
       SseMessage hello = client.next();
       assertThat(hello.event()).isEqualTo("hello");
       assertThat(hello.id()).isEmpty();
-      assertThat(hello.json().get("logIdentity").textValue()).isEqualTo(identity);
+      assertThat(hello.json().get("logIdentity").stringValue(null)).isEqualTo(identity);
       assertThat(hello.json().get("head").longValue()).isGreaterThanOrEqualTo(second);
 
       SseMessage event = client.next();
       assertThat(event.isEvent()).isTrue();
       assertThat(event.position()).isEqualTo(first);
-      assertThat(event.json().get("source").textValue()).isEqualTo(source);
-      assertThat(event.json().get("data").get("a").textValue()).isEqualTo("b\nc");
+      assertThat(event.json().get("source").stringValue(null)).isEqualTo(source);
+      assertThat(event.json().get("data").get("a").stringValue(null)).isEqualTo("b\nc");
       assertThat(client.next().position()).isEqualTo(second);
       SseMessage caughtUp = client.next();
       assertThat(caughtUp.event()).isEqualTo("caught-up");
@@ -274,9 +274,9 @@ class StreamServiceTest {
           assertThat(said).extracting(SseMessage::event).containsExactly("retry", "hello", "reset");
           SseMessage reset = said.get(2);
           assertThat(reset.id()).isEmpty();
-          assertThat(reset.json().get("logIdentity").textValue())
+          assertThat(reset.json().get("logIdentity").stringValue(null))
               .isEqualTo(varve.client().logIdentity().orElseThrow().toString());
-          assertThat(reset.json().get("reason").textValue())
+          assertThat(reset.json().get("reason").stringValue(null))
               .contains(asked.length == 1 ? "after" : "Last-Event-ID", Long.toString(above));
         }
       }
@@ -289,7 +289,7 @@ class StreamServiceTest {
     UUID identity = varve.client().logIdentity().orElseThrow();
     try (TestGateway gateway = gateway(StreamOptions.defaults())) {
       try (Http1Sse client = new Http1Sse(gateway.port(), "?logIdentity=" + UUID.randomUUID())) {
-        assertThat(client.next("reset").json().get("logIdentity").textValue())
+        assertThat(client.next("reset").json().get("logIdentity").stringValue(null))
             .isEqualTo(identity.toString());
         assertThat(client.rest()).isEmpty();
       }
@@ -324,10 +324,10 @@ class StreamServiceTest {
           for (Http1Sse client : List.of(one, all)) {
             List<SseMessage> said = client.rest();
             assertThat(said).extracting(SseMessage::event).containsOnly("reset");
-            assertThat(said.get(0).json().get("logIdentity").textValue()).isEqualTo(identity);
+            assertThat(said.get(0).json().get("logIdentity").stringValue(null)).isEqualTo(identity);
           }
           try (Http1Sse again = new Http1Sse(replaced.port(), "?after=0")) {
-            assertThat(again.next("hello").json().get("logIdentity").textValue())
+            assertThat(again.next("hello").json().get("logIdentity").stringValue(null))
                 .isEqualTo(identity);
             assertThat(again.next("message").position()).isEqualTo(1);
           }
@@ -358,7 +358,8 @@ class StreamServiceTest {
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=a")) {
         assertThat(client.status()).isEqualTo(200);
         String identity = varve.client().logIdentity().orElseThrow().toString();
-        assertThat(client.next("hello").json().get("logIdentity").textValue()).isEqualTo(identity);
+        assertThat(client.next("hello").json().get("logIdentity").stringValue(null))
+            .isEqualTo(identity);
         client.next("caught-up");
       }
     }
@@ -512,7 +513,7 @@ class StreamServiceTest {
       for (Http1Sse client : clients) {
         List<SseMessage> said = client.rest();
         assertThat(said).extracting(SseMessage::event).containsExactly("retry", "reconnect");
-        assertThat(said.get(1).json().get("reason").textValue()).isEqualTo("shutdown");
+        assertThat(said.get(1).json().get("reason").stringValue(null)).isEqualTo("shutdown");
         retries.add(Integer.parseInt(said.get(0).data()));
       }
       assertThat(retries.stream().distinct().count()).isGreaterThan(10);

@@ -170,7 +170,7 @@ class AppendAndPushConflictTest extends WholeGatewayTest {
                         + known
                         + "}]}"));
     assertThat(refused.json().at("/failed/0/position").asLong()).isEqualTo(synced);
-    assertThat(refused.json().at("/failed/0/type").asText()).isEqualTo("PaintedOffline");
+    assertThat(refused.json().at("/failed/0/type").asString()).isEqualTo("PaintedOffline");
   }
 
   @Test

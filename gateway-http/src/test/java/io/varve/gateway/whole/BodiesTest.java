@@ -86,7 +86,7 @@ class BodiesTest {
     // The identity encoding is accepted, so the error is about a missing field.
     Http.Answer plain = http.post(route, "{}", "Content-Encoding", "identity");
     assertThat(plain.status()).isEqualTo(400);
-    assertThat(plain.json().path("field").asText()).isIn("bufferId", "events", "publicKey");
+    assertThat(plain.json().path("field").asString()).isIn("bufferId", "events", "publicKey");
   }
 
   /** By default, curl sends the form content type. */
@@ -169,12 +169,12 @@ class BodiesTest {
     assertThat(
             answer.status()
                 + " "
-                + answer.json().path("code").asText()
+                + answer.json().path("code").asString()
                 + " "
-                + answer.json().path("field").asText())
+                + answer.json().path("field").asString())
         .as(answer.toString())
         .isEqualTo(problem);
-    assertThat(answer.json().path("detail").asText()).contains(detail);
+    assertThat(answer.json().path("detail").asString()).contains(detail);
   }
 
   private static String nested(int depth) {

@@ -116,8 +116,8 @@ class ClusterTokenTest {
           WholeGatewayTest.exchange(
               http, device, WholeGatewayTest.challenge(http, device), WholeGatewayTest.AUDIENCE);
       assertThat(token.status()).as(token.toString()).isEqualTo(500);
-      assertThat(token.json().path("code").asText()).isEqualTo("INTERNAL");
-      assertThat(token.json().path("detail").asText())
+      assertThat(token.json().path("code").asString()).isEqualTo("INTERNAL");
+      assertThat(token.json().path("detail").asString())
           .isEqualTo("internal error; see the gateway's log");
     }
     assertThat(service.head().position()).isZero();

@@ -262,7 +262,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
                   .post("/v1/events?source=canvas%2Fquiet", "{\"events\":[{\"type\":\"T\"}]}")
                   .status())
           .isEqualTo(200);
-      assertThat(stream.next("message").json().path("type").asText()).isEqualTo("T");
+      assertThat(stream.next("message").json().path("type").asString()).isEqualTo("T");
     }
   }
 
@@ -316,7 +316,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
           text -> text.contains("varve_gateway_held_body_bytes " + 10 * (6 << 20) + "\n"));
       Http.Answer refused = asAlice.post("/v1/push", largest());
       assertThat(refused.status()).isEqualTo(429);
-      assertThat(refused.json().path("code").asText()).isEqualTo("OVERLOADED");
+      assertThat(refused.json().path("code").asString()).isEqualTo("OVERLOADED");
       assertThat(refused.json().path("retryAfterMs").asLong()).isPositive();
     } finally {
       open.forEach(RawHttp::close);

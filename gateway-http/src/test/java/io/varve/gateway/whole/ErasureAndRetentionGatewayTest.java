@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Erasures;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.NewEvent;
@@ -27,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Erased and expired events through a whole gateway, and in the Java buffer. */
 @Timeout(120)
@@ -84,15 +84,15 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
         .isOne();
     String tag = asAlice.get("/v1/events/" + position).header("etag");
 
-    assertThat(asOperator.post("/v1/erasures", body).json().path("outcome").asText())
+    assertThat(asOperator.post("/v1/erasures", body).json().path("outcome").asString())
         .isEqualTo("erased");
     assertThat(asAlice.get("/v1/events/" + position).header("etag"))
         .as("what a cache has")
         .isNotEqualTo(tag);
     JsonNode events = asAlice.get("/v1/events?source=" + source).json().path("events");
-    assertThat(events.findValuesAsText("type"))
+    assertThat(events.findValuesAsString("type"))
         .containsExactly("_varve/Erased", "_varve/ErasureNotice");
-    assertThat(events.at("/1/data/by").asText()).contains(operator.clientId());
+    assertThat(events.at("/1/data/by").asString()).contains(operator.clientId());
     assertThat(asOperator.get("/v1/erasures/status").json().path("gone").asBoolean()).isFalse();
     Eventually.value(
         () -> asOperator.post("/v1/erasures/purge", "").json(),
@@ -116,7 +116,7 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
     }
     asOperator.post("/v1/erasures", body.formatted(bound + preview.path("upToPosition")));
 
-    assertThat(asAlice.get("/v1/events?source=" + source).json().findValuesAsText("type"))
+    assertThat(asAlice.get("/v1/events?source=" + source).json().findValuesAsString("type"))
         .containsExactly("_varve/Erased", "Painted", "_varve/ErasureNotice");
   }
 
@@ -168,7 +168,7 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
             refused("409 FAILED_PRECONDITION", "", erasing.apply("{'data':['/name']}"))
                 .json()
                 .path("detail")
-                .asText())
+                .asString())
         .contains("JSON", Long.toString(position));
     refused("400 INVALID_ARGUMENT", "fields", erasing.apply("null"));
     refused("400 INVALID_ARGUMENT", "fields", erasing.apply("{}"));
@@ -206,16 +206,19 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
     refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events?source=" + source));
     Http.Answer single =
         refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events/" + first));
-    assertThat(single.json().path("detail").asText())
+    assertThat(single.json().path("detail").asString())
         .isEqualTo("the event at position " + first + " has expired");
     assertThat(
-            asAlice.get("/v1/events?missing=true&source=" + source).json().findValuesAsText("type"))
+            asAlice
+                .get("/v1/events?missing=true&source=" + source)
+                .json()
+                .findValuesAsString("type"))
         .containsExactly("_varve/Missing", "Painted");
     assertThat(
             asAlice
                 .get("/v1/events?source=" + source + "&after=" + first)
                 .json()
-                .findValuesAsText("type"))
+                .findValuesAsString("type"))
         .containsExactly("Painted");
   }
 
@@ -304,8 +307,8 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
     String path = "/v1/sources?prefix=" + prefix + "&expiredFrom=";
 
     JsonNode page = asAlice.get(path + newest).json();
-    assertThat(page.findValuesAsText("source")).containsExactly(prefix + 21);
-    assertThat(page.findValuesAsText("expiredUpToVersion")).containsExactly("1");
+    assertThat(page.findValuesAsString("source")).containsExactly(prefix + 21);
+    assertThat(page.findValuesAsString("expiredUpToVersion")).containsExactly("1");
     assertThat(asAlice.get(path + (newest + 1)).json().path("sources")).isEmpty();
     assertThat(asAlice.get("/v1/source?source=" + prefix + "kept").json().has("expiredUpToVersion"))
         .isFalse();
@@ -372,9 +375,9 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
         assertThat(late.positions(2)).containsExactly(notice, later);
       }
     }
-    assertThat(asAlice.get("/v1/events" + plain).json().findValuesAsText("type"))
+    assertThat(asAlice.get("/v1/events" + plain).json().findValuesAsString("type"))
         .containsExactly("Painted");
-    assertThat(asAlice.get("/v1/events" + asking).json().findValuesAsText("type"))
+    assertThat(asAlice.get("/v1/events" + asking).json().findValuesAsString("type"))
         .containsExactly("_varve/ErasureNotice", "Painted");
   }
 
@@ -391,7 +394,7 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
     log.erasures().erase(new Erasures.Selection.Source(source), "asked");
 
     assertThat(push(copy, source, "Copied")).isNotEqualTo(original);
-    assertThat(asAlice.get("/v1/events?source=" + source).json().findValuesAsText("type"))
+    assertThat(asAlice.get("/v1/events?source=" + source).json().findValuesAsString("type"))
         .containsExactly("_varve/Erased", "_varve/ErasureNotice", "Copied");
   }
 

@@ -182,7 +182,7 @@ class GatewayFailoverTest {
                     assertThat(reconnectRequested).as("nothing follows the farewell").isFalse();
                     received.add(said.get().position());
                   } else if (said.get().event().equals("reconnect")) {
-                    assertThat(said.get().json().path("reason").asText()).isEqualTo("shutdown");
+                    assertThat(said.get().json().path("reason").asString()).isEqualTo("shutdown");
                     reconnectRequested = true;
                   }
                 }

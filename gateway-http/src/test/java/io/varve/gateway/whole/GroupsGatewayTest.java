@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.GroupSettings;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /** Tests consumer groups over HTTP. */
 @Timeout(120)
@@ -52,7 +52,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
         CompletableFuture.supplyAsync(
             () -> asOperator.post(group + "/fetch?wait=60&consumer=curl", "").json());
     Eventually.holds(
-        () -> asOperator.get(group).json().at("/consumers/0/name").asText().equals("curl"));
+        () -> asOperator.get(group).json().at("/consumers/0/name").asString().equals("curl"));
     append(source);
     JsonNode delivery = waiting.join().at("/deliveries/0");
 
@@ -98,7 +98,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
     asOperator.post(group + "/answers", refusal.formatted(1));
 
     JsonNode parked = asOperator.get(group).json().at("/parked/0");
-    assertThat(List.of(parked.get("version").asText(), parked.get("error").asText()))
+    assertThat(List.of(parked.get("version").asString(), parked.get("error").asString()))
         .containsExactly("2", "no paper");
     assertThat(
             asOperator
@@ -109,7 +109,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
         .isTrue();
     assertThat(asOperator.post(group + "/resume", "").json().path("resumed").asInt()).isZero();
     assertThat(asOperator.get(group).json().path("waiting").asInt()).isEqualTo(2);
-    assertThat(asOperator.get("/v1/groups").json().findValuesAsText("group"))
+    assertThat(asOperator.get("/v1/groups").json().findValuesAsString("group"))
         .contains(group.substring("/v1/groups/".length()));
   }
 
@@ -145,7 +145,7 @@ class GroupsGatewayTest extends WholeGatewayTest {
     JsonNode status = asOperator.get(group).json();
     assertThat(status.path("retryParkedMillis").asInt()).isEqualTo(3_600_000);
     assertThat(status.path("failingSources").asInt()).isOne();
-    assertThat(status.at("/failing/0/error").asText()).isEqualTo("no paper");
+    assertThat(status.at("/failing/0/error").asString()).isEqualTo("no paper");
 
     refuseNext(group);
     JsonNode skipped = asOperator.post(group + "/skip?upToVersion=9&source=" + source, "").json();

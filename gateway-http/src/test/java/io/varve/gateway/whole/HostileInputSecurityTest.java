@@ -112,7 +112,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     for (String read : List.of("events", "source", "latest", "stream")) {
       Http.Answer answer =
           nothingIsAppended(() -> asAlice.get("/v1/" + read + "?source=" + encoded));
-      assertThat(answer.status() + " " + answer.json().path("code").asText())
+      assertThat(answer.status() + " " + answer.json().path("code").asString())
           .as(answer.toString())
           .isEqualTo("403 PERMISSION_DENIED");
     }
@@ -171,7 +171,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     assertThat(events("secret")).isEmpty();
     assertThat(log.source("_varve/identity").version()).isEqualTo(identity);
     Http.Answer read = asAlice.get("/v1/source?source=" + Http.encoded(name));
-    assertThat(read.json().path("source").asText()).isEqualTo(name);
+    assertThat(read.json().path("source").asString()).isEqualTo(name);
     assertThat(read.response().headers().map()).doesNotContainKey("x-evil");
   }
 
@@ -214,7 +214,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       assertThat(answers.get(0).problem()).as(request).isEqualTo("400 INVALID_ARGUMENT");
       // NUL and invalid escapes are rejected before the parameters are parsed.
       boolean early = encoded.contains("%00") || encoded.matches(".*%([^0-9a-f].*|.?)");
-      assertThat(answers.get(0).json().path("field").asText()).isEqualTo(early ? "" : "source");
+      assertThat(answers.get(0).json().path("field").asString()).isEqualTo(early ? "" : "source");
     }
   }
 
@@ -231,7 +231,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
     names.forEach((what, name) -> {
       Http.Answer answer =
           nothingIsAppended(() -> asOperator.post("/v1/push", run(fresh("buffer-"), 1, name, "")));
-      assertThat(answer.status() + " " + answer.json().path("code").asText())
+      assertThat(answer.status() + " " + answer.json().path("code").asString())
           .as(what + ": " + answer)
           .isEqualTo("400 INVALID_ARGUMENT");
       assertThat(answer.json().path("clientSeq").asLong()).as(what).isEqualTo(1);
@@ -408,10 +408,10 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       Http.Answer answer =
           nothingIsAppended(
               () -> asAlice.post("/v1/push", run(fresh("buffer-"), 7, "canvas/main", more)));
-      assertThat(answer.status() + " " + answer.json().path("code").asText())
+      assertThat(answer.status() + " " + answer.json().path("code").asString())
           .as(field + answer)
           .isEqualTo("400 INVALID_ARGUMENT");
-      assertThat(answer.json().path("field").asText()).startsWith(field.replace("[0]", "[0]"));
+      assertThat(answer.json().path("field").asString()).startsWith(field.replace("[0]", "[0]"));
       assertThat(answer.json().path("clientSeq").asLong()).isEqualTo(7);
     });
   }
@@ -474,10 +474,10 @@ class HostileInputSecurityTest extends WholeGatewayTest {
                   Http.Answer answer = nothingIsAppended(() -> client.post(path, body.getValue()));
                   String what = body.getKey() + ": " + answer;
                   boolean oversized = identity && body.getValue().length() > 16_384;
-                  assertThat(answer.status() + " " + answer.json().path("code").asText())
+                  assertThat(answer.status() + " " + answer.json().path("code").asString())
                       .as(what)
                       .isEqualTo(oversized ? "413 PAYLOAD_TOO_LARGE" : "400 INVALID_ARGUMENT");
-                  assertThat(answer.json().path("field").asText()).as(what).isNotEmpty();
+                  assertThat(answer.json().path("field").asString()).as(what).isNotEmpty();
                   assertThat(answer.text().length()).as(what).isLessThan(2_000);
                 }));
     Http.Answer control = client.post(path, good);

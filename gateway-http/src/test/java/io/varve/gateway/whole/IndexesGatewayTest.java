@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Index;
 import io.varve.client.NewEvent;
 import io.varve.gateway.endpoints.Http;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class IndexesGatewayTest extends WholeGatewayTest {
   private static final String INVALID = "400 INVALID_ARGUMENT";
@@ -63,9 +63,9 @@ class IndexesGatewayTest extends WholeGatewayTest {
   void fieldFiltersRequireReadGrants() {
     String denied = "403 PERMISSION_DENIED";
     String read = "/v1/events" + query(anyOf("coupon", "7"));
-    assertThat(asOperator.get(read).json().findValuesAsText("source"))
+    assertThat(asOperator.get(read).json().findValuesAsString("source"))
         .containsExactly("canvas/1", "ledger");
-    assertThat(asAlice.get(read + "&prefix=canvas/").json().findValuesAsText("source"))
+    assertThat(asAlice.get(read + "&prefix=canvas/").json().findValuesAsString("source"))
         .containsExactly("canvas/1");
     refused(denied, "filter", () -> asAlice.get(read));
     refused(denied, "conditions[0]", () -> appendUnless(asAlice, anyOf("coupon", "7")));

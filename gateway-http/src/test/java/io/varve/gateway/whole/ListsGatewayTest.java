@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Snapshots and streams of a prefix, parts of sources, and streams without a device's own payloads.
@@ -40,7 +40,7 @@ class ListsGatewayTest extends WholeGatewayTest {
   private static List<String> keys(Http1Sse stream, int count) {
     return Stream.generate(() -> stream.until(SseMessage::isEvent).orElseThrow().json())
         .limit(count)
-        .map(event -> event.path(event.has("key") ? "key" : "type").asText())
+        .map(event -> event.path(event.has("key") ? "key" : "type").asString())
         .toList();
   }
 
@@ -61,15 +61,15 @@ class ListsGatewayTest extends WholeGatewayTest {
       assertThat(page.path("events").size()).isLessThanOrEqualTo(limit);
       for (JsonNode event : page.path("events")) {
         found.add(
-            event.path("source").asText().substring(prefix.length())
+            event.path("source").asString().substring(prefix.length())
                 + ":"
-                + event.path("key").asText());
+                + event.path("key").asString());
       }
       next =
           "&afterSource="
-              + page.path("lastSource").asText()
+              + page.path("lastSource").asString()
               + "&afterKey="
-              + page.path("lastKey").asText();
+              + page.path("lastKey").asString();
     } while (page.path("more").asBoolean());
 
     assertThat(found).containsExactly("a:k1", "a:k2", "a:k3", "c:k1", "d:k1", "d:k2");
@@ -164,7 +164,7 @@ class ListsGatewayTest extends WholeGatewayTest {
       assertThat(keys(stream, 1)).containsExactly("c4");
     }
     JsonNode page = asAlice.get("/v1/events?limit=4&keyPrefix=a&source=" + big).json();
-    assertThat(page.path("events").findValuesAsText("type"))
+    assertThat(page.path("events").findValuesAsString("type"))
         .containsExactly("_varve/Erased", "_varve/ErasureNotice", "Set");
     assertThat(page.path("more").asBoolean()).isTrue();
   }
@@ -204,7 +204,7 @@ class ListsGatewayTest extends WholeGatewayTest {
         String whole = other.until(SseMessage::isEvent).orElseThrow().data();
         SseMessage said =
             own.until(any -> any.isEvent() || any.event().equals("own")).orElseThrow();
-        String field = said.json().path("omitted").asText();
+        String field = said.json().path("omitted").asString();
         omitted.add(field);
         assertThat(whole).contains(payloads.get(i));
         assertThat(said.data().replace("\"omitted\":\"" + field + "\",", ""))

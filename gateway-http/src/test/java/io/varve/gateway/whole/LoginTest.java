@@ -123,7 +123,7 @@ class LoginTest extends WholeGatewayTest {
         .isEqualTo(200);
     assertThat(tags("canvas/keys")).isEmpty();
 
-    String clientId = ann.get("/v1/identity").json().get("clientId").asText();
+    String clientId = ann.get("/v1/identity").json().get("clientId").asString();
     log.append(
             IdentityRecords.event(
                 IdentityRecords.CLIENT_REVOKED, ClientRecord.revoked(clientId, Instant.now())))
@@ -187,7 +187,8 @@ class LoginTest extends WholeGatewayTest {
   void deviceIsBoundToItsFirstUser() {
     Device device = new Device();
     String token = token(trusting.as(login("kim", API)), device);
-    assertThat(trusting.as(token).get("/v1/identity").json().get("user").asText()).isEqualTo("kim");
+    assertThat(trusting.as(token).get("/v1/identity").json().get("user").asString())
+        .isEqualTo("kim");
     for (Http other : List.of(trusting, trusting.as(login("lee", API)))) {
       refused(
           "403 CLIENT_UNKNOWN",

@@ -24,7 +24,7 @@ class NamesTest extends WholeGatewayTest {
           for (String query :
               List.of(
                   "events?source=", "events?prefix=", "latest?prefix=" + encoded + "&source=")) {
-            assertThat(asAlice.get("/v1/" + query + encoded).json().findValuesAsText("key"))
+            assertThat(asAlice.get("/v1/" + query + encoded).json().findValuesAsString("key"))
                 .as(query + encoded)
                 .containsExactly(name);
           }

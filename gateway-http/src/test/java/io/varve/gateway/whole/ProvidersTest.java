@@ -275,7 +275,7 @@ class ProvidersTest extends WholeGatewayTest {
   void renewalAppendsNothingAndKeepsStreamOpen() throws Exception {
     String first = token(trusting.as(own("kim", 8, "a")), new Device());
     Instant end =
-        Instant.parse(trusting.as(first).get("/v1/identity").json().get("expires").asText());
+        Instant.parse(trusting.as(first).get("/v1/identity").json().get("expires").asString());
     HttpRequest follow =
         HttpRequest.newBuilder(trustingGateway.uri().resolve("/v1/stream?prefix=users/kim/"))
             .header("Authorization", "Bearer " + first)
@@ -304,7 +304,7 @@ class ProvidersTest extends WholeGatewayTest {
     String old = signedAgain(first, claims -> claims.replaceFirst("\"max\":\\d+", "\"max\":1"));
     refused("401 UNAUTHENTICATED", "Authorization", () -> renew(old, own("max", 600, "a")));
 
-    Http renewed = trusting.as(renew(first, own("max", 700, "b")).json().get("token").asText());
+    Http renewed = trusting.as(renew(first, own("max", 700, "b")).json().get("token").asString());
 
     assertThat(renewed.get("/v1/events?source=t/b/x").status()).isEqualTo(200);
     assertThat(trusting.as(first).get("/v1/events?source=t/a/x").status()).isEqualTo(403);

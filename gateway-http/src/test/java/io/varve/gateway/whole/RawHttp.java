@@ -1,7 +1,5 @@
 package io.varve.gateway.whole;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An HTTP/1.1 client that sends raw bytes, well-formed or not. */
 final class RawHttp implements AutoCloseable {
@@ -158,16 +158,12 @@ final class RawHttp implements AutoCloseable {
   record Answer(int status, Map<String, List<String>> headers, String text) {
 
     JsonNode json() {
-      try {
-        return JSON.readTree(text);
-      } catch (IOException e) {
-        throw new UncheckedIOException(text, e);
-      }
+      return JSON.readTree(text);
     }
 
     /** Status and code, as in {@code 401 UNAUTHENTICATED}. */
     String problem() {
-      return status + " " + json().path("code").asText();
+      return status + " " + json().path("code").asString();
     }
 
     @Override

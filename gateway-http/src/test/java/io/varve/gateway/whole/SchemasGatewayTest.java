@@ -2,9 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.NewEvent;
 import io.varve.client.SchemaMode;
 import io.varve.client.localfirst.LocalBuffer;
@@ -29,6 +26,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the schema endpoints, and how local buffers handle schema violations. */
 class SchemasGatewayTest extends WholeGatewayTest {
@@ -55,7 +55,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
     asAlice.post("/v1/events", append);
     JsonNode tried = asOperator.post("/v1/schemas/check?type=" + type, PRICED).json();
     assertThat(tried.path("checked").asInt()).isEqualTo(2);
-    assertThat(tried.path("examples").findValuesAsText("pointer")).containsExactly("/price");
+    assertThat(tried.path("examples").findValuesAsString("pointer")).containsExactly("/price");
 
     refused("403 PERMISSION_DENIED", "", () -> asAlice.post(add, PRICED));
     refused("403 PERMISSION_DENIED", "", () -> asAlice.post("/v1/schemas/mode?mode=off", ""));
@@ -100,7 +100,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
 
     JsonNode problem = push(buffer, List.of(VOID, invalid, valid, invalid, VOID, valid, invalid));
     assertThat(problem.path("clientSeq").asInt()).isEqualTo(2);
-    assertThat(problem.path("others").findValuesAsText("clientSeq")).containsExactly("4", "7");
+    assertThat(problem.path("others").findValuesAsString("clientSeq")).containsExactly("4", "7");
 
     var alone = (ObjectNode) push(buffer, List.of(VOID, valid, valid, valid, VOID, valid, invalid));
     assertThat(problem.at("/others/1")).isEqualTo(alone.remove(List.of("type", "title")));
@@ -117,7 +117,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
 
     assertThat(push(buffer, committed).path("landedThrough").asInt()).isEqualTo(3);
     JsonNode problem = push(buffer, List.of(invalid, VOID, invalid, invalid, invalid));
-    assertThat(problem.findValuesAsText("clientSeq")).containsExactly("4", "5");
+    assertThat(problem.findValuesAsString("clientSeq")).containsExactly("4", "5");
   }
 
   @Test
@@ -126,7 +126,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
     log.schemas().add(type, "{\"required\":[\"" + "p".repeat(300) + "\"]}");
 
     JsonNode problem = push(fresh("b"), Collections.nCopies(500, element(type, 0)));
-    assertThat(problem.findValuesAsText("clientSeq"))
+    assertThat(problem.findValuesAsString("clientSeq"))
         .isEqualTo(IntStream.rangeClosed(1, 500).mapToObj(Integer::toString).toList());
   }
 
@@ -210,9 +210,9 @@ class SchemasGatewayTest extends WholeGatewayTest {
     JsonNode rejected = new ObjectMapper().readTree(run.output());
     assertThat(rejected).hasSize(1);
     assertThat(rejected.at("/0/clientSeq").asInt()).isEqualTo(2);
-    assertThat(rejected.at("/0/problem/detail").asText()).contains("\"minimum\" at \"/price\"");
-    assertThat(rejected.at("/0/problem/pointer").asText()).isEqualTo("/price");
-    assertThat(rejected.at("/0/problem/rule").asText()).isEqualTo("minimum");
+    assertThat(rejected.at("/0/problem/detail").asString()).contains("\"minimum\" at \"/price\"");
+    assertThat(rejected.at("/0/problem/pointer").asString()).isEqualTo("/price");
+    assertThat(rejected.at("/0/problem/rule").asString()).isEqualTo("minimum");
     assertThat(log.version(source)).isEqualTo(3);
   }
 }

@@ -3,7 +3,6 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests authentication and authorization: tokens, challenges, event origins, grants and CORS. */
 @Tag("integration")
@@ -336,7 +336,7 @@ class SecurityTest extends WholeGatewayTest {
     // The log starts with the system events of alice's registration.
     Http.Answer answer = nothingIsAppended(() -> asAlice.get(path));
 
-    assertThat(answer.status() + " " + answer.json().path("code").asText())
+    assertThat(answer.status() + " " + answer.json().path("code").asString())
         .as(answer.toString())
         .isEqualTo("403 PERMISSION_DENIED");
     if (!path.startsWith("/v1/stream")) {

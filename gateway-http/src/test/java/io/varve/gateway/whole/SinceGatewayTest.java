@@ -42,7 +42,7 @@ class SinceGatewayTest extends WholeGatewayTest {
   private List<String> types(String query) {
     Http.Answer answer = asAlice.get("/v1/events" + query);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return answer.json().findValuesAsText("type");
+    return answer.json().findValuesAsString("type");
   }
 
   @Test
@@ -88,10 +88,10 @@ class SinceGatewayTest extends WholeGatewayTest {
 
     try (Http1Sse stream = new Http1Sse(gateway.port(), query, bearer)) {
       var first = stream.next("message");
-      assertThat(first.json().path("type").asText()).isEqualTo("B");
+      assertThat(first.json().path("type").asString()).isEqualTo("B");
       try (Http1Sse resumed =
           new Http1Sse(gateway.port(), query, bearer, "Last-Event-ID: " + first.position())) {
-        assertThat(resumed.next("message").json().path("type").asText()).isEqualTo("C");
+        assertThat(resumed.next("message").json().path("type").asString()).isEqualTo("C");
       }
     }
   }

@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.GroupSettings;
 import io.varve.client.Groups;
 import io.varve.client.NewEvent;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests tenant isolation on a gateway that serves several logs. */
 @Timeout(120)
@@ -66,7 +66,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
                           method
                               .getValue()
                               .path("parameters")
-                              .findValuesAsText("name")
+                              .findValuesAsString("name")
                               .contains("log"))
                       .map(method -> method.getKey() + " " + path.getKey()));
     }
@@ -159,14 +159,14 @@ class TenantsGatewayTest extends WholeGatewayTest {
     for (String path : List.of("/v1/cluster", "/v1/doctor", "/v1/stats", "/v1/stats/history")) {
       refused("403 PERMISSION_DENIED", "log", () -> tenant.get(path));
     }
-    assertThat(tenant.get("/v1/logs").json().findValuesAsText("log")).containsExactly(mine);
+    assertThat(tenant.get("/v1/logs").json().findValuesAsString("log")).containsExactly(mine);
     assertThat(
             holder(serving, "*")
                 .get("/v1/logs?prefix=" + prefix + "t")
                 .json()
-                .findValuesAsText("log"))
+                .findValuesAsString("log"))
         .containsExactly(theirs);
-    assertThat(holder(http, "*").get("/v1/logs").json().findValuesAsText("log"))
+    assertThat(holder(http, "*").get("/v1/logs").json().findValuesAsString("log"))
         .containsExactly("default");
   }
 

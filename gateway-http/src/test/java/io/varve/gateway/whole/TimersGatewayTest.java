@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.ReadOptions;
 import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.Device;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(120)
 class TimersGatewayTest extends WholeGatewayTest {
@@ -41,9 +41,9 @@ class TimersGatewayTest extends WholeGatewayTest {
     String list = "/v1/timers?limit=2&source=" + source;
     JsonNode first = asAlice.get(list).json();
     JsonNode second =
-        asAlice.get(list + "&after=" + Http.encoded(first.get("next").asText())).json();
-    assertThat(first.findValuesAsText("name")).containsExactly("a", "b");
-    assertThat(second.findValuesAsText("name")).containsExactly("c");
+        asAlice.get(list + "&after=" + Http.encoded(first.get("next").asString())).json();
+    assertThat(first.findValuesAsString("name")).containsExactly("a", "b");
+    assertThat(second.findValuesAsString("name")).containsExactly("c");
     assertThat(second.get("more").asBoolean()).isFalse();
 
     send(
@@ -52,7 +52,7 @@ class TimersGatewayTest extends WholeGatewayTest {
         "{'name':'a','cancel':true}",
         "{'name':'b','at':'2020-01-01T00:00:00Z','event':{'type':'Due'}}");
     Eventually.holds(() -> log.version(source) == 1);
-    assertThat(asAlice.get(list).json().findValuesAsText("name")).containsExactly("c");
+    assertThat(asAlice.get(list).json().findValuesAsString("name")).containsExactly("c");
   }
 
   @Test

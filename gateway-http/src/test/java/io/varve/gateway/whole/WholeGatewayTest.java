@@ -2,7 +2,6 @@ package io.varve.gateway.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Base class that provides a real node and a complete gateway with key authentication. Two clients
@@ -119,7 +119,7 @@ abstract class WholeGatewayTest {
   static String challenge(Http at, Device device) {
     Http.Answer answer = at.post("/v1/identity/challenge", device.challengeRequest());
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return answer.json().path("challenge").asText();
+    return answer.json().path("challenge").asString();
   }
 
   static Http.Answer exchange(Http at, Device device, String challenge, String audience) {
@@ -133,7 +133,7 @@ abstract class WholeGatewayTest {
   static String token(Http at, Device device, String audience) {
     Http.Answer answer = exchange(at, device, challenge(at, device), audience);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return answer.json().path("token").asText();
+    return answer.json().path("token").asString();
   }
 
   /** Changes a token's claims and re-signs it with the gateways' signing key. */
@@ -165,10 +165,10 @@ abstract class WholeGatewayTest {
   Http.Answer refused(String problem, String field, Supplier<Http.Answer> attempt) {
     Http.Answer answer = nothingIsAppended(attempt);
     JsonNode json = answer.json();
-    assertThat(answer.status() + " " + json.path("code").asText())
+    assertThat(answer.status() + " " + json.path("code").asString())
         .as(answer.toString())
         .isEqualTo(problem);
-    assertThat(json.path("field").asText()).as(answer.toString()).isEqualTo(field);
+    assertThat(json.path("field").asString()).as(answer.toString()).isEqualTo(field);
     assertThat(answer.header("content-type")).startsWith("application/problem+json");
     return answer;
   }

@@ -1,6 +1,5 @@
 package io.varve.node.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.metrics.Metrics;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
@@ -11,11 +10,11 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import tools.jackson.databind.JsonNode;
 
 /** Records the last backup in the log, where it is durable and visible to every node. */
 public final class BackupRecords {
@@ -46,11 +45,13 @@ public final class BackupRecords {
         .build();
   }
 
-  private static Optional<Completed> decode(RawRecord event) throws IOException {
+  private static Optional<Completed> decode(RawRecord event) {
     JsonNode data = RecordJson.read(event.data());
     return Optional.of(
         new Completed(
-            data.path("head").asLong(), data.path("takenMicros").asLong(), event.recordedMicros()));
+            data.path("head").asLong(0),
+            data.path("takenMicros").asLong(0),
+            event.recordedMicros()));
   }
 
   /** Registers the gauge for the time of the last completed backup. */

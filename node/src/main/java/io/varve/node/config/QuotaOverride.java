@@ -1,7 +1,5 @@
 package io.varve.node.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
@@ -9,9 +7,10 @@ import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A per-log override of the configured quota: the newest event with the log's name as key in {@link
@@ -39,13 +38,13 @@ public record QuotaOverride(OptionalLong appendsPerSecond, OptionalLong bytes) {
     return QUOTAS.decode(TYPE, "", ByteString.copyFromUtf8(json)).orElse(NONE);
   }
 
-  private static Optional<QuotaOverride> decode(RawRecord event) throws IOException {
+  private static Optional<QuotaOverride> decode(RawRecord event) {
     JsonNode fields = RecordJson.read(event.data());
     return Optional.of(new QuotaOverride(number(fields.path(APPENDS)), number(fields.path(BYTES))));
   }
 
   private static OptionalLong number(JsonNode field) {
-    return field.canConvertToLong() && field.asLong() >= 0
+    return field.isNumber() && field.asLong(-1) >= 0
         ? OptionalLong.of(field.asLong())
         : OptionalLong.empty();
   }

@@ -1,9 +1,5 @@
 package io.varve.node.disk;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -19,6 +15,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node's id, cluster and formation stage. Stored in one small file, which is replaced atomically
@@ -47,7 +48,6 @@ public record NodeIdentity(
     LISTENER
   }
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int FORMAT = 1;
 
   public NodeIdentity {
@@ -91,13 +91,13 @@ public record NodeIdentity(
       throw new UncheckedIOException(e);
     }
     try {
-      JsonNode json = JSON.readTree(text);
-      if (json.path("format").asInt() != FORMAT) {
+      JsonNode json = JsonMapper.shared().readTree(text);
+      if (json.path("format").asInt(0) != FORMAT) {
         throw new IllegalStateException(
             file + " has format " + json.path("format") + "; this version supports " + FORMAT);
       }
       List<String> voters = new ArrayList<>();
-      json.required("voters").forEach(voter -> voters.add(voter.asText()));
+      json.required("voters").forEach(voter -> voters.add(voter.asString()));
       Optional<Founding> founding = Optional.empty();
       JsonNode settings = json.path("founding");
       if (settings.isObject()) {
@@ -106,28 +106,28 @@ public record NodeIdentity(
                 Founding.newBuilder()
                     .setLogIdentity(
                         ByteString.copyFrom(
-                            HexFormat.of().parseHex(settings.required("logIdentity").asText())))
-                    .setLog(settings.required("log").asText())
+                            HexFormat.of().parseHex(settings.required("logIdentity").asString())))
+                    .setLog(settings.required("log").asString())
                     .setDedupWindow(settings.required("dedupWindow").asLong())
                     .setScopeStepLimit(settings.required("scopeStepLimit").asLong())
-                    .setFormatLevel(settings.path("formatLevel").asInt())
+                    .setFormatLevel(settings.path("formatLevel").asInt(0))
                     .build());
       }
       return Optional.of(
           new NodeIdentity(
-              json.required("nodeId").asText(),
-              UUID.fromString(json.required("clusterId").asText()),
-              Stage.valueOf(json.required("stage").asText()),
+              json.required("nodeId").asString(),
+              UUID.fromString(json.required("clusterId").asString()),
+              Stage.valueOf(json.required("stage").asString()),
               voters,
               founding));
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new IllegalStateException(file + " is damaged: " + e.getMessage(), e);
     }
   }
 
   /** Replaces the file, durably. */
   public void store(Path file) {
-    ObjectNode json = JSON.createObjectNode();
+    ObjectNode json = JsonMapper.shared().createObjectNode();
     json.put("format", FORMAT);
     json.put("nodeId", nodeId);
     json.put("clusterId", clusterId.toString());

@@ -1,6 +1,5 @@
 package io.varve.node.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableBiMap;
 import io.varve.node.records.CommandFactory;
 import io.varve.node.records.RawRecord;
@@ -14,10 +13,10 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Stores the membership in {@link #SOURCE}, one event per change, keyed by member id. Changes are
@@ -51,7 +50,7 @@ public final class RosterRecords {
         .build();
   }
 
-  private static Optional<RosterEntry> decode(RawRecord event) throws IOException {
+  private static Optional<RosterEntry> decode(RawRecord event) {
     if (!TYPES.containsKey(event.type())) {
       return Optional.empty();
     }
@@ -59,8 +58,8 @@ public final class RosterRecords {
     return Optional.of(
         RosterEntry.newBuilder()
             .setId(event.key())
-            .setPeerAddress(data.path("peerAddress").asText())
-            .setClientAddress(data.path("clientAddress").asText())
+            .setPeerAddress(data.path("peerAddress").asString(""))
+            .setClientAddress(data.path("clientAddress").asString(""))
             .setBelonging(TYPES.get(event.type()))
             .build());
   }

@@ -1,10 +1,12 @@
 package io.varve.node.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The JSON payloads of system records. Its mapper is created at the first use, not at every start.
@@ -13,11 +15,19 @@ public final class RecordJson {
 
   public static final String CONTENT_TYPE = "application/json";
 
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  /** Nests as deeply as the clients do; Jackson's default is 500 levels. */
+  public static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxNestingDepth(1_000).build())
+                  .build())
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
 
   private RecordJson() {}
 
-  public static JsonNode read(ByteString data) throws IOException {
+  public static JsonNode read(ByteString data) {
     return MAPPER.readTree(data.newInput());
   }
 

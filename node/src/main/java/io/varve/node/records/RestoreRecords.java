@@ -1,7 +1,5 @@
 package io.varve.node.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.records.SystemRecords.OnMalformed;
@@ -9,12 +7,13 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A log's restore history in {@link SystemSource#RESTORES}: one event for each restore, and one
@@ -68,17 +67,17 @@ public final class RestoreRecords {
     return RESTORES.decode(type, "", payload);
   }
 
-  private static Optional<Restored> decode(RawRecord event) throws IOException {
+  private static Optional<Restored> decode(RawRecord event) {
     if (!event.type().equals(RESTORED)) {
       return Optional.empty();
     }
     JsonNode data = RecordJson.read(event.data());
     return Optional.of(
         new Restored(
-            UUID.fromString(data.required("logIdentity").asText()),
+            UUID.fromString(data.required("logIdentity").asString()),
             data.required("lastPosition").asLong(),
             data.required("appendIdsAfter").asLong(),
-            data.path("cut").asBoolean()));
+            data.path("cut").asBoolean(false)));
   }
 
   /**
@@ -91,13 +90,13 @@ public final class RestoreRecords {
     return recorded.orElseGet(() -> NodeIdentity.uuid(log.logIdentity()));
   }
 
-  private static Optional<UUID> decodeLineage(RawRecord event) throws IOException {
+  private static Optional<UUID> decodeLineage(RawRecord event) {
     if (!event.type().equals(RESTORED)) {
       return Optional.empty();
     }
     JsonNode data = RecordJson.read(event.data());
     return Optional.of(
-        UUID.fromString(data.required(data.has("lineage") ? "lineage" : "logIdentity").asText()));
+        UUID.fromString(data.required(data.has("lineage") ? "lineage" : "logIdentity").asString()));
   }
 
   /** Whether the log was restored but has not yet reached a majority of the members. */

@@ -1,7 +1,5 @@
 package io.varve.node.removal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -21,7 +19,6 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.RedactionPlan;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +29,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An event in {@link SystemSource#ERASURES}: the data that a purge must remove and a restore must
@@ -182,7 +181,7 @@ public record ErasureRecord(
                 .build());
   }
 
-  private static Optional<ErasureRecord> decode(RawRecord event) throws IOException {
+  private static Optional<ErasureRecord> decode(RawRecord event) {
     String type = event.type();
     if (!type.equals(ERASED) && !type.equals(DROPPED) && !type.equals(COPY_DELETED)) {
       return Optional.empty();
@@ -197,25 +196,25 @@ public record ErasureRecord(
     JsonNode erased = json.has(FIELDS) ? json.get(FIELDS) : json;
     return Optional.of(
         new ErasureRecord(
-            json.required("log").asText(),
+            json.required("log").asString(),
             type.equals(DROPPED),
             times(erased.path("events")),
             sources,
-            json.path("recordedUpTo").asLong(),
+            json.path("recordedUpTo").asLong(0),
             origins,
-            erased.path("repeatReason").asText(),
+            erased.path("repeatReason").asString(""),
             json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList(),
             times(json.path("restores")),
             Optional.ofNullable(json.get(lineageField(type.equals(DROPPED))))
-                .map(id -> UUID.fromString(id.asText())),
+                .map(id -> UUID.fromString(id.asString())),
             Optional.ofNullable(json.get(FIELDS)).map(ErasureRecord::fields)));
   }
 
   private static ErasedFields fields(JsonNode json) {
     ErasedFields.Builder fields = ErasedFields.newBuilder();
-    json.path("data").forEach(pointer -> fields.addData(pointer.asText()));
-    json.path("metadata").forEach(pointer -> fields.addMetadata(pointer.asText()));
-    json.path("tagNames").forEach(name -> fields.addTagNames(name.asText()));
+    json.path("data").forEach(pointer -> fields.addData(pointer.asString()));
+    json.path("metadata").forEach(pointer -> fields.addMetadata(pointer.asString()));
+    json.path("tagNames").forEach(name -> fields.addTagNames(name.asString()));
     return fields.build();
   }
 
@@ -228,9 +227,9 @@ public record ErasureRecord(
   private static Origin origin(JsonNode json) {
     Origin.Builder origin =
         Origin.newBuilder()
-            .setClientId(json.path(0).asText())
-            .setBufferId(json.path(1).asText())
-            .setFirstSequence(json.path(2).asLong());
+            .setClientId(json.path(0).asString(""))
+            .setBufferId(json.path(1).asString(""))
+            .setFirstSequence(json.path(2).asLong(0));
     json.path(3).forEach(number -> origin.addVoids(number.asLong()));
     return (json.has(3) ? origin : origin.addVoids(origin.getFirstSequence())).build();
   }

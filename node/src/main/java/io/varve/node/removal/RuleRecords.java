@@ -4,8 +4,6 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
@@ -15,11 +13,12 @@ import io.varve.proto.v1.Rule;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The rules of all logs, stored in {@link SystemSource#RULES} under the key "LOG PREFIX". */
 final class RuleRecords {
@@ -45,7 +44,7 @@ final class RuleRecords {
                 Map.Entry::getKey, LinkedHashMap::new, mapping(Map.Entry::getValue, toList())));
   }
 
-  private static Optional<Map.Entry<String, Rule>> decode(RawRecord event) throws IOException {
+  private static Optional<Map.Entry<String, Rule>> decode(RawRecord event) {
     if (!event.type().equals(SET) || event.hasFirstFormat()) {
       return Optional.empty();
     }
@@ -54,8 +53,8 @@ final class RuleRecords {
     Rule.Builder rule =
         Rule.newBuilder()
             .setPrefix(key[1])
-            .setMaxCount(json.path("maxCount").asLong())
-            .setNewestPerKey(json.path("newestPerKey").asBoolean());
+            .setMaxCount(json.path("maxCount").asLong(0))
+            .setNewestPerKey(json.path("newestPerKey").asBoolean(false));
     if (json.has("maxAgeSeconds")) {
       rule.getMaxAgeBuilder().setSeconds(json.get("maxAgeSeconds").asLong());
     }

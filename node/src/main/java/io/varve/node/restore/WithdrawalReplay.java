@@ -1,6 +1,5 @@
 package io.varve.node.restore;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Verify;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reduces each share of a restored store to the least access that it had afterwards, in its own log

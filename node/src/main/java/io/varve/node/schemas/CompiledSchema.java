@@ -1,6 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.networknt.schema.Error;
@@ -10,6 +9,7 @@ import com.networknt.schema.path.NodePath;
 import io.varve.proto.v1.SchemaViolation;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A schema that is ready to check payloads. Thread-safe.
@@ -20,7 +20,7 @@ record CompiledSchema(Schema schema, int size) {
 
   /** Returns a payload's first violation. */
   Optional<SchemaViolation> check(String contentType, ByteString data, Steps steps) {
-    if (schema.getSchemaNode().booleanValue()) {
+    if (schema.getSchemaNode().booleanValue(false)) {
       return Optional.empty(); // The schema "true" admits any payload, even to a closed log.
     }
     if (!isJson(contentType)) {

@@ -1,6 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.KeywordValidator;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import tools.jackson.databind.JsonNode;
 
 /** Wraps a keyword whose cost grows with the value or schema, and charges that cost up front. */
 final class CountedKeyword implements KeywordValidator {
@@ -81,14 +81,14 @@ final class CountedKeyword implements KeywordValidator {
     Map<Integer, Long> byHash = new HashMap<>();
     long most = 0;
     for (JsonNode member : members) {
-      int hash = member.isTextual() ? member.hashCode() : Double.hashCode(member.doubleValue());
+      int hash = member.isContainer() ? 0 : hash(member);
       most = Math.max(most, byHash.merge(hash, deepSize(member), Long::sum));
     }
     return most;
   }
 
   private static long size(JsonNode value) {
-    return value.isTextual() ? value.textValue().length() / CHARACTERS_PER_STEP : value.size();
+    return value.isString() ? value.stringValue().length() / CHARACTERS_PER_STEP : value.size();
   }
 
   private static long deepSize(JsonNode value) {
@@ -114,9 +114,33 @@ final class CountedKeyword implements KeywordValidator {
     Map<Integer, Integer> byHash = new HashMap<>();
     long steps = 0;
     for (JsonNode item : array) {
-      steps += (Steps.KEYWORD + deepSize(item)) * byHash.merge(item.hashCode(), 1, Integer::sum);
+      steps += (Steps.KEYWORD + deepSize(item)) * byHash.merge(hash(item), 1, Integer::sum);
     }
     return steps;
+  }
+
+  /** The hash of the validator's sets, in which equal numbers are equal whatever their scale. */
+  private static int hash(JsonNode value) {
+    if (value.isArray()) {
+      return value
+          .valueStream()
+          .mapToInt(CountedKeyword::hash)
+          .reduce(1, (sum, next) -> 31 * sum + next);
+    } else if (value.isObject()) {
+      return value
+          .propertyStream()
+          .mapToInt(one -> one.getKey().hashCode() ^ hash(one.getValue()))
+          .sum();
+    } else if (value.canConvertToLong()) {
+      return Long.hashCode(value.longValue());
+    } else if (!value.isNumber()) {
+      return value.hashCode();
+    }
+    BigDecimal exact = value.decimalValue();
+    double rounded = exact.doubleValue();
+    return Double.isFinite(rounded) && BigDecimal.valueOf(rounded).compareTo(exact) == 0
+        ? Double.hashCode(rounded)
+        : exact.stripTrailingZeros().hashCode();
   }
 
   @Override

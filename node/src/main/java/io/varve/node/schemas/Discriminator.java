@@ -1,7 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Streams;
 import com.networknt.schema.Schema;
@@ -13,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The property whose {@code const} or {@code enum} tells a union's branches apart. Without it, a
@@ -29,7 +29,7 @@ record Discriminator(String property, Map<Integer, Set<String>> tagsByBranch) {
   boolean rulesOut(int branch, JsonNode value) {
     Set<String> tags = tagsByBranch.get(branch);
     JsonNode tag = value.path(property);
-    return tags != null && isTag(tag) && !tags.contains(tag.asText());
+    return tags != null && isTag(tag) && !tags.contains(tag.asString());
   }
 
   /** Whether a value has a tag that no branch names. */
@@ -43,7 +43,7 @@ record Discriminator(String property, Map<Integer, Set<String>> tagsByBranch) {
   }
 
   private static boolean isTag(JsonNode value) {
-    return value.isTextual() || value.isIntegralNumber() || value.isBoolean();
+    return value.isString() || value.isIntegralNumber() || value.isBoolean();
   }
 
   /** Finds the discriminators of one document, reading each referenced schema once. */
@@ -88,7 +88,9 @@ record Discriminator(String property, Map<Integer, Set<String>> tagsByBranch) {
         Iterable<JsonNode> allowed =
             constant.isMissingNode() ? keyword(property.getValue(), "enum") : List.of(constant);
         Set<String> tags =
-            Streams.stream(allowed).map(JsonNode::asText).collect(ImmutableSet.toImmutableSet());
+            Streams.stream(allowed)
+                .map(value -> value.isNull() ? "null" : value.asString(""))
+                .collect(ImmutableSet.toImmutableSet());
         if (!tags.isEmpty()) {
           byProperty.put(property.getKey(), tags);
         }

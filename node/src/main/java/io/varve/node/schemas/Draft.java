@@ -1,6 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
@@ -18,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BigIntegerNode;
 
 /** A supported version of JSON Schema. Thread-safe. */
 final class Draft {
@@ -70,7 +71,7 @@ final class Draft {
           : V2019;
     }
     List<Draft> drafts = onlyNewest ? List.of(V2020) : List.of(V2020, V2019, V7);
-    String named = document.get("$schema").asText().replace("#", "");
+    String named = document.get("$schema").asString("").replace("#", "");
     List<String> ids =
         drafts.stream().map(draft -> draft.keywords.getId().replace("#", "")).toList();
     if (!ids.contains(named)) {
@@ -94,7 +95,10 @@ final class Draft {
           .forEach(part -> parts.put(pointer + "/" + part.getKey(), part.getValue()));
     }
     for (var part : parts.entrySet()) {
-      List<Error> errors = metaSchema.get().validate(part.getValue());
+      List<Error> errors =
+          metaSchema
+              .get()
+              .validate(SchemaJsonReader.mapNumbers(part.getValue().deepCopy(), Draft::widened));
       if (!errors.isEmpty()) {
         Error first = errors.get(0);
         return Optional.of(
@@ -109,6 +113,15 @@ final class Draft {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * The validator's {@code minimum} fails on a count such as 1e100, unless that is a BigInteger.
+   */
+  private static JsonNode widened(JsonNode number) {
+    return number.canConvertToExactIntegral() && !number.canConvertToLong()
+        ? BigIntegerNode.valueOf(number.bigIntegerValue())
+        : number;
   }
 
   private static String hint(Error error) {

@@ -1,8 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaLocation;
@@ -12,6 +9,9 @@ import com.networknt.schema.keyword.KeywordValidator;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Creates the validators of keywords, replacing those of the library that give wrong results. */
 final class Keywords {
@@ -64,7 +64,7 @@ final class Keywords {
         return null; // "contains" applies them.
       }
       case "type" -> {
-        if (parent.getSchemaNode().path("nullable").booleanValue()) {
+        if (parent.getSchemaNode().path("nullable").booleanValue(false)) {
           ArrayNode types = JsonNodeFactory.instance.arrayNode();
           effective =
               (argument instanceof ArrayNode many ? types.addAll(many) : types.add(argument))
@@ -112,7 +112,7 @@ final class Keywords {
 
   /** The library would keep a count's low 32 bits. */
   private static JsonNode saturated(JsonNode count) {
-    return count.isNumber() && !count.canConvertToInt()
+    return count.isNumber() && count.asIntOpt().isEmpty()
         ? JsonNodeFactory.instance.numberNode(Integer.MAX_VALUE)
         : count;
   }

@@ -1,6 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
@@ -9,6 +8,7 @@ import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.path.NodePath;
 import java.math.BigDecimal;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks a numeric keyword exactly. The validator's own convert to {@code long} or {@code double}.

@@ -1,7 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Throwables;
 import com.networknt.schema.AbsoluteIri;
 import com.networknt.schema.Schema;
@@ -22,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Compiles one document to a {@link CompiledSchema}, without file or network access. */
 final class SchemaCompiler {
@@ -189,7 +189,7 @@ final class SchemaCompiler {
       String name = getValue();
       if (name.equals("pattern")) {
         // Compile it first: the validator would log an invalid pattern as a node error.
-        var _ = pattern(argument.asText());
+        var _ = pattern(argument.asString(""));
       }
       KeywordValidator validator = Keywords.create(standard, location, argument, parent);
       if (validator instanceof UnionKeyword union) {

@@ -1,10 +1,10 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
+import io.varve.node.records.RecordJson;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Reads an event's generation from its metadata, as the Java client does. */
 final class SchemaGenerations {
@@ -14,8 +14,6 @@ final class SchemaGenerations {
 
   static final String FIELD = "eventGeneration";
 
-  private static final JsonFactory JSON = new JsonFactory();
-
   private SchemaGenerations() {}
 
   /** Returns 1 if the metadata is not a JSON object or lacks the field. */
@@ -23,15 +21,15 @@ final class SchemaGenerations {
     if (metadata.isEmpty()) {
       return 1;
     }
-    try (JsonParser json = JSON.createParser(metadata.toByteArray())) {
+    try (JsonParser json = RecordJson.MAPPER.createParser(metadata.toByteArray())) {
       return json.nextToken() == JsonToken.START_OBJECT ? inObject(json) : 1;
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       return 1;
     }
   }
 
-  private static int inObject(JsonParser json) throws IOException {
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+  private static int inObject(JsonParser json) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken value = json.nextToken();
       if (name.equals(FIELD)) {
         boolean fits =

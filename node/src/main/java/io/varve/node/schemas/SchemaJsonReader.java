@@ -1,21 +1,21 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ValueNode;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
+import java.util.function.UnaryOperator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ValueNode;
 
 /** Parses schemas and payloads, rejecting JSON that other parsers could read differently. */
 final class SchemaJsonReader {
@@ -27,7 +27,7 @@ final class SchemaJsonReader {
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
-              JsonFactory.builder()
+              JsonFactory.builderWithJackson2Defaults()
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
                           .maxNestingDepth(MAX_DEPTH)
@@ -36,9 +36,7 @@ final class SchemaJsonReader {
                   .build())
           .nodeFactory(new BoundedNumbers())
           .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
   private SchemaJsonReader() {}
@@ -56,8 +54,8 @@ final class SchemaJsonReader {
     try {
       // From bytes, Jackson would also take UTF-16 and a byte-order mark.
       value = MAPPER.readTree(text.toStringUtf8());
-    } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
+    } catch (JacksonException e) {
+      TokenStreamLocation at = e.getLocation();
       String where =
           at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ";
       throw new IllegalArgumentException("is not JSON: " + where + e.getOriginalMessage(), e);
@@ -72,33 +70,47 @@ final class SchemaJsonReader {
 
   /** Makes equal numbers, such as 1 and 1.0, equal nodes. Modifies containers in place. */
   static JsonNode normalizeNumbers(JsonNode value) {
+    return mapNumbers(value, SchemaJsonReader::normalized);
+  }
+
+  private static JsonNode normalized(JsonNode number) {
+    if (number.isBigInteger()) {
+      return DecimalNode.valueOf(number.decimalValue());
+    } else if (number.isBigDecimal() && number.canConvertToLong()) {
+      return number.canConvertToInt()
+          ? IntNode.valueOf(number.intValue())
+          : LongNode.valueOf(number.longValue());
+    }
+    return number;
+  }
+
+  /** Replaces the numbers at any depth. Modifies containers in place. */
+  static JsonNode mapNumbers(JsonNode value, UnaryOperator<JsonNode> change) {
     if (value instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
-        array.set(i, normalizeNumbers(array.get(i)));
+        array.set(i, mapNumbers(array.get(i), change));
       }
     } else if (value.isObject()) {
       value
           .properties()
-          .forEach(property -> property.setValue(normalizeNumbers(property.getValue())));
-    } else if (value.isBigInteger()) {
-      return DecimalNode.valueOf(value.decimalValue());
-    } else if (value.isBigDecimal()
-        && value.canConvertToLong()
-        && value.canConvertToExactIntegral()) {
-      return value.canConvertToInt()
-          ? IntNode.valueOf(value.intValue())
-          : LongNode.valueOf(value.longValue());
+          .forEach(property -> property.setValue(mapNumbers(property.getValue(), change)));
     }
-    return value;
+    return value.isNumber() ? change.apply(value) : value;
   }
 
   /** Serializes a value without whitespace. */
   static ByteString write(JsonNode value) {
-    try {
-      return ByteString.copyFrom(MAPPER.writeValueAsBytes(value));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(e);
-    }
+    return ByteString.copyFrom(MAPPER.writeValueAsBytes(value));
+  }
+
+  /** Whether two documents are equal, but for trailing zeros of fractions. */
+  static boolean isSame(JsonNode one, JsonNode other) {
+    return one.equals(
+        (a, b) ->
+            a.isBigDecimal() && b.isBigDecimal()
+                ? a.decimalValue().compareTo(b.decimalValue())
+                : a.equals(b) ? 0 : 1,
+        other);
   }
 
   private static final class BoundedNumbers extends JsonNodeFactory {

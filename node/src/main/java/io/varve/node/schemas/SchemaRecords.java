@@ -99,7 +99,8 @@ final class SchemaRecords {
   /** Like {@link #find}, but only if the record has the same document. */
   Optional<RawRecord> findUnchanged(String scope, Offered schema) {
     return find(scope, schema.type(), schema.generation())
-        .filter(found -> SchemaJsonReader.read(found.data()).equals(schema.document()));
+        .filter(found ->
+            SchemaJsonReader.isSame(SchemaJsonReader.read(found.data()), schema.document()));
   }
 
   /** The schemas of exactly this scope that follow a key; "" = from the first. */
@@ -116,7 +117,7 @@ final class SchemaRecords {
     if (!event.type().equals(MODE_SET) || event.hasFirstFormat()) {
       return Optional.empty();
     }
-    String word = SchemaJsonReader.read(event.data()).path("mode").asText();
+    String word = SchemaJsonReader.read(event.data()).path("mode").asString("");
     return Optional.of(SchemaMode.valueOf(MODE_PREFIX + Ascii.toUpperCase(word)));
   }
 

@@ -1,6 +1,5 @@
 package io.varve.node.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
@@ -16,6 +15,7 @@ import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemType;
 import io.varve.statemachine.LogReader;
+import tools.jackson.databind.JsonNode;
 
 /** Refuses malformed requests about schemas, naming the field and the limit. */
 public final class SchemaRequests {

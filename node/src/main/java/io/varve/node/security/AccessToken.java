@@ -2,8 +2,6 @@ package io.varve.node.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.varve.node.records.RawRecord;
@@ -12,12 +10,13 @@ import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.sources.RevocationTypes;
 import io.varve.sources.SystemSource;
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A service's stored token: the newest event with its name as key in {@code _varve/access}. The
@@ -60,7 +59,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
     return ALL.decode(type, key, ByteString.copyFromUtf8(data));
   }
 
-  private static Optional<AccessToken> decode(RawRecord event) throws IOException {
+  private static Optional<AccessToken> decode(RawRecord event) {
     JsonNode json = RecordJson.read(event.data());
     JsonNode prefixes = json.path(prefixesField(json.has("logs")));
     if (!prefixes.isArray()) {
@@ -71,15 +70,15 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
             event.key(),
             json.required("rights")
                 .valueStream()
-                .map(right -> Right.of(right.asText()))
+                .map(right -> Right.of(right.asString()))
                 .collect(Collectors.toSet()),
-            prefixes.valueStream().map(JsonNode::asText).toList(),
-            json.path("logs").valueStream().map(JsonNode::asText).toList());
+            prefixes.valueStream().map(JsonNode::stringValue).toList(),
+            json.path("logs").valueStream().map(JsonNode::stringValue).toList());
     return Optional.of(
         new AccessToken(
             grant,
-            json.required("hash").asText(),
-            json.optional("expires").map(time -> Instant.parse(time.asText())),
+            json.required("hash").asString(),
+            json.optional("expires").map(time -> Instant.parse(time.asString())),
             !event.type().equals(GRANTED)));
   }
 

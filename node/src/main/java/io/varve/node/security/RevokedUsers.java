@@ -1,6 +1,5 @@
 package io.varve.node.security;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
@@ -12,8 +11,9 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ShareHolder;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
-import java.io.IOException;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Keeps a revoked user from registering a new device. Gateways refuse that themselves, but those of
@@ -30,7 +30,7 @@ public final class RevokedUsers {
       new SystemRecords<>(
           SOURCE,
           SystemRecords.OnMalformed.SKIP,
-          event -> Optional.of(RecordJson.read(event.data()).path("status").asText()));
+          event -> Optional.of(RecordJson.read(event.data()).path("status").asString("")));
 
   private RevokedUsers() {}
 
@@ -65,10 +65,10 @@ public final class RevokedUsers {
   private static Optional<String> activeUser(NewEvent event) {
     try {
       JsonNode record = RecordJson.read(event.getData());
-      return record.path("status").asText().equals("active")
-          ? Optional.ofNullable(record.path("user").textValue())
+      return record.path("status").asString("").equals("active")
+          ? record.path("user").stringValueOpt()
           : Optional.empty();
-    } catch (IOException noRecord) {
+    } catch (JacksonException noRecord) {
       return Optional.empty();
     }
   }

@@ -1,7 +1,5 @@
 package io.varve.node.formation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.varve.node.membership.RosterRecords;
 import io.varve.proto.peer.v1.Belonging;
@@ -16,6 +14,8 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The applied state that formation depends on: the log identity, the members and the head.
@@ -86,17 +86,13 @@ record ModelState(long index, ByteString logIdentity, Roster roster, long head) 
     roster.getEntriesList().forEach(entry -> entries.put(entry.getId(), entry));
     for (NewEvent event : events) {
       JsonNode data;
-      try {
-        data = JSON.readTree(event.getData().toStringUtf8());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      data = JSON.readTree(event.getData().toStringUtf8());
       entries.put(
           event.getKey(),
           RosterEntry.newBuilder()
               .setId(event.getKey())
-              .setPeerAddress(data.path("peerAddress").asText())
-              .setClientAddress(data.path("clientAddress").asText())
+              .setPeerAddress(data.path("peerAddress").asString())
+              .setClientAddress(data.path("clientAddress").asString())
               .setBelonging(TYPES.get(event.getType()))
               .build());
     }

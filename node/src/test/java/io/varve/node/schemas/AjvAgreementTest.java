@@ -2,7 +2,6 @@ package io.varve.node.schemas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
@@ -14,6 +13,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Schemas that zod and TypeBox generate are accepted, and decide as they do in Ajv. */
 @Tag("integration")

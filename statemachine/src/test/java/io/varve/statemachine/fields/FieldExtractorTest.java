@@ -2,10 +2,6 @@ package io.varve.statemachine.fields;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.StoredIndex;
@@ -20,12 +16,15 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 class FieldExtractorTest {
   private static final ObjectMapper JACKSON =
-      new ObjectMapper()
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+      JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
   private static final List<String> POINTERS =
       List.of("", "/a", "/a", "/b", "/a/a", "/0", "/1/a", "/a/0", "/00", "/", "/ä", "/a~1~0");
   private static final String UNINDEXABLE = "(unindexable)";
@@ -192,15 +191,15 @@ class FieldExtractorTest {
     JsonNode found;
     try {
       found = ModelValues.at(JACKSON.readValue(json, JsonNode.class), pointer);
-    } catch (JsonProcessingException | NumberFormatException e) {
+    } catch (JacksonException | NumberFormatException e) {
       return Set.of(UNINDEXABLE);
     }
     Set<String> values = new HashSet<>();
     for (JsonNode one : found.isArray() ? found : List.of(found)) {
-      if (one.isTextual()
-          && StandardCharsets.UTF_8.newEncoder().canEncode(one.asText())
-          && !one.asText().contains("\0")) {
-        values.add(one.asText());
+      if (one.isString()
+          && StandardCharsets.UTF_8.newEncoder().canEncode(one.asString())
+          && !one.asString().contains("\0")) {
+        values.add(one.asString());
       } else if (one.canConvertToExactIntegral()) {
         values.add(one.bigIntegerValue().toString());
       } else if (!one.isNull() && !one.isMissingNode()) {

@@ -1,19 +1,19 @@
 package io.varve.statemachine.model;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.databind.ObjectMapper;
 
 /** Erases fields of a JSON text at the offsets that Jackson's parser reports. */
 public final class ModelRedaction {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private ModelRedaction() {}
 
@@ -31,10 +31,10 @@ public final class ModelRedaction {
         if (token == null) {
           return Optional.empty();
         }
-        if (token == JsonToken.FIELD_NAME || token.isStructEnd()) {
+        if (token == JsonToken.PROPERTY_NAME || token.isStructEnd()) {
           continue;
         }
-        JsonStreamContext in = parser.getParsingContext();
+        TokenStreamContext in = parser.streamReadContext();
         in = token.isStructStart() ? in.getParent() : in;
         List<String> at = path(in);
         if (in.inArray() && paths.stream().anyMatch(path -> namesMemberOfArray(path, at))) {
@@ -46,11 +46,11 @@ public final class ModelRedaction {
           out.append(json, copied, start).append("null");
           copied = (int) parser.currentLocation().getCharOffset();
         }
-      } while (!parser.getParsingContext().inRoot());
+      } while (!parser.streamReadContext().inRoot());
       return parser.nextToken() == null
           ? Optional.of(out + json.substring(copied))
           : Optional.empty();
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       return Optional.empty();
     }
   }
@@ -61,10 +61,10 @@ public final class ModelRedaction {
         .toList();
   }
 
-  private static List<String> path(JsonStreamContext context) {
+  private static List<String> path(TokenStreamContext context) {
     List<String> path = new ArrayList<>();
-    for (JsonStreamContext in = context; !in.inRoot(); in = in.getParent()) {
-      path.add(0, in.inArray() ? "" + in.getCurrentIndex() : in.getCurrentName());
+    for (TokenStreamContext in = context; !in.inRoot(); in = in.getParent()) {
+      path.add(0, in.inArray() ? "" + in.getCurrentIndex() : in.currentName());
     }
     return path;
   }

@@ -1,11 +1,5 @@
 package io.varve.statemachine.model;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Ascii;
 import io.varve.proto.v1.IndexDefinition;
 import io.varve.proto.v1.IndexField;
@@ -14,11 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.StringNode;
 
 /** An event's values in an index, extracted with Jackson. */
 public record ModelValues(Set<String> values, boolean unindexable) {
-  private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   static ModelValues of(IndexDefinition index, StoredEvent event) {
     Set<String> values = new HashSet<>();
@@ -29,8 +27,8 @@ public record ModelValues(Set<String> values, boolean unindexable) {
       }
       JsonNode found = find(field, event);
       for (JsonNode one : found.isArray() ? found : List.of(found)) {
-        if (one.isTextual() && one.asText().getBytes(StandardCharsets.UTF_8).length <= 512) {
-          values.add(fold(index, one.asText()));
+        if (one.isString() && one.asString().getBytes(StandardCharsets.UTF_8).length <= 512) {
+          values.add(fold(index, one.asString()));
         } else if (one.canConvertToExactIntegral()) {
           values.add(one.bigIntegerValue().toString());
         } else {
@@ -55,9 +53,9 @@ public record ModelValues(Set<String> values, boolean unindexable) {
       return switch (field.getPlaceCase()) {
         case DATA -> at(JSON.readTree(event.data().toStringUtf8()), field.getData());
         case METADATA -> at(JSON.readTree(event.metadata().toStringUtf8()), field.getMetadata());
-        default -> TextNode.valueOf(event.id());
+        default -> StringNode.valueOf(event.id());
       };
-    } catch (JsonProcessingException notJson) {
+    } catch (JacksonException notJson) {
       // Objects are unindexable too.
       return JSON.createObjectNode();
     }

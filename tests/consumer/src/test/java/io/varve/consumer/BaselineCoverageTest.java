@@ -2,8 +2,6 @@ package io.varve.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks that nothing is published without an API baseline. */
 class BaselineCoverageTest {
@@ -59,7 +59,7 @@ class BaselineCoverageTest {
         new ObjectMapper().readTree(Checkout.file(manifest).toFile()).path("exports");
     return exports.properties().stream()
         .map(one ->
-            one.getKey() + " " + Path.of(one.getValue().path("types").asText()).getFileName())
+            one.getKey() + " " + Path.of(one.getValue().path("types").asString()).getFileName())
         .toList();
   }
 }

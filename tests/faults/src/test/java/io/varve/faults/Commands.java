@@ -1,13 +1,13 @@
 package io.varve.faults;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Varve;
 import io.varve.testing.Programs;
 import io.varve.testing.processes.QuickJava;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Runs {@code varve} commands as processes.

@@ -3,7 +3,6 @@ package io.varve.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import io.varve.testing.processes.Attempt;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** All nodes die and two disks are lost. A backup of the third must contain all its data. */
 @Tag("faults")
@@ -52,10 +52,10 @@ class LastSurvivorTest {
     JsonNode lone = varve.json("backup", directory, "--from", address, "--local");
 
     for (JsonNode backup : List.of(stopped, lone)) {
-      assertThat(backup.get("outcome").asText()).isEqualTo("complete");
+      assertThat(backup.get("outcome").asString()).isEqualTo("complete");
       assertThat(backup.get("head").asLong()).isEqualTo(acknowledged + 1);
       assertThat(backup.get("unconfirmedFrom").asLong()).isBetween(1L, acknowledged + 1);
-      varve.json("backup", "verify", directory, "--backup", backup.get("backup").asText());
+      varve.json("backup", "verify", directory, "--backup", backup.get("backup").asString());
     }
     assertThat(lone.get("chainHash")).isEqualTo(stopped.get("chainHash"));
   }

@@ -2,8 +2,6 @@ package io.varve.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
@@ -50,6 +48,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Local-first clients, half in Java and half in JavaScript, append to one source. The network
@@ -493,7 +493,7 @@ class LocalFirstUnderFaultsTest {
         }
         JsonNode answer = JSON.readTree(line);
         if (answer.has("error")) {
-          throw new AssertionError("Node.js: " + answer.get("error").asText());
+          throw new AssertionError("Node.js: " + answer.get("error").asString());
         }
         read.add(answer);
         if (answer.has(field)) {
@@ -518,20 +518,20 @@ class LocalFirstUnderFaultsTest {
           written.add(
               new Written(
                   one.get("clientSeq").asLong(),
-                  one.get("key").asText(),
-                  one.get("data").asText()));
+                  one.get("key").asString(),
+                  one.get("data").asString()));
         }
         Map<String, String> state = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : answer.get("state").properties()) {
-          state.put(entry.getKey(), entry.getValue().asText());
+          state.put(entry.getKey(), entry.getValue().asString());
         }
         List<String> cameBack = new ArrayList<>();
-        answer.get("cameBack").forEach(one -> cameBack.add(one.asText()));
+        answer.get("cameBack").forEach(one -> cameBack.add(one.asString()));
         clients.add(
             new Client(
                 name,
-                answer.get("clientId").asText(),
-                answer.get("bufferId").asText(),
+                answer.get("clientId").asString(),
+                answer.get("bufferId").asString(),
                 written,
                 state,
                 cameBack));

@@ -2,7 +2,6 @@ package io.varve.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -38,6 +37,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Visitors in Java and JavaScript compete for a few seats by intents, which two services decide.

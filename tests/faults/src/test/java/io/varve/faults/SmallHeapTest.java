@@ -2,10 +2,6 @@ package io.varve.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.testing.processes.Clusters;
@@ -23,6 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Operations on a whole store must work with a heap a quarter of the store's size. */
 @Tag("faults")
@@ -60,7 +60,7 @@ class SmallHeapTest {
     assertThat(RaftFiles.firstLogIndex(away.dataDirectory())).as("by a snapshot").isGreaterThan(1);
     assertThat(cluster.awaitLeader(TestScale.TIMEOUT)).isEqualTo(leader);
 
-    assertThat(varve.json("verify", "--target", cluster.target()).get("outcome").asText())
+    assertThat(varve.json("verify", "--target", cluster.target()).get("outcome").asString())
         .isEqualTo("equal");
     Path backups = directory.resolve("backups");
     JsonNode backup = varve.json("backup", backups, "--target", cluster.target());

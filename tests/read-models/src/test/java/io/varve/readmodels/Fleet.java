@@ -2,7 +2,6 @@ package io.varve.readmodels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The service's instances. Whenever one reports itself current, the oracle checks its tables. */
 final class Fleet implements AutoCloseable {

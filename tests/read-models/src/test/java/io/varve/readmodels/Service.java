@@ -3,7 +3,6 @@ package io.varve.readmodels;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Throwables;
 import io.varve.client.commands.EventType;
 import io.varve.client.internal.read.ChangedEvents;
@@ -21,6 +20,7 @@ import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.StubMethod;
 import net.bytebuddy.pool.TypePool;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What the two Java services share: the events, and the protocol of {@link Instance}. */
 interface Service extends AutoCloseable {

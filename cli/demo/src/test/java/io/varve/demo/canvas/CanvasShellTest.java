@@ -3,8 +3,6 @@ package io.varve.demo.canvas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks that the canvas's static files are self-contained and all cached for offline use. */
 class CanvasShellTest {
@@ -75,19 +75,19 @@ class CanvasShellTest {
   void manifestIconsHaveDeclaredSizes() throws Exception {
     JsonNode manifest = new ObjectMapper().readTree(bytes("/canvas/manifest.webmanifest"));
 
-    assertThat(manifest.get("scope").asText()).isEqualTo("/canvas/");
-    assertThat(manifest.get("start_url").asText()).isEqualTo("/canvas/");
+    assertThat(manifest.get("scope").asString()).isEqualTo("/canvas/");
+    assertThat(manifest.get("start_url").asString()).isEqualTo("/canvas/");
     Set<String> sizes = new TreeSet<>();
     for (JsonNode icon : manifest.get("icons")) {
-      byte[] bytes = bytes(icon.get("src").asText());
-      if (icon.get("type").asText().equals("image/png")) {
+      byte[] bytes = bytes(icon.get("src").asString());
+      if (icon.get("type").asString().equals("image/png")) {
         BufferedImage image;
-        try (InputStream in = resource(icon.get("src").asText()).openStream()) {
+        try (InputStream in = resource(icon.get("src").asString()).openStream()) {
           image = Objects.requireNonNull(ImageIO.read(in), "no picture");
         }
         assertThat(image.getWidth() + "x" + image.getHeight())
-            .isEqualTo(icon.get("sizes").asText());
-        sizes.add(icon.get("sizes").asText() + " " + icon.get("purpose").asText());
+            .isEqualTo(icon.get("sizes").asString());
+        sizes.add(icon.get("sizes").asString() + " " + icon.get("purpose").asString());
       } else {
         assertThat(new String(bytes, UTF_8)).startsWith("<svg");
       }

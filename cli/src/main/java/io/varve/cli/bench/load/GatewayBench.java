@@ -209,7 +209,7 @@ public final class GatewayBench {
 
     private static long landedThrough(HttpResponse<String> answer) {
       try {
-        return GatewayResponses.json(answer).path("landedThrough").asLong();
+        return GatewayResponses.json(answer).path("landedThrough").asLong(0);
       } catch (GatewayCallException e) {
         return 0; // An unparsable response confirms nothing.
       }
@@ -217,20 +217,20 @@ public final class GatewayBench {
 
     private String body() {
       return Json.object(out -> {
-        out.writeStringField("clientId", client.clientId());
-        out.writeStringField("bufferId", "bench");
-        out.writeArrayFieldStart("events");
+        out.writeStringProperty("clientId", client.clientId());
+        out.writeStringProperty("bufferId", "bench");
+        out.writeArrayPropertyStart("events");
         for (int i = 0; i < plan.eventsPerPush(); i++) {
           out.writeStartObject();
-          out.writeNumberField("clientSeq", next + i);
-          out.writeStringField("source", source);
-          out.writeStringField("type", "Measured");
-          out.writeStringField("sourceType", "Bench");
-          out.writeArrayFieldStart("tags");
+          out.writeNumberProperty("clientSeq", next + i);
+          out.writeStringProperty("source", source);
+          out.writeStringProperty("type", "Measured");
+          out.writeStringProperty("sourceType", "Bench");
+          out.writeArrayPropertyStart("tags");
           out.writeString(tag());
           out.writeEndArray();
-          out.writeStringField("contentType", "application/octet-stream");
-          out.writeStringField("dataBase64", payload());
+          out.writeStringProperty("contentType", "application/octet-stream");
+          out.writeStringProperty("dataBase64", payload());
           out.writeEndObject();
         }
         out.writeEndArray();

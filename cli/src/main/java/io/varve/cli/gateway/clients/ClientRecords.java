@@ -57,7 +57,7 @@ final class ClientRecords {
   static void print(Output output, String outcome, ClientRecord record) {
     output.result(
         out -> {
-          out.writeStringField("outcome", outcome);
+          out.writeStringProperty("outcome", outcome);
           IdentityRecords.write(out, record);
         },
         outcome
@@ -123,9 +123,9 @@ final class ClientRecords {
   static void print(Output output, String outcome, String user, int devices) {
     output.result(
         out -> {
-          out.writeStringField("outcome", outcome);
-          out.writeStringField("user", user);
-          out.writeNumberField("devices", devices);
+          out.writeStringProperty("outcome", outcome);
+          out.writeStringProperty("user", user);
+          out.writeNumberProperty("devices", devices);
         },
         outcome
             + " user "

@@ -73,8 +73,8 @@ public final class TokenGetCommand implements Callable<Integer> {
         output.remark("varve: this gateway is open: it accepts any token and allows everything");
         output.result(
             fields -> {
-              fields.writeStringField("outcome", "open");
-              fields.writeStringField("token", ANY_TOKEN);
+              fields.writeStringProperty("outcome", "open");
+              fields.writeStringProperty("token", ANY_TOKEN);
             },
             ANY_TOKEN);
       }
@@ -144,11 +144,11 @@ public final class TokenGetCommand implements Callable<Integer> {
   private static void print(Output output, GatewayToken token) {
     output.result(
         fields -> {
-          fields.writeStringField("outcome", "issued");
-          fields.writeStringField("clientId", token.clientId());
-          fields.writeStringField("token", token.text());
-          fields.writeStringField("expires", token.expires().toString());
-          fields.writeObjectFieldStart("grants");
+          fields.writeStringProperty("outcome", "issued");
+          fields.writeStringProperty("clientId", token.clientId());
+          fields.writeStringProperty("token", token.text());
+          fields.writeStringProperty("expires", token.expires().toString());
+          fields.writeObjectPropertyStart("grants");
           IdentityRecords.write(fields, token.grants());
           fields.writeEndObject();
         },

@@ -61,10 +61,10 @@ public final class TokenKeygenCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     output.result(
         fields -> {
-          fields.writeStringField("outcome", add ? "added" : "made");
-          fields.writeStringField("file", out.toString());
-          fields.writeStringField("kid", id);
-          fields.writeNumberField("keys", keys);
+          fields.writeStringProperty("outcome", add ? "added" : "made");
+          fields.writeStringProperty("file", out.toString());
+          fields.writeStringProperty("kid", id);
+          fields.writeNumberProperty("keys", keys);
         },
         (add ? "added key " + id + " to " : "made key " + id + " in ")
             + out

@@ -110,8 +110,8 @@ public final class TokenRevokeCommand extends ClientCommand {
         .orThrow();
     output.result(
         out -> {
-          out.writeStringField("outcome", "revoked");
-          out.writeStringField("tokenId", tokenId.toString());
+          out.writeStringProperty("outcome", "revoked");
+          out.writeStringProperty("tokenId", tokenId.toString());
         },
         "revoked token " + tokenId);
   }

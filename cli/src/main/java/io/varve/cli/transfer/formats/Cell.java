@@ -1,7 +1,7 @@
 package io.varve.cli.transfer.formats;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.varve.client.internal.json.Json;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * A table cell or JSON field value.
@@ -45,7 +45,8 @@ record Cell(Kind kind, String text) {
     return switch (kind) {
       case ABSENT -> "null";
       case TEXT ->
-          Json.compact('"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"');
+          Json.compact(
+              '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"');
       case JSON -> Json.compact(text);
     };
   }

@@ -1,13 +1,13 @@
 package io.varve.cli.transfer.formats;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonEOFException;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 /** Import file formats. */
 public enum Format {
@@ -28,8 +28,6 @@ public enum Format {
 
   /** Such as "[Confidential]": no JSON value starts with a capital. */
   private static final Pattern BRACKETED_TITLE = Pattern.compile("\\[\\p{Lu}");
-
-  private static final JsonFactory PARSER = new JsonFactory();
 
   public static Optional<Format> named(String name) {
     for (Format format : values()) {
@@ -87,15 +85,15 @@ public enum Format {
   }
 
   private static boolean unfinished(String json) {
-    try (JsonParser in = PARSER.createParser(json)) {
+    try (JsonParser in = Json.parser(json)) {
       JsonToken token = in.nextToken();
       while (token != null) {
         token = in.nextToken();
       }
       return false;
-    } catch (JsonEOFException e) {
+    } catch (UnexpectedEndOfInputException e) {
       return true;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       return false;
     }
   }

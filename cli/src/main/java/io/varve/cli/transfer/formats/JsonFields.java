@@ -1,20 +1,18 @@
 package io.varve.cli.transfer.formats;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.varve.client.internal.json.Json;
 import io.varve.client.internal.json.JsonSyntaxException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Parses JSON one level deep, preserving the exact text of numbers. */
 final class JsonFields {
-  private static final JsonFactory JSON = new JsonFactory();
 
   private JsonFields() {}
 
@@ -48,9 +46,9 @@ final class JsonFields {
   }
 
   static boolean isJson(String text) {
-    try (JsonParser in = JSON.createParser(text)) {
+    try (JsonParser in = Json.parser(text)) {
       return in.nextToken() != null && in.skipChildren().nextToken() == null;
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       return false;
     }
   }
@@ -59,14 +57,14 @@ final class JsonFields {
   static String write(Map<String, Cell> fields) {
     return Json.object(out -> {
       for (Map.Entry<String, Cell> field : fields.entrySet()) {
-        out.writeFieldName(field.getKey());
+        out.writeName(field.getKey());
         out.writeRawValue(field.getValue().json());
       }
     });
   }
 
   private static void parse(String json, JsonToken start, BiConsumer<String, Cell> each) {
-    try (JsonParser in = JSON.createParser(json)) {
+    try (JsonParser in = Json.parser(json)) {
       if (in.nextToken() != start) {
         throw new EntryException(
             "a JSON " + (start == JsonToken.START_OBJECT ? "object" : "array") + " is expected");
@@ -81,12 +79,12 @@ final class JsonFields {
       if (in.nextToken() != null) {
         throw new EntryException("unexpected text after the event");
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new EntryException(mistake(json, e));
     }
   }
 
-  private static Cell value(JsonParser in, String json) throws IOException {
+  private static Cell value(JsonParser in, String json) {
     JsonToken token = in.currentToken();
     if (token.isStructStart()) {
       int begin = (int) in.currentTokenLocation().getCharOffset();
@@ -95,11 +93,12 @@ final class JsonFields {
     }
     return token == JsonToken.VALUE_NULL
         ? Cell.ABSENT
-        : new Cell(token == JsonToken.VALUE_STRING ? Cell.Kind.TEXT : Cell.Kind.JSON, in.getText());
+        : new Cell(
+            token == JsonToken.VALUE_STRING ? Cell.Kind.TEXT : Cell.Kind.JSON, in.getString());
   }
 
   /** Reparses to get a message consistent with other JSON syntax errors. */
-  private static String mistake(String json, IOException e) {
+  private static String mistake(String json, JacksonException e) {
     try {
       var _ = Json.compact(json);
       return String.valueOf(e.getMessage());

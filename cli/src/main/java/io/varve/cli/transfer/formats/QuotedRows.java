@@ -1,22 +1,24 @@
 package io.varve.cli.transfer.formats;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackReader;
 import java.io.Reader;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
 
 /** Reads CSV and TSV, where cells that contain a separator or newline are double-quoted. */
 final class QuotedRows implements TableRow.Reader {
-  private static final CsvFactory CSV =
-      CsvFactory.builder()
-          .enable(CsvParser.Feature.TRIM_SPACES, CsvParser.Feature.SKIP_EMPTY_LINES)
+  private static final CsvMapper CSV =
+      CsvMapper.builder()
+          .enable(CsvReadFeature.TRIM_SPACES, CsvReadFeature.SKIP_EMPTY_LINES)
           .build();
 
   /**
@@ -30,14 +32,15 @@ final class QuotedRows implements TableRow.Reader {
 
   private static final List<String> END_ROW = List.of(String.valueOf(CONTROL_Z));
 
-  private final CsvParser in;
+  private final JsonParser in;
   private final int skippedLines;
   private long line;
 
   /** {@code skippedLines} is the number of lines already consumed. */
-  QuotedRows(InputStream utf8, char separator, int skippedLines) throws IOException {
-    this.in = CSV.createParser(masking(LenientUtf8.reader(utf8), separator));
-    this.in.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+  QuotedRows(InputStream utf8, char separator, int skippedLines) {
+    this.in =
+        CSV.reader(CsvSchema.emptySchema().withColumnSeparator(separator))
+            .createParser(masking(LenientUtf8.reader(utf8), separator));
     this.skippedLines = skippedLines;
   }
 
@@ -50,10 +53,12 @@ final class QuotedRows implements TableRow.Reader {
       line = (long) in.currentLocation().getLineNr() + skippedLines;
       TableRow row = new TableRow(line);
       while (in.nextToken() == JsonToken.VALUE_STRING) {
-        row.add(unmask(in.getText()));
+        row.add(unmask(in.getString()));
       }
       return Optional.of(row.cells().equals(END_ROW) ? new TableRow(line) : row);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    } catch (JacksonException e) {
       throw new FileFormatException("line " + line + ": " + e.getOriginalMessage());
     }
   }

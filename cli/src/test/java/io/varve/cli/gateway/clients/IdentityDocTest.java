@@ -3,8 +3,6 @@ package io.varve.cli.gateway.clients;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the examples of docs/identity.md. */
 @ExtendWith(SharedCluster.class)
@@ -48,7 +48,7 @@ class IdentityDocTest {
         .contains("revoked client " + CLIENT)
         .contains("revoked token ");
     JsonNode record = record(cli);
-    assertThat(record.get("status").asText()).isEqualTo("revoked");
+    assertThat(record.get("status").asString()).isEqualTo("revoked");
     // The documented record equals the stored one, except for the time.
     assertThat(withoutTime(record)).isEqualTo(withoutTime(Cli.json(snippet("identity-record"))));
 

@@ -2,7 +2,6 @@ package io.varve.cli.gateway.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests {@code varve token}, which writes the identity records that gateways read. */
 @ExtendWith(SharedCluster.class)
@@ -52,9 +52,9 @@ class TokenCommandTest {
     JsonNode registered =
         cli.run("token", "register", "--public-key", file.toString(), "--name", "till-3", "--json")
             .onlyJson();
-    assertThat(registered.get("outcome").asText()).isEqualTo("registered");
-    assertThat(registered.get("clientId").asText()).isEqualTo(clientId);
-    assertThat(registered.get("status").asText()).isEqualTo("active");
+    assertThat(registered.get("outcome").asString()).isEqualTo("registered");
+    assertThat(registered.get("clientId").asString()).isEqualTo(clientId);
+    assertThat(registered.get("status").asString()).isEqualTo("active");
     assertThat(registered.has("grants")).isFalse();
 
     JsonNode granted =
@@ -71,24 +71,24 @@ class TokenCommandTest {
                 "shared/",
                 "--json")
             .onlyJson();
-    assertThat(granted.at("/grants/read/0").asText()).isEqualTo("*");
-    assertThat(granted.at("/grants/append/0").asText()).isEqualTo("t/{client}/");
-    assertThat(granted.get("name").asText()).isEqualTo("till-3");
+    assertThat(granted.at("/grants/read/0").asString()).isEqualTo("*");
+    assertThat(granted.at("/grants/append/0").asString()).isEqualTo("t/{client}/");
+    assertThat(granted.get("name").asString()).isEqualTo("till-3");
 
     JsonNode revoked = cli.run("token", "revoke", "--client", clientId, "--json").onlyJson();
-    assertThat(revoked.get("status").asText()).isEqualTo("revoked");
+    assertThat(revoked.get("status").asString()).isEqualTo("revoked");
     assertThat(revoked.get("generation").asInt()).isEqualTo(1);
     long head = head();
     assertThat(cli.run("token", "revoke", "--client", clientId).exit()).isZero();
     assertThat(head()).as("what is revoked already").isEqualTo(head);
-    assertThat(listed().get("status").asText()).isEqualTo("revoked");
+    assertThat(listed().get("status").asString()).isEqualTo("revoked");
 
     assertThat(cli.run("token", "register", "--public-key", jwk).out())
         .isEqualTo(
             "registered client "
                 + clientId
                 + " (till-3): reads *, appends to t/{client}/, shared/\n");
-    assertThat(listed().get("status").asText()).isEqualTo("active");
+    assertThat(listed().get("status").asString()).isEqualTo("active");
     assertThat(listed().get("generation").asInt()).isEqualTo(1);
     assertThat(cli.run("token", "list").out())
         .contains(clientId + "  reads *, appends to t/{client}/, shared/  till-3\n")
@@ -186,7 +186,7 @@ class TokenCommandTest {
                 .json()
                 .get(0)
                 .at("/data/tokenId")
-                .asText())
+                .asString())
         .isEqualTo(token.toString());
   }
 
@@ -224,11 +224,11 @@ class TokenCommandTest {
     JsonNode added =
         cli.run("token", "keygen", "--out", file.toString(), "--add", "--json").onlyJson();
 
-    assertThat(made.get("outcome").asText()).isEqualTo("made");
-    assertThat(added.get("outcome").asText()).isEqualTo("added");
+    assertThat(made.get("outcome").asString()).isEqualTo("made");
+    assertThat(added.get("outcome").asString()).isEqualTo("added");
     assertThat(added.get("keys").asInt()).isEqualTo(2);
-    assertThat(Files.readAllLines(file).get(1)).contains(made.get("kid").asText());
-    assertThat(Files.readAllLines(file).get(2)).contains(added.get("kid").asText());
+    assertThat(Files.readAllLines(file).get(1)).contains(made.get("kid").asString());
+    assertThat(Files.readAllLines(file).get(2)).contains(added.get("kid").asString());
     Cli.Result again = cli.run("token", "keygen", "--out", file.toString());
     assertThat(again.exit()).isEqualTo(1);
     assertThat(again.err()).contains("keys.json already exists and was not overwritten");
@@ -237,7 +237,7 @@ class TokenCommandTest {
   private JsonNode listed() {
     List<JsonNode> clients =
         cli.run("token", "list", "--json").json().stream()
-            .filter(client -> client.get("clientId").asText().equals(clientId))
+            .filter(client -> client.get("clientId").asString().equals(clientId))
             .toList();
     assertThat(clients).hasSize(1);
     return clients.get(0);

@@ -2,7 +2,6 @@ package io.varve.cli.gateway.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
 import io.varve.gateway.Gateway;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests {@code varve token get} against real gateways. */
 @ExtendWith(SharedCluster.class)
@@ -58,7 +58,7 @@ class TokenGetCommandTest {
       assertThat(first.err())
           .isEqualTo(
               "varve: created the key of client "
-                  + second.get("clientId").asText()
+                  + second.get("clientId").asString()
                   + ", "
                   + key
                   + System.lineSeparator());
@@ -68,10 +68,10 @@ class TokenGetCommandTest {
               PosixFilePermissions.toString(
                   Files.getPosixFilePermissions(directory.resolve(".varve/client-keys"))))
           .isEqualTo("rwx------");
-      assertThat(second.get("outcome").asText()).isEqualTo("issued");
-      assertThat(second.at("/grants/read/0").asText()).isEqualTo("*");
+      assertThat(second.get("outcome").asString()).isEqualTo("issued");
+      assertThat(second.at("/grants/read/0").asString()).isEqualTo("*");
       assertThat(status(gateway, first.lines().get(0))).isEqualTo(200);
-      assertThat(status(gateway, second.get("token").asText())).isEqualTo(200);
+      assertThat(status(gateway, second.get("token").asString())).isEqualTo(200);
       assertThat(status(gateway, "any")).isEqualTo(401);
 
       Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
@@ -167,7 +167,7 @@ class TokenGetCommandTest {
   }
 
   private static String clientId(Cli.Result result) {
-    return result.onlyJson().get("clientId").asText();
+    return result.onlyJson().get("clientId").asString();
   }
 
   private IdentityOptions keys(boolean selfRegistration) {

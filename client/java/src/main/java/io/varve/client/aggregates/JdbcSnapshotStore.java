@@ -123,13 +123,15 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
               "SELECT state, version, log_position, log_identity, fold_version FROM varve_snapshot WHERE id = ? AND state IS NOT NULL",
               id(log, source));
     }
-    return found.isEmpty() ? Optional.empty() : Optional.of(SnapshotJson.read(found.get(0), type));
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(SnapshotJson.STANDARD.read(found.get(0), type));
   }
 
   /** Keeps a newer snapshot, and refuses one from before an erasure. */
   @Override
   public void save(String source, Snapshot<S> snapshot) throws SQLException, IOException {
-    String state = SnapshotJson.write(snapshot.state(), type);
+    String state = SnapshotJson.STANDARD.write(snapshot.state(), type);
     String id = id(log, source);
     String identity = snapshot.logIdentity().toString();
     try (Connection connection = connect()) {

@@ -1,35 +1,41 @@
 package io.varve.client.aggregates;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import io.varve.client.internal.aggregates.IncompleteSnapshotException;
+import io.varve.client.internal.json.Json;
 import io.varve.client.serialization.JsonEventSerializer;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts states to and from JSON, and detects that their class has changed. */
 final class SnapshotJson {
-  private static final ObjectMapper JSON = mapper();
+  static final SnapshotJson STANDARD = new SnapshotJson(JsonEventSerializer.standard());
 
-  private SnapshotJson() {}
+  private final JsonMapper mapper;
 
-  private static ObjectMapper mapper() {
-    ObjectMapper mapper =
-        JsonEventSerializer.standardMapper()
-            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    return mapper.setConfig(
-        mapper.getSerializationConfig().withInsertedAnnotationIntrospector(new IncludeNulls()));
+  SnapshotJson(JsonEventSerializer events) {
+    JsonMapper.Builder builder = events.mapper().rebuild();
+    mapper =
+        builder
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .annotationIntrospector(
+                AnnotationIntrospector.pair(new IncludeNulls(), builder.annotationIntrospector()))
+            .build();
   }
 
-  static String write(Object state, Class<?> type) throws IOException {
-    String json = JSON.writeValueAsString(state);
-    if (!state.equals(JSON.readValue(json, type))) {
+  String write(Object state, Class<?> type) throws IOException {
+    String json = toJson(state);
+    if (!state.equals(fromJson(json, type))) {
       throw new IOException(
           type.getName()
               + " does not equal itself after a round trip through JSON: it needs an equals method that compares its fields");
@@ -37,13 +43,13 @@ final class SnapshotJson {
     return json;
   }
 
-  static <S> Snapshot<S> read(Snapshot<String> stored, Class<S> type) throws IOException {
-    S state = JSON.readValue(stored.state(), type);
+  <S> Snapshot<S> read(Snapshot<String> stored, Class<S> type) throws IOException {
+    S state = fromJson(stored.state(), type);
     Snapshot<S> snapshot =
         new Snapshot<>(
             state, stored.version(), stored.position(), stored.logIdentity(), stored.foldVersion());
     Map<String, Integer> found = countFields(stored.state());
-    Map<String, Integer> missing = countFields(JSON.writeValueAsString(state));
+    Map<String, Integer> missing = countFields(toJson(state));
     missing.entrySet().removeIf(field -> field.getValue() <= found.getOrDefault(field.getKey(), 0));
     if (!missing.isEmpty()) {
       throw new IncompleteSnapshotException(snapshot, missing.keySet());
@@ -51,12 +57,28 @@ final class SnapshotJson {
     return snapshot;
   }
 
+  private String toJson(Object state) throws IOException {
+    try {
+      return mapper.writeValueAsString(state);
+    } catch (JacksonException | IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private <S> S fromJson(String json, Class<S> type) throws IOException {
+    try {
+      return mapper.readValue(json, type);
+    } catch (JacksonException | IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
   /** Counts names at any depth. Comparing trees would depend on the order of a set's elements. */
-  private static Map<String, Integer> countFields(String json) throws IOException {
+  private static Map<String, Integer> countFields(String json) {
     Map<String, Integer> counts = new HashMap<>();
-    try (JsonParser parser = JSON.createParser(json)) {
+    try (JsonParser parser = Json.parser(json)) {
       while (parser.nextToken() != null) {
-        if (parser.hasToken(JsonToken.FIELD_NAME)) {
+        if (parser.hasToken(JsonToken.PROPERTY_NAME)) {
           counts.merge(parser.currentName(), 1, Integer::sum);
         }
       }
@@ -69,7 +91,7 @@ final class SnapshotJson {
     private static final long serialVersionUID = 1L;
 
     @Override
-    public JsonInclude.Value findPropertyInclusion(Annotated property) {
+    public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated property) {
       return JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
     }
   }

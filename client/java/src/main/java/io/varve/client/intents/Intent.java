@@ -1,15 +1,14 @@
 package io.varve.client.intents;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Event;
 import io.varve.client.Share;
+import io.varve.client.internal.json.Json;
 import io.varve.sources.Intents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A device's request for a service to decide. The gateway sets {@code client}, {@code user} and
@@ -31,7 +30,6 @@ public record Intent(
     Optional<String> buildsOn,
     String log,
     Event event) {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * A client's grants.
@@ -68,22 +66,22 @@ public record Intent(
         .toList();
   }
 
-  static Intent of(String log, Event event) throws JsonProcessingException {
-    JsonNode metadata = JSON.readTree(event.metadata().toUtf8());
+  static Intent of(String log, Event event) {
+    JsonNode metadata = Json.MAPPER.readTree(event.metadata().toUtf8());
     JsonNode asker = metadata.path(Intents.ASKER);
     return new Intent(
         event.id(),
         event.clientId(),
-        Optional.ofNullable(asker.path("user").textValue()),
+        asker.path("user").stringValueOpt(),
         new Rights(texts(asker.path("read")), texts(asker.path("append"))),
-        Optional.ofNullable(metadata.path(Intents.BUILDS_ON).textValue()),
+        metadata.path(Intents.BUILDS_ON).stringValueOpt(),
         log,
         event);
   }
 
   private static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
-    array.forEach(one -> texts.add(one.asText()));
+    array.forEach(one -> texts.add(one.asString()));
     return texts;
   }
 }

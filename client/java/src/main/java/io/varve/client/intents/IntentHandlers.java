@@ -1,6 +1,5 @@
 package io.varve.client.intents;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.varve.client.AppendResult;
 import io.varve.client.Bytes;
 import io.varve.client.ConflictException;
@@ -82,7 +81,7 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
   }
 
   @Override
-  public void handle(Delivered delivered) throws JsonProcessingException {
+  public void handle(Delivered delivered) {
     Event event = delivered.event();
     if (!Intents.areIn(event.source()) || event.isErasureNotice() || event.isMissing()) {
       return;

@@ -1,6 +1,5 @@
 package io.varve.client.intents;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
@@ -13,10 +12,10 @@ import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.serialization.JsonEventSerializer;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /** Looks up a client's verdicts and creates the verdict for one intent. */
 final class Verdicts {
@@ -70,9 +69,9 @@ final class Verdicts {
     decided.forEach(event -> events.add(event.toBuilder().tags(Intents.TAG + intent.id()).build()));
     String data =
         Json.object(out -> {
-          out.writeNumberField("intentPosition", intent.position());
+          out.writeNumberProperty("intentPosition", intent.position());
           if (rejection.isEmpty()) {
-            out.writeNumberField("events", decided.size());
+            out.writeNumberProperty("events", decided.size());
           } else {
             writeReason(out, rejection.get());
           }
@@ -89,12 +88,12 @@ final class Verdicts {
     return events;
   }
 
-  private static void writeReason(JsonGenerator out, Rejection rejection) throws IOException {
+  private static void writeReason(JsonGenerator out, Rejection rejection) {
     if (rejection instanceof Rejection.Because because) {
-      out.writeStringField("reason", because.reason());
+      out.writeStringProperty("reason", because.reason());
     } else {
-      out.writeStringField("reason", rejection.getClass().getSimpleName());
-      out.writeFieldName("details");
+      out.writeStringProperty("reason", rejection.getClass().getSimpleName());
+      out.writeName("details");
       out.writeRawValue(fields(rejection));
     }
   }

@@ -1,6 +1,5 @@
 package io.varve.client.internal;
 
-import com.fasterxml.jackson.core.ObjectCodec;
 import com.google.protobuf.MessageLite;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -34,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import tools.jackson.core.TreeCodec;
 
 /**
  * Records the fields and elements of a state's objects, to find later changes. It needs no {@code
@@ -56,7 +56,7 @@ public final class StateContents {
           Supplier.class,
           Logger.class,
           AutoCloseable.class,
-          ObjectCodec.class,
+          TreeCodec.class,
           MessageLite.class);
 
   /** Mutable values of the JDK, which show their contents only as text. */

@@ -416,17 +416,17 @@ final class BufferStore implements AutoCloseable {
     invalid.put(
         event.clientSequence(),
         Json.object(out -> {
-          out.writeStringField("event", EventJson.writeExactly(event.event()));
-          out.writeStringField("code", problem.code());
-          out.writeStringField("detail", problem.detail());
-          out.writeStringField("pointer", problem.pointer().orElse(""));
-          out.writeStringField("rule", problem.rule().orElse(""));
+          out.writeStringProperty("event", EventJson.writeExactly(event.event()));
+          out.writeStringProperty("code", problem.code());
+          out.writeStringProperty("detail", problem.detail());
+          out.writeStringProperty("pointer", problem.pointer().orElse(""));
+          out.writeStringProperty("rule", problem.rule().orElse(""));
           if (one.sentAs().isPresent()) {
-            out.writeStringField("buffer", one.sentAs().get().bufferId());
-            out.writeNumberField("number", one.sentAs().get().number());
+            out.writeStringProperty("buffer", one.sentAs().get().bufferId());
+            out.writeNumberProperty("number", one.sentAs().get().number());
           }
           if (one.superseded()) {
-            out.writeBooleanField("superseded", true);
+            out.writeBooleanProperty("superseded", true);
           }
         }));
   }

@@ -1,7 +1,5 @@
 package io.varve.client.localfirst;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -12,6 +10,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.util.Base64;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * A client's P-256 key pair. The client id is the key's thumbprint (RFC 7638, SHA-256, base64url),
@@ -68,12 +67,12 @@ final class DeviceKey {
   }
 
   /** Writes the public key as the JWK field {@code publicKey}. */
-  void writePublicKey(JsonGenerator out) throws IOException {
-    out.writeObjectFieldStart("publicKey");
-    out.writeStringField("kty", "EC");
-    out.writeStringField("crv", "P-256");
-    out.writeStringField("x", x);
-    out.writeStringField("y", y);
+  void writePublicKey(JsonGenerator out) {
+    out.writeObjectPropertyStart("publicKey");
+    out.writeStringProperty("kty", "EC");
+    out.writeStringProperty("crv", "P-256");
+    out.writeStringProperty("x", x);
+    out.writeStringProperty("y", y);
     out.writeEndObject();
   }
 

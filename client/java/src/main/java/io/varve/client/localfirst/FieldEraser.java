@@ -1,24 +1,22 @@
 package io.varve.client.localfirst;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.NewEvent;
 import io.varve.client.internal.json.Json;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Repeats a field erasure in the buffer's copies. That needs no network, so it is atomic with
@@ -26,7 +24,6 @@ import java.util.stream.IntStream;
  * before any buffer could read them.
  */
 final class FieldEraser {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final List<List<String>> data;
   private final List<List<String>> metadata;
@@ -70,36 +67,32 @@ final class FieldEraser {
       return payload;
     }
     StringWriter text = new StringWriter();
-    try (JsonParser in = MAPPER.createParser(json.get());
-        JsonGenerator out = MAPPER.createGenerator(text)) {
+    try (JsonParser in = Json.parser(json.get());
+        JsonGenerator out = Json.generator(text)) {
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-        JsonStreamContext place =
-            token.isStructStart() ? in.getParsingContext().getParent() : in.getParsingContext();
+        TokenStreamContext place =
+            token.isStructStart() ? in.streamReadContext().getParent() : in.streamReadContext();
         boolean isValue = token.isStructStart() || token.isScalarValue();
         if (isValue && paths.stream().anyMatch(path -> isAt(place, path))) {
           in.skipChildren();
           out.writeNull();
         } else if (token.isNumeric()) {
-          out.writeNumber(in.getText());
+          out.writeNumber(in.getString());
         } else {
           out.copyCurrentEvent(in);
         }
       }
-    } catch (IOException e) {
-      // It has just been parsed.
-      throw new UncheckedIOException(e);
     }
     // Escapes unpaired surrogates again.
     return Bytes.utf8(Json.compact(text.toString()));
   }
 
-  private static boolean isAt(JsonStreamContext place, List<String> path) {
+  private static boolean isAt(TokenStreamContext place, List<String> path) {
     if (place.inRoot() || path.isEmpty()) {
       return place.inRoot() && path.isEmpty();
     }
     String last = path.get(path.size() - 1);
-    String name =
-        place.inArray() ? Integer.toString(place.getCurrentIndex()) : place.getCurrentName();
+    String name = place.inArray() ? Integer.toString(place.getCurrentIndex()) : place.currentName();
     return (last.equals("*") || last.equals(name))
         && isAt(place.getParent(), path.subList(0, path.size() - 1));
   }
@@ -112,7 +105,7 @@ final class FieldEraser {
   }
 
   private static boolean mayBeErasedFrom(JsonNode own, JsonNode logged) {
-    if (!logged.isContainerNode() || own.getNodeType() != logged.getNodeType()) {
+    if (!logged.isContainer() || own.getNodeType() != logged.getNodeType()) {
       return logged.isNull() || own.equals(logged);
     }
     return own.size() == logged.size()
@@ -125,8 +118,8 @@ final class FieldEraser {
 
   private static Optional<JsonNode> parse(Bytes json) {
     try {
-      return Optional.of(MAPPER.readTree(json.toByteArray()));
-    } catch (IOException e) {
+      return Optional.of(Json.MAPPER.readTree(json.toByteArray()));
+    } catch (JacksonException e) {
       return Optional.empty();
     }
   }
@@ -143,7 +136,7 @@ final class FieldEraser {
 
   private static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
-    array.forEach(element -> texts.add(element.asText()));
+    array.forEach(element -> texts.add(element.asString("")));
     return texts;
   }
 }

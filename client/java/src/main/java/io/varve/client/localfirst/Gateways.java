@@ -199,8 +199,8 @@ final class Gateways implements AutoCloseable {
                 request(base, "/v1/identity/token"),
                 Json.object(out -> {
                   key.writePublicKey(out);
-                  out.writeStringField("challenge", text);
-                  out.writeStringField("signature", signature);
+                  out.writeStringProperty("challenge", text);
+                  out.writeStringProperty("signature", signature);
                 })));
     if (!answer.text("clientId").equals(key.clientId())) {
       throw GatewayException.invalidAnswer(

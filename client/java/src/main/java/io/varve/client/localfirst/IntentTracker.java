@@ -1,14 +1,11 @@
 package io.varve.client.localfirst;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Bytes;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
 import io.varve.sources.Intents;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Tracks the buffer's intents and verdicts. Acts as the fold of the client's verdict source, and
@@ -31,8 +31,6 @@ import java.util.stream.Collectors;
 final class IntentTracker implements Fold<Boolean> {
   /** How many decided intents are kept; the oldest are dropped first. */
   private static final int MAX_DECIDED = 1_000;
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** A committed intent whose verdict may have been missed. */
   record Question(String id, long position) {}
@@ -103,7 +101,7 @@ final class IntentTracker implements Fold<Boolean> {
     NewEvent optimistic = EventJson.read(intent.wish);
     JsonNode metadata =
         optimistic.metadata().isEmpty()
-            ? JSON.createObjectNode()
+            ? Json.MAPPER.createObjectNode()
             : parse(optimistic.metadata().toUtf8(), JsonNode.class);
     if (!(metadata instanceof ObjectNode object)) {
       throw new IllegalArgumentException("an intent's metadata must be a JSON object");
@@ -116,7 +114,7 @@ final class IntentTracker implements Fold<Boolean> {
         .key("")
         .tombstone(false)
         .id(intent.id)
-        .metadata(Bytes.utf8(object.toString()))
+        .metadata(Bytes.utf8(Json.MAPPER.writeValueAsString(object)))
         .build();
   }
 
@@ -211,9 +209,9 @@ final class IntentTracker implements Fold<Boolean> {
     JsonNode data =
         parse(EventJson.json(verdict.data(), verdict.contentType()).orElse("{}"), JsonNode.class);
     intent.verdictPosition = verdict.position();
-    intent.events = data.path("events").asInt();
-    intent.reason = data.path("reason").asText();
-    intent.details = data.has("details") ? data.get("details").toString() : "";
+    intent.events = data.path("events").asInt(0);
+    intent.reason = data.path("reason").asString("");
+    intent.details = data.has("details") ? Json.MAPPER.writeValueAsString(data.get("details")) : "";
     decided(
         intent,
         verdict.type().equals(Intents.ACCEPTED)
@@ -322,15 +320,15 @@ final class IntentTracker implements Fold<Boolean> {
   }
 
   private void save(StoredIntent intent) {
-    store.intent(numbers.get(intent.id), JSON.valueToTree(intent).toString());
+    store.intent(numbers.get(intent.id), Json.MAPPER.valueToTree(intent).toString());
     changed = true;
     overlayStale = true;
   }
 
   private static <T> T parse(String json, Class<T> type) {
     try {
-      return JSON.readValue(json, type);
-    } catch (JsonProcessingException e) {
+      return Json.MAPPER.readValue(json, type);
+    } catch (JacksonException e) {
       throw new IllegalArgumentException(
           "invalid JSON for an intent or a verdict: " + e.getOriginalMessage(), e);
     }

@@ -97,11 +97,11 @@ final class PushRound implements SyncLoop.Round {
   private String body(PushRun run) {
     return Json.object(out -> {
       if (run.logIdentity().isPresent()) {
-        out.writeStringField("logIdentity", run.logIdentity().get().toString());
+        out.writeStringProperty("logIdentity", run.logIdentity().get().toString());
       }
-      out.writeStringField("clientId", sync.clientId());
-      out.writeStringField("bufferId", run.bufferId());
-      out.writeArrayFieldStart("events");
+      out.writeStringProperty("clientId", sync.clientId());
+      out.writeStringProperty("bufferId", run.bufferId());
+      out.writeArrayPropertyStart("events");
       long number = run.first();
       for (String json : run.events()) {
         out.writeRawValue(element(number, json));

@@ -1,31 +1,24 @@
 package io.varve.client.localfirst;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Share;
 import io.varve.client.internal.json.EventJson;
+import io.varve.client.internal.json.Json;
 import io.varve.client.internal.json.JsonSyntaxException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
 
 /** Parses gateway responses. Ignores unknown fields, because a gateway may be newer. */
 final class ResponseParser {
-
-  private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final JsonFactory FACTORY = MAPPER.getFactory();
 
   private ResponseParser() {}
 
@@ -34,10 +27,10 @@ final class ResponseParser {
 
     String text(String name) throws GatewayException {
       JsonNode value = byName.get(name);
-      if (value == null || !value.isTextual()) {
+      if (value == null || !value.isString()) {
         throw GatewayException.invalidAnswer("the response has no string field '" + name + "'");
       }
-      return value.textValue();
+      return value.stringValue();
     }
 
     long number(String name) throws GatewayException {
@@ -66,7 +59,7 @@ final class ResponseParser {
 
     List<String> texts(String name) throws GatewayException {
       List<String> texts = new ArrayList<>();
-      array(name).forEach(element -> texts.add(element.asText()));
+      array(name).forEach(element -> texts.add(element.asString("")));
       return texts;
     }
 
@@ -90,11 +83,11 @@ final class ResponseParser {
   static Page page(String json) throws GatewayException {
     Map<String, JsonNode> fields = new HashMap<>();
     List<Pulled.Recorded> events = new ArrayList<>();
-    try (JsonParser in = FACTORY.createParser(json)) {
+    try (JsonParser in = Json.MAPPER.createParser(json)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
         throw GatewayException.invalidAnswer("the response is not a JSON object");
       }
-      while (in.nextToken() == JsonToken.FIELD_NAME) {
+      while (in.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = in.currentName();
         in.nextToken();
         if (name.equals("events") && in.currentToken() == JsonToken.START_ARRAY) {
@@ -102,21 +95,18 @@ final class ResponseParser {
             events.add(event(raw(in, json)));
           }
         } else {
-          JsonNode value = MAPPER.readTree(in);
+          JsonNode value = Json.MAPPER.readTree(in);
           fields.put(name, value);
         }
       }
       return new Page(new Fields(fields), events);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw GatewayException.invalidAnswer("the response is not JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
-      // Cannot happen when reading from a String.
-      throw new UncheckedIOException(e);
     }
   }
 
   /** Returns the current value's raw text, so that numbers in payloads keep their precision. */
-  private static String raw(JsonParser in, String json) throws IOException {
+  private static String raw(JsonParser in, String json) {
     int from = (int) in.currentTokenLocation().getCharOffset();
     in.skipChildren();
     return json.substring(from, (int) in.currentLocation().getCharOffset());
@@ -134,7 +124,7 @@ final class ResponseParser {
   static Map<Long, Long> positions(Fields fields) throws GatewayException {
     Map<Long, Long> positions = new HashMap<>();
     for (JsonNode one : fields.array("positions")) {
-      positions.put(one.path("clientSeq").asLong(), one.path("position").asLong());
+      positions.put(one.path("clientSeq").asLong(0), one.path("position").asLong(0));
     }
     return positions;
   }
@@ -146,9 +136,9 @@ final class ResponseParser {
     Fields fields = fields(json);
     Map<String, Share.Access> shares = new HashMap<>();
     for (JsonNode share : fields.array("shares")) {
-      boolean mayAppend = share.path("access").asText().equals("readAndAppend");
+      boolean mayAppend = share.path("access").asString("").equals("readAndAppend");
       shares.put(
-          share.path("prefix").asText(),
+          share.path("prefix").asString(""),
           mayAppend ? Share.Access.READ_AND_APPEND : Share.Access.READ);
     }
     LocalGrants grants = new LocalGrants(fields.texts("read"), fields.texts("append"), shares);
@@ -159,11 +149,11 @@ final class ResponseParser {
   static GatewayException problem(int status, HttpHeaders headers, String body) {
     JsonNode json;
     try {
-      json = MAPPER.readTree(body);
-    } catch (JsonProcessingException e) {
-      json = MAPPER.missingNode();
+      json = Json.MAPPER.readTree(body);
+    } catch (JacksonException e) {
+      json = Json.MAPPER.missingNode();
     }
-    Duration wait = Duration.ofMillis(Math.max(0, json.path("retryAfterMs").asLong()));
+    Duration wait = Duration.ofMillis(Math.max(0, json.path("retryAfterMs").asLong(0)));
     if (wait.isZero()) {
       // Accept only seconds: a date would depend on the local clock.
       wait =
@@ -176,17 +166,17 @@ final class ResponseParser {
     return new GatewayException(
         status,
         new LocalProblem(
-            json.path("code").asText("HTTP_" + status),
-            json.path("detail").asText("the gateway returned HTTP " + status),
-            Optional.ofNullable(json.path("pointer").textValue()),
-            Optional.ofNullable(json.path("rule").textValue())),
-        json.path("field").asText(""),
+            json.path("code").asString("HTTP_" + status),
+            json.path("detail").asString("the gateway returned HTTP " + status),
+            json.path("pointer").stringValueOpt(),
+            json.path("rule").stringValueOpt()),
+        json.path("field").asString(""),
         number(json.path("clientSeq")),
         number(json.path("expectedSeq")),
         wait);
   }
 
   private static OptionalLong number(JsonNode value) {
-    return value.isIntegralNumber() ? OptionalLong.of(value.longValue()) : OptionalLong.empty();
+    return value.isIntegralNumber() ? value.longValueOpt() : OptionalLong.empty();
   }
 }

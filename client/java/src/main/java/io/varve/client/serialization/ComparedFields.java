@@ -8,28 +8,26 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /**
  * The fields of a class that must survive a round trip through JSON: all but those that a Jackson
  * annotation omits or converts on purpose. Thread-safe.
  */
 final class ComparedFields {
-  private static final String JACKSON_3 = "tools.jackson.";
 
   /** Annotations of a property that leave its value as it is. */
   private static final Set<Class<?>> LOSSLESS =
@@ -40,9 +38,6 @@ final class ComparedFields {
           JsonSubTypes.class,
           JsonTypeInfo.class);
 
-  private static final SerializationConfig CONFIG =
-      JsonEventSerializer.standard().serializationConfig();
-
   /**
    * A field to compare.
    *
@@ -50,36 +45,29 @@ final class ComparedFields {
    */
   record Compared(Field field, boolean mayBeOmitted) {}
 
-  private static final ClassValue<List<Compared>> OF_CLASS =
-      new ClassValue<>() {
-        @Override
-        protected List<Compared> computeValue(Class<?> type) {
-          refuseJackson3(type);
-          return select(type);
-        }
-      };
+  private final JsonEventSerializer json;
+  private final SerializationConfig config;
+  private final Map<Class<?>, List<Compared>> byClass = new ConcurrentHashMap<>();
 
-  private ComparedFields() {}
-
-  /**
-   * Returns a class's compared fields.
-   *
-   * @throws IllegalArgumentException if it has an annotation that only Jackson 3 honours
-   */
-  static List<Compared> of(Class<?> type) {
-    return OF_CLASS.get(type);
+  ComparedFields(JsonEventSerializer json) {
+    this.json = json;
+    this.config = json.mapper().serializationConfig();
   }
 
-  private static List<Compared> select(Class<?> type) {
-    BeanDescription bean = CONFIG.introspect(CONFIG.constructType(type));
-    if (isConverted(bean)) {
+  List<Compared> of(Class<?> type) {
+    return byClass.computeIfAbsent(type, this::select);
+  }
+
+  private List<Compared> select(Class<?> type) {
+    BeanDescription bean = json.describe(config.constructType(type));
+    if (isConverted(bean) || json.hasCustomSerializer(bean.getType())) {
       return List.of();
     }
-    var annotations = CONFIG.getAnnotationIntrospector();
+    var annotations = config.getAnnotationIntrospector();
     JsonIgnoreProperties.Value ignored =
-        annotations.findPropertyIgnoralByName(CONFIG, bean.getClassInfo());
+        annotations.findPropertyIgnoralByName(config, bean.getClassInfo());
     Set<String> included =
-        annotations.findPropertyInclusionByName(CONFIG, bean.getClassInfo()).getIncluded();
+        annotations.findPropertyInclusionByName(config, bean.getClassInfo()).getIncluded();
     JsonInclude.Value inclusion = bean.findPropertyInclusion(JsonInclude.Value.empty());
     List<Compared> compared = new ArrayList<>();
     for (BeanPropertyDefinition property : bean.findProperties()) {
@@ -89,7 +77,7 @@ final class ComparedFields {
       JsonInclude.Value own = inclusion.withOverrides(property.findInclusion());
       if (!ignored.getIgnored().contains(property.getName())
           && (included == null || included.contains(property.getName()))
-          && !Boolean.TRUE.equals(annotations.isIgnorableType(classInfo(property)))
+          && !Boolean.TRUE.equals(annotations.isIgnorableType(config, classInfo(property)))
           && !omitsEntries(own, property)
           && isLossless(property)) {
         // Jackson's copy of the field is not accessible.
@@ -101,20 +89,20 @@ final class ComparedFields {
     return List.copyOf(compared);
   }
 
-  private static AnnotatedClass classInfo(BeanPropertyDefinition property) {
-    return CONFIG.introspectClassAnnotations(property.getPrimaryType()).getClassInfo();
+  private AnnotatedClass classInfo(BeanPropertyDefinition property) {
+    return config.classIntrospectorInstance().introspectClassAnnotations(property.getPrimaryType());
   }
 
   /** Whether the application's own code writes or reads the whole object. */
-  private static boolean isConverted(BeanDescription bean) {
-    var annotations = CONFIG.getAnnotationIntrospector();
+  private boolean isConverted(BeanDescription bean) {
+    var annotations = config.getAnnotationIntrospector();
     var type = bean.getClassInfo();
     return Stream.of(
             bean.findJsonValueAccessor(),
-            annotations.findSerializer(type),
-            annotations.findDeserializer(type),
-            annotations.findSerializationConverter(type),
-            annotations.findDeserializationConverter(type))
+            annotations.findSerializer(config, type),
+            annotations.findDeserializer(config, type),
+            annotations.findSerializationConverter(config, type),
+            annotations.findDeserializationConverter(config, type))
         .anyMatch(Objects::nonNull);
   }
 
@@ -124,9 +112,8 @@ final class ComparedFields {
             property.getGetter(),
             property.getSetter(),
             property.getConstructorParameter())
-        .filter(member -> member != null && member.getAllAnnotations() != null)
-        .flatMap(member ->
-            StreamSupport.stream(member.getAllAnnotations().annotations().spliterator(), false))
+        .filter(Objects::nonNull)
+        .flatMap(AnnotatedMember::annotations)
         .allMatch(ComparedFields::isLossless);
   }
 
@@ -153,27 +140,5 @@ final class ComparedFields {
       case NON_EMPTY, NON_DEFAULT, CUSTOM -> true;
       default -> false;
     };
-  }
-
-  /** Jackson 2 would ignore such an annotation, and store other JSON than the class declares. */
-  private static void refuseJackson3(Class<?> type) {
-    ClassUtil.findRawSuperTypes(type, null, true).stream()
-        .<AnnotatedElement[]>flatMap(at ->
-            Stream.of(new AnnotatedElement[] {at}, at.getDeclaredFields(), at.getDeclaredMethods()))
-        .flatMap(Stream::of)
-        .forEach(element -> refuseJackson3(type, element));
-  }
-
-  private static void refuseJackson3(Class<?> type, AnnotatedElement element) {
-    List<String> names =
-        Stream.of(element.getAnnotations()).map(one -> one.annotationType().getName()).toList();
-    for (String name : names) {
-      String jackson2 = name.replace(JACKSON_3, "com.fasterxml.jackson.");
-      if (name.startsWith(JACKSON_3) && !names.contains(jackson2)) {
-        throw new IllegalArgumentException(
-            "%s has @%s of Jackson 3, but events are written with Jackson 2: use @%s, or remove the annotation"
-                .formatted(type.getName(), name, jackson2));
-      }
-    }
   }
 }

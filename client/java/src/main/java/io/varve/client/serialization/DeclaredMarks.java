@@ -5,13 +5,6 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.PropertyName;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.varve.client.commands.EventTag;
 import io.varve.client.commands.Key;
 import io.varve.client.commands.Personal;
@@ -27,6 +20,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /** Checks the {@link Personal} marks of one event class, and turns them into JSON pointers. */
 final class DeclaredMarks {
@@ -66,11 +66,13 @@ final class DeclaredMarks {
         }
       };
 
+  private final JsonEventSerializer json;
   private final SerializationConfig config;
   private final List<Mark> marks = new ArrayList<>();
 
-  private DeclaredMarks(SerializationConfig config) {
-    this.config = config;
+  private DeclaredMarks(JsonEventSerializer json) {
+    this.json = json;
+    this.config = json.mapper().serializationConfig();
   }
 
   /** Returns whether a class has marks. Throws {@link IllegalArgumentException} for a bad one. */
@@ -82,7 +84,7 @@ final class DeclaredMarks {
     if (!MarkSearch.hasMarks(event)) {
       return List.of();
     }
-    DeclaredMarks walk = new DeclaredMarks(json.serializationConfig());
+    DeclaredMarks walk = new DeclaredMarks(json);
     Scope root =
         new Scope(walk.config.constructType(event), event.getName(), List.of(""), false, null);
     Optional<String> obstacle = walk.reshaping(root.type);
@@ -146,10 +148,15 @@ final class DeclaredMarks {
   }
 
   private Optional<String> reshaping(JavaType type) {
-    BeanDescription description = config.introspect(type);
-    return description.findJsonValueAccessor() != null
-        ? Optional.of("@JsonValue changes its JSON")
-        : reshaping(description.getClassInfo());
+    BeanDescription description = json.describe(type);
+    if (description.findJsonValueAccessor() != null) {
+      return Optional.of("@JsonValue changes its JSON");
+    }
+    return reshaping(description.getClassInfo())
+        .or(() ->
+            json.hasCustomSerializer(type)
+                ? Optional.of("a custom serializer changes its JSON")
+                : Optional.empty());
   }
 
   private static Optional<String> reshaping(Annotated annotated) {
@@ -248,7 +255,7 @@ final class DeclaredMarks {
   private List<String> pointers(Scope scope, Field field) {
     BeanPropertyDefinition property = property(scope, field);
     List<PropertyName> aliases =
-        config.getAnnotationIntrospector().findPropertyAliases(property.getAccessor());
+        config.getAnnotationIntrospector().findPropertyAliases(config, property.getAccessor());
     return Stream.concat(
             Stream.of(property.getName()),
             Stream.ofNullable(aliases).flatMap(List::stream).map(PropertyName::getSimpleName))
@@ -259,7 +266,7 @@ final class DeclaredMarks {
   }
 
   private BeanPropertyDefinition property(Scope scope, Field field) {
-    return config.introspect(scope.type).findProperties().stream()
+    return json.describe(scope.type).findProperties().stream()
         .filter(property -> property.getInternalName().equals(field.getName()))
         .filter(property -> property.getAccessor() != null)
         .filter(property -> !property.getAccessor().hasAnnotation(JsonUnwrapped.class))

@@ -1,7 +1,5 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
 import io.varve.client.internal.util.EventClasses;
@@ -21,6 +19,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.type.TypeFactory;
 
 /** Reads the tags that an event object declares with {@link EventTag}. Thread-safe. */
 final class DeclaredTags {
@@ -36,7 +36,7 @@ final class DeclaredTags {
           Long.class,
           BigInteger.class);
 
-  private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
 
   /** A tagged record component or field. */
   private record Tagged(String member, Type type, EventTag tag, Getter getter) {

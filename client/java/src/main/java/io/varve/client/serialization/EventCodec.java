@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * event's JSON metadata. It defaults to 1, so other writers can ignore it. All generations share
  * the type name, so a new one does not affect filters or scopes.
  *
- * <p>Because events are permanent, encoding verifies that each one can be decoded again. With
- * {@link JsonEventSerializer#standard()}, the decoded values must also equal the originals.
+ * <p>Because events are permanent, encoding verifies that each one can be decoded again. With a
+ * {@link JsonEventSerializer}, the decoded values must also equal the originals.
  */
 public final class EventCodec implements MarkedTypes {
   private static final String CONSTRUCTOR_ADVICE =
@@ -50,6 +50,14 @@ public final class EventCodec implements MarkedTypes {
   }
 
   /**
+   * Reads and writes these event types with a {@linkplain JsonEventSerializer#customized
+   * customized} mapper.
+   */
+  public static EventCodec json(EventTypes types, JsonCustomizer customizer) {
+    return of(types, JsonEventSerializer.customized(customizer));
+  }
+
+  /**
    * Creates a codec with custom serializers.
    *
    * @param writer encodes events, and decodes those with its content type or none
@@ -72,15 +80,14 @@ public final class EventCodec implements MarkedTypes {
   }
 
   /**
-   * Returns a copy without the strict checks. Encoding skips the round trip, and {@link
-   * JsonEventSerializer#lenient()} replaces the standard serializer. An event of a registered type
-   * that has no reader is returned raw by {@link #decodeOrThrow} and as empty by {@link #value}. A
-   * newer generation is still an error.
+   * Returns a copy without the strict checks. Encoding skips the round trip, and JSON is read as by
+   * {@link JsonEventSerializer#lenient()}. An event of a registered type that has no reader is
+   * returned raw by {@link #decodeOrThrow} and as empty by {@link #value}. A newer generation is
+   * still an error.
    */
   public EventCodec lenient() {
     List<EventSerializer> tolerant = new ArrayList<>(serializers);
-    tolerant.replaceAll(
-        one -> one == JsonEventSerializer.standard() ? JsonEventSerializer.lenient() : one);
+    tolerant.replaceAll(one -> one instanceof JsonEventSerializer json ? json.toLenient() : one);
     return new EventCodec(types, tolerant, true);
   }
 
@@ -171,8 +178,8 @@ public final class EventCodec implements MarkedTypes {
       }
       Object read =
           Objects.requireNonNull(writer.deserialize(data, value.getClass()), "it is read as null");
-      if (writer == JsonEventSerializer.standard()) {
-        Optional<String> difference = RoundTripCheck.difference(value, read);
+      if (writer instanceof JsonEventSerializer json) {
+        Optional<String> difference = json.difference(value, read);
         if (difference.isPresent()) {
           throw new IllegalArgumentException(value.getClass().getSimpleName() + difference.get());
         }

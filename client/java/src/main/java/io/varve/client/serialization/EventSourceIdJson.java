@@ -1,55 +1,51 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import com.fasterxml.jackson.databind.module.SimpleDeserializers;
-import com.fasterxml.jackson.databind.module.SimpleKeyDeserializers;
 import io.varve.client.commands.EventSourceId;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.std.StdScalarDeserializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.module.SimpleDeserializers;
+import tools.jackson.databind.module.SimpleKeyDeserializers;
 
 /** Maps event source ids, including subtypes, to JSON strings. */
 final class EventSourceIdJson {
 
   private EventSourceIdJson() {}
 
-  static final class Serializer extends JsonSerializer<EventSourceId> {
+  static final class Serializer extends ValueSerializer<EventSourceId> {
     @Override
-    public void serialize(EventSourceId id, JsonGenerator json, SerializerProvider provider)
-        throws IOException {
+    public void serialize(EventSourceId id, JsonGenerator json, SerializationContext context) {
       json.writeString(id.value());
     }
 
     /** Writes no type id, even for a subtype of a sealed type. */
     @Override
     public void serializeWithType(
-        EventSourceId id, JsonGenerator json, SerializerProvider provider, TypeSerializer type)
-        throws IOException {
-      serialize(id, json, provider);
+        EventSourceId id, JsonGenerator json, SerializationContext context, TypeSerializer type) {
+      serialize(id, json, context);
     }
   }
 
-  static final class KeySerializer extends JsonSerializer<EventSourceId> {
+  static final class KeySerializer extends ValueSerializer<EventSourceId> {
     @Override
-    public void serialize(EventSourceId id, JsonGenerator json, SerializerProvider provider)
-        throws IOException {
-      json.writeFieldName(id.value());
+    public void serialize(EventSourceId id, JsonGenerator json, SerializationContext context) {
+      json.writeName(id.value());
     }
   }
 
@@ -57,8 +53,8 @@ final class EventSourceIdJson {
     private static final long serialVersionUID = 1L;
 
     @Override
-    public @Nullable JsonDeserializer<?> findBeanDeserializer(
-        JavaType type, DeserializationConfig config, BeanDescription description) {
+    public @Nullable ValueDeserializer<?> findBeanDeserializer(
+        JavaType type, DeserializationConfig config, BeanDescription.Supplier description) {
       return EventSourceId.class.isAssignableFrom(type.getRawClass())
           ? new Deserializer(type.getRawClass())
           : null;
@@ -70,7 +66,7 @@ final class EventSourceIdJson {
 
     @Override
     public @Nullable KeyDeserializer findKeyDeserializer(
-        JavaType type, DeserializationConfig config, BeanDescription description) {
+        JavaType type, DeserializationConfig config, BeanDescription.Supplier description) {
       Class<?> raw = type.getRawClass();
       if (!EventSourceId.class.isAssignableFrom(raw)) {
         return null;
@@ -86,9 +82,7 @@ final class EventSourceIdJson {
   }
 
   private static final class Deserializer extends StdScalarDeserializer<Object> {
-    private static final long serialVersionUID = 1L;
-
-    private final transient Factory factory;
+    private final Factory factory;
 
     Deserializer(Class<?> type) {
       super(type);
@@ -96,11 +90,11 @@ final class EventSourceIdJson {
     }
 
     @Override
-    public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+    public Object deserialize(JsonParser json, DeserializationContext context) {
       if (json.currentToken() != JsonToken.VALUE_STRING) {
         return context.handleUnexpectedToken(handledType(), json);
       }
-      return factory.make(json.getText());
+      return factory.make(json.getString());
     }
   }
 

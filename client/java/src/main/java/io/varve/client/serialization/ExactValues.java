@@ -1,20 +1,10 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.type.ArrayType;
 import io.varve.client.internal.util.EventClasses;
-import java.io.IOException;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Month;
 import java.time.Year;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -24,17 +14,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.type.ArrayType;
 
 /**
  * Makes Jackson reject lossy scalar coercions: a fraction to an integer, more digits than a float
  * holds, a number to a time, an empty string to null.
  */
-final class ExactValues extends BeanDeserializerModifier {
+final class ExactValues extends ValueDeserializerModifier {
   private static final long serialVersionUID = 1L;
 
   @Override
-  public JsonDeserializer<?> modifyDeserializer(
-      DeserializationConfig config, BeanDescription description, JsonDeserializer<?> standard) {
+  public ValueDeserializer<?> modifyDeserializer(
+      DeserializationConfig config,
+      BeanDescription.Supplier description,
+      ValueDeserializer<?> standard) {
     Class<?> type = description.getBeanClass();
     Class<?> boxed = EventClasses.boxed(type);
     boolean scalar =
@@ -46,13 +49,23 @@ final class ExactValues extends BeanDeserializerModifier {
     return scalar ? new Scalar(standard, boxed) : standard;
   }
 
+  @Override
+  public ValueDeserializer<?> modifyEnumDeserializer(
+      DeserializationConfig config,
+      JavaType type,
+      BeanDescription.Supplier description,
+      ValueDeserializer<?> standard) {
+    // Jackson reads it as a time, and so takes numbers whatever FAIL_ON_NUMBERS_FOR_ENUMS says.
+    return type.hasRawClass(Month.class) ? new Scalar(standard, Month.class) : standard;
+  }
+
   /** Jackson reads the elements of primitive arrays without their deserializers. */
   @Override
-  public JsonDeserializer<?> modifyArrayDeserializer(
+  public ValueDeserializer<?> modifyArrayDeserializer(
       DeserializationConfig config,
       ArrayType type,
-      BeanDescription description,
-      JsonDeserializer<?> standard) {
+      BeanDescription.Supplier description,
+      ValueDeserializer<?> standard) {
     Class<?> element = type.getContentType().getRawClass();
     return element.isPrimitive() && element != char.class
         ? new Primitives(standard, element)
@@ -68,31 +81,30 @@ final class ExactValues extends BeanDeserializerModifier {
   }
 
   private static final class Scalar extends DelegatingDeserializer {
-    private static final long serialVersionUID = 1L;
 
     private static final Set<Class<?>> WHOLE =
         Set.of(Byte.class, Short.class, Integer.class, Long.class, BigInteger.class);
 
-    private static final Pattern DIGITS = Pattern.compile("\\s*-?[\\d.]+\\s*");
+    private static final Pattern DIGITS = Pattern.compile("\\s*[-+]?[\\d.]+\\s*");
 
     private final Class<?> type;
 
-    Scalar(JsonDeserializer<?> standard, Class<?> type) {
+    Scalar(ValueDeserializer<?> standard, Class<?> type) {
       super(standard);
       this.type = type;
     }
 
     @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
       return new Scalar(standard, type);
     }
 
     @Override
-    public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+    public Object deserialize(JsonParser json, DeserializationContext context) {
       if (!json.currentToken().isScalarValue()) {
         return super.deserialize(json, context);
       }
-      String text = json.getText();
+      String text = json.getString();
       boolean number = json.currentToken().isNumeric();
       if (isTime(type) && (number || DIGITS.matcher(text).matches())) {
         throw refuse(json, text, "it could be seconds or milliseconds; write ISO 8601 text");
@@ -115,7 +127,7 @@ final class ExactValues extends BeanDeserializerModifier {
     }
 
     /** Also accepts 12.0 and 1e3, since many languages write integers that way. */
-    private Number whole(JsonParser json, String text) throws IOException {
+    private Number whole(JsonParser json, String text) {
       BigDecimal exact = new BigDecimal(text);
       try {
         if (type == Long.class) {
@@ -159,26 +171,25 @@ final class ExactValues extends BeanDeserializerModifier {
   }
 
   private static final class Primitives extends DelegatingDeserializer {
-    private static final long serialVersionUID = 1L;
 
     private final Class<?> element;
 
-    Primitives(JsonDeserializer<?> standard, Class<?> element) {
+    Primitives(ValueDeserializer<?> standard, Class<?> element) {
       super(standard);
       this.element = element;
     }
 
     @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
       return new Primitives(standard, element);
     }
 
     @Override
-    public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+    public Object deserialize(JsonParser json, DeserializationContext context) {
       if (!json.isExpectedStartArrayToken()) {
         return super.deserialize(json, context);
       }
-      JsonDeserializer<Object> reader =
+      ValueDeserializer<Object> reader =
           context.findRootValueDeserializer(context.constructType(element));
       List<Object> values = new ArrayList<>();
       while (json.nextToken() != JsonToken.END_ARRAY) {

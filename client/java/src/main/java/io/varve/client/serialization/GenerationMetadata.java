@@ -1,21 +1,18 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.varve.client.Bytes;
+import io.varve.client.internal.json.Json;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Reads and writes the generation in an event's metadata. */
 final class GenerationMetadata {
 
   private static final String FIELD = "eventGeneration";
-  private static final JsonFactory JSON = new JsonFactory();
 
   private GenerationMetadata() {}
 
@@ -28,17 +25,15 @@ final class GenerationMetadata {
       return Bytes.empty();
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+    try (JsonGenerator json = Json.MAPPER.createGenerator(bytes)) {
       json.writeStartObject();
       if (generation != 1) {
-        json.writeNumberField(FIELD, generation);
+        json.writeNumberProperty(FIELD, generation);
       }
       for (Map.Entry<String, String> entry : metadata.entrySet()) {
-        json.writeStringField(entry.getKey(), entry.getValue());
+        json.writeStringProperty(entry.getKey(), entry.getValue());
       }
       json.writeEndObject();
-    } catch (IOException cannotHappen) {
-      throw new UncheckedIOException(cannotHappen);
     }
     return Bytes.wrap(bytes.toByteArray());
   }
@@ -48,11 +43,11 @@ final class GenerationMetadata {
     if (metadata.isEmpty()) {
       return 1;
     }
-    try (JsonParser json = JSON.createParser(metadata.toByteArray())) {
+    try (JsonParser json = Json.parser(metadata.toByteArray())) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         return 1;
       }
-      while (json.nextToken() == JsonToken.FIELD_NAME) {
+      while (json.nextToken() == JsonToken.PROPERTY_NAME) {
         boolean found = json.currentName().equals(FIELD);
         JsonToken value = json.nextToken();
         if (found) {
@@ -60,17 +55,15 @@ final class GenerationMetadata {
               || json.getNumberType() != JsonParser.NumberType.INT
               || json.getIntValue() < 1) {
             throw new IllegalArgumentException(
-                "metadata '" + FIELD + "' is not a valid generation: " + json.getText());
+                "metadata '" + FIELD + "' is not a valid generation: " + json.getString());
           }
           return json.getIntValue();
         }
         json.skipChildren();
       }
       return 1;
-    } catch (JsonProcessingException notJson) {
+    } catch (JacksonException notJson) {
       return 1;
-    } catch (IOException cannotHappen) {
-      throw new UncheckedIOException(cannotHappen);
     }
   }
 }

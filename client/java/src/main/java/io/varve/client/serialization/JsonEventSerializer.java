@@ -2,18 +2,6 @@ package io.varve.client.serialization;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.commands.EventSourceId;
@@ -24,6 +12,21 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.ClassIntrospector;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
 
 /**
  * Serializes events as JSON with Jackson. Thread-safe.
@@ -49,21 +52,32 @@ import java.util.Set;
  */
 public final class JsonEventSerializer implements EventSerializer {
 
-  private static final JsonEventSerializer STANDARD = new JsonEventSerializer(standardMapper());
+  private static final JsonEventSerializer STANDARD = new JsonEventSerializer(null, true);
 
   private static final Set<Class<?>> OPTIONAL_TYPES =
       Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
-  private final ObjectMapper mapper;
+  private final @Nullable JsonCustomizer customizer;
+  private final boolean strict;
+  private final JsonMapper mapper;
+  private final RoundTripCheck roundTrip;
 
-  /** Initialized lazily, because creating a mapper is slow. */
-  private static final class Lenient {
-    static final JsonEventSerializer INSTANCE =
-        new JsonEventSerializer(mapper(JsonMapper.builder()));
-  }
+  /** Created on first use, because a new mapper is slow. */
+  private @Nullable JsonEventSerializer lenient;
 
-  private JsonEventSerializer(ObjectMapper mapper) {
-    this.mapper = mapper;
+  private JsonEventSerializer(@Nullable JsonCustomizer customizer, boolean strict) {
+    JsonMapper.Builder builder = strict ? strictDefaults() : defaults();
+    if (customizer != null) {
+      customizer.customize(builder);
+    }
+    this.customizer = customizer;
+    this.strict = strict;
+    this.mapper =
+        builder
+            .annotationIntrospector(
+                AnnotationIntrospector.pair(new Jackson2Check(), builder.annotationIntrospector()))
+            .build();
+    this.roundTrip = new RoundTripCheck(this);
   }
 
   /** The serializer described above. */
@@ -76,65 +90,84 @@ public final class JsonEventSerializer implements EventSerializer {
    * coercions: it truncates fractions and leaves differently spelled components null.
    */
   public static JsonEventSerializer lenient() {
-    return Lenient.INSTANCE;
+    return STANDARD.toLenient();
   }
 
   /**
-   * Returns a serializer that uses the given mapper as is. Start from {@link #standardMapper()} to
-   * keep the other defaults.
-   *
-   * @param mapper must not be reconfigured afterwards
+   * Returns a serializer whose mapper has the settings described above, and then the customizer's.
    */
-  public static JsonEventSerializer using(ObjectMapper mapper) {
-    return new JsonEventSerializer(Objects.requireNonNull(mapper, "mapper"));
+  public static JsonEventSerializer customized(JsonCustomizer customizer) {
+    return new JsonEventSerializer(Objects.requireNonNull(customizer, "customizer"), true);
   }
 
-  SerializationConfig serializationConfig() {
-    return mapper.getSerializationConfig();
-  }
-
-  /** A new mapper, configured as described above. */
-  public static ObjectMapper standardMapper() {
-    return mapper(
-        JsonMapper.builder()
-            .addModule(
-                new SimpleModule("varve-exact-values").setDeserializerModifier(new ExactValues()))
-            .addHandler(new UnknownPropertyCheck())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            // Otherwise a timestamp is truncated to a LocalDate, and a LocalDateTime loses its Z.
-            .defaultLeniency(false));
-  }
-
-  private static ObjectMapper mapper(JsonMapper.Builder builder) {
-    JsonMapper mapper =
-        builder
-            .addModule(new JavaTimeModule())
-            .addModule(new Jdk8Module())
-            .addModule(eventSourceIds())
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            // Keeps precision where Jackson buffers a number before it knows the target type.
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .defaultPropertyInclusion(
-                JsonInclude.Value.construct(
-                    JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
-            // Components only: a method getX() or isX() of a record is no part of the event.
-            .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
-            .build();
-    mapper.setAnnotationIntrospector(
-        AnnotationIntrospectorPair.create(
-            new JacksonAnnotationIntrospector(), new SealedTypeIntrospector()));
+  /** The mapper, for example to read an event's payload as a tree. */
+  public JsonMapper mapper() {
     return mapper;
+  }
+
+  synchronized JsonEventSerializer toLenient() {
+    if (lenient == null) {
+      lenient = strict ? new JsonEventSerializer(customizer, false) : this;
+    }
+    return lenient;
+  }
+
+  /** Describes how an object differs from its round trip. A lenient serializer finds nothing. */
+  Optional<String> difference(Object written, Object read) {
+    return strict ? roundTrip.difference(written, read) : Optional.empty();
+  }
+
+  /** The properties that a type is written with. */
+  BeanDescription describe(JavaType type) {
+    ClassIntrospector introspector = mapper.serializationConfig().classIntrospectorInstance();
+    AnnotatedClass annotated = introspector.introspectClassAnnotations(type);
+    Jackson2Check.check(annotated);
+    return introspector.introspectForSerialization(type, annotated);
+  }
+
+  /** Whether the customizer may have a type written as something other than its properties. */
+  boolean hasCustomSerializer(JavaType type) {
+    return customizer != null
+        && !(mapper._serializationContext().findValueSerializer(type)
+            instanceof BeanSerializerBase);
+  }
+
+  private static JsonMapper.Builder strictDefaults() {
+    return defaults()
+        .addModule(
+            new SimpleModule("varve-exact-values").setDeserializerModifier(new ExactValues()))
+        .addHandler(new UnknownPropertyCheck())
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+        .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+        // Otherwise a timestamp is truncated to a LocalDate, and a LocalDateTime loses its Z.
+        .defaultLeniency(false);
+  }
+
+  private static JsonMapper.Builder defaults() {
+    return StoredFormat.mapper()
+        .addModule(eventSourceIds())
+        .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+        .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+        .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+        .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+        // Keeps precision where Jackson buffers a number before it knows the target type.
+        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+        .changeDefaultPropertyInclusion(_ ->
+            JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
+        // Components only: a method getX() or isX() of a record is no part of the event.
+        .changeDefaultVisibility(visible ->
+            visible
+                .withGetterVisibility(JsonAutoDetect.Visibility.NONE)
+                .withIsGetterVisibility(JsonAutoDetect.Visibility.NONE)
+                .withFieldVisibility(JsonAutoDetect.Visibility.ANY))
+        .annotationIntrospector(
+            AnnotationIntrospector.pair(
+                new JacksonAnnotationIntrospector(), new SealedTypeIntrospector()));
   }
 
   private static SimpleModule eventSourceIds() {

@@ -1,20 +1,11 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Bytes;
 import io.varve.client.ErasedFields;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.PersonalFields;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Finds the marked fields of given persons in stored JSON. */
 final class JsonPersonalFields implements PersonalFields {
@@ -32,7 +32,7 @@ final class JsonPersonalFields implements PersonalFields {
   private static final int MAX_DIGITS = 512;
 
   private static final ObjectMapper TREES =
-      JsonMapper.builder()
+      Json.mapper()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
@@ -76,17 +76,17 @@ final class JsonPersonalFields implements PersonalFields {
       return subjects.contains(event.source()) || mentions(event.data(), subjects)
           ? find(event, subjects)
           : Optional.empty();
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw refused(event, "it is not JSON. Erase it whole, or select events without it", e);
     } catch (NumberFormatException e) {
       throw refused(event, "it has a number with too large an exponent. Erase by pointers", e);
     }
   }
 
-  private static boolean mentions(Bytes data, Set<String> subjects) throws IOException {
+  private static boolean mentions(Bytes data, Set<String> subjects) {
     try (JsonParser json = TREES.createParser(data.toByteArray())) {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-        if ((token == JsonToken.VALUE_STRING && subjects.contains(json.getText()))
+        if ((token == JsonToken.VALUE_STRING && subjects.contains(json.getString()))
             || (token.isNumeric() && isSubject(json, subjects))) {
           return true;
         }
@@ -95,7 +95,7 @@ final class JsonPersonalFields implements PersonalFields {
     }
   }
 
-  private static boolean isSubject(JsonParser number, Set<String> subjects) throws IOException {
+  private static boolean isSubject(JsonParser number, Set<String> subjects) {
     try {
       return subjects.contains(digits(number.getDecimalValue()));
     } catch (NumberFormatException exponentTooLarge) {
@@ -103,7 +103,7 @@ final class JsonPersonalFields implements PersonalFields {
     }
   }
 
-  private Optional<ErasedFields> find(Event event, Set<String> subjects) throws IOException {
+  private Optional<ErasedFields> find(Event event, Set<String> subjects) {
     // This also detects properties that are spelled differently from the pointers.
     DecodedEvent unused = codec.decodeOrThrow(withData(event, event.data()));
     int generation = GenerationMetadata.read(event.metadata());
@@ -140,10 +140,10 @@ final class JsonPersonalFields implements PersonalFields {
     List<String> ids = new ArrayList<>();
     for (String pointer : mark.subjectPointers()) {
       JsonNode id = data.at(pointer);
-      if (id.isContainerNode()) {
+      if (id.isContainer()) {
         throw refused(event, "its subject at " + pointer + " is no string or whole number", null);
-      } else if (id.isTextual() || id.isNumber()) {
-        ids.add(id.isTextual() ? id.textValue() : digits(id.decimalValue()));
+      } else if (id.isString() || id.isNumber()) {
+        ids.add(id.isString() ? id.stringValue() : digits(id.decimalValue()));
       }
     }
     return List.copyOf(ids);

@@ -1,8 +1,6 @@
 package io.varve.client.serialization;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.varve.client.commands.Personal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -13,13 +11,15 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * Finds out whether a type contains a {@link Personal} field at any depth. It uses no mapper,
  * because unmarked classes need not suit Jackson.
  */
 final class MarkSearch {
-  private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
 
   private MarkSearch() {}
 

@@ -6,18 +6,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +16,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Walks the components of one record, and writes its schema. */
 final class RecordSchema {
@@ -47,8 +47,9 @@ final class RecordSchema {
           JsonTypeInfo.class,
           JsonAnyGetter.class);
 
-  private final ObjectMapper mapper = JsonEventSerializer.standardMapper();
-  private final SerializationConfig config = mapper.getSerializationConfig();
+  private final JsonEventSerializer json = JsonEventSerializer.standard();
+  private final JsonMapper mapper = json.mapper();
+  private final SerializationConfig config = mapper.serializationConfig();
 
   /** The schemas of the enclosing types, which recursive types refer to. */
   private final Map<JavaType, ObjectNode> enclosing = new HashMap<>();
@@ -94,10 +95,10 @@ final class RecordSchema {
         anchors++;
         outer.put("$anchor", "a" + anchors);
       }
-      return mapper.createObjectNode().put("$ref", "#" + outer.get("$anchor").asText());
+      return mapper.createObjectNode().put("$ref", "#" + outer.get("$anchor").asString());
     }
     Class<?> raw = type.getRawClass();
-    BeanDescription description = config.introspect(type);
+    BeanDescription description = json.describe(type);
     requirePlain(description.getClassInfo(), where);
     if (enclosing.size() >= MAX_DEPTH || !(raw.isRecord() || raw.isSealed())) {
       throw unknown(
@@ -158,7 +159,9 @@ final class RecordSchema {
     ArrayNode cases = schema.putArray("allOf");
     List<NamedType> permitted =
         new ArrayList<>(
-            config.getAnnotationIntrospector().findSubtypes(description.getClassInfo()));
+            config.getAnnotationIntrospector().findSubtypes(config, description.getClassInfo()));
+    // Jackson lists the permitted classes again, without names.
+    permitted.removeIf(one -> !one.hasName());
     permitted.sort(Comparator.comparing(NamedType::getName));
     for (NamedType one : permitted) {
       names.add(one.getName());
@@ -169,7 +172,11 @@ final class RecordSchema {
           .put("const", one.getName());
       when.set(
           "then",
-          schema(config.constructSpecializedType(description.getType(), one.getType()), where));
+          schema(
+              config
+                  .getTypeFactory()
+                  .constructSpecializedType(description.getType(), one.getType()),
+              where));
     }
   }
 

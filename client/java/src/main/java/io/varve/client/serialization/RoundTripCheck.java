@@ -1,6 +1,5 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.commands.EventSourceId;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
@@ -12,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares an event object with its JSON round trip. {@code equals} is unsuitable: arrays and many
@@ -19,10 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundTripCheck {
 
-  private RoundTripCheck() {}
+  private final ComparedFields comparedFields;
+
+  RoundTripCheck(JsonEventSerializer json) {
+    comparedFields = new ComparedFields(json);
+  }
 
   /** Where the two differ and how, such as {@code .lines[2].price is …}; empty if they do not. */
-  static Optional<String> difference(@Nullable Object written, @Nullable Object read) {
+  Optional<String> difference(@Nullable Object written, @Nullable Object read) {
     if (written instanceof JsonNode
         || (InstanceFields.isAbsent(written) && InstanceFields.isAbsent(read))) {
       return Optional.empty();
@@ -72,8 +76,8 @@ final class RoundTripCheck {
         || (written.getClass() == read.getClass() && written.toString().equals(read.toString()));
   }
 
-  private static Optional<String> ofFields(Object written, Object read) {
-    for (ComparedFields.Compared compared : ComparedFields.of(written.getClass())) {
+  private Optional<String> ofFields(Object written, Object read) {
+    for (ComparedFields.Compared compared : comparedFields.of(written.getClass())) {
       Field field = compared.field();
       Object value = InstanceFields.value(field, read);
       if (!(compared.mayBeOmitted() && InstanceFields.isAbsent(value))) {
@@ -86,7 +90,7 @@ final class RoundTripCheck {
     return Optional.empty();
   }
 
-  private static Optional<String> ofArrays(Object[] written, Object[] read) {
+  private Optional<String> ofArrays(Object[] written, Object[] read) {
     if (written.length != read.length) {
       return Optional.of(
           " has " + written.length + " elements, and would be read with " + read.length);
@@ -100,7 +104,7 @@ final class RoundTripCheck {
     return Optional.empty();
   }
 
-  private static Optional<String> ofSets(Collection<?> written, Collection<?> read) {
+  private Optional<String> ofSets(Collection<?> written, Collection<?> read) {
     Set<?> equal = new HashSet<>(read);
     for (Object one : written) {
       if (!equal.contains(one)
@@ -111,7 +115,7 @@ final class RoundTripCheck {
     return Optional.empty();
   }
 
-  private static Optional<String> ofMaps(Map<?, ?> written, Map<?, ?> read) {
+  private Optional<String> ofMaps(Map<?, ?> written, Map<?, ?> read) {
     Map<Object, Object> byKey = new HashMap<>();
     read.forEach((key, value) -> byKey.put(plain(key), value));
     for (Map.Entry<?, ?> entry : written.entrySet()) {

@@ -1,7 +1,5 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.internal.util.EventClasses;
 import java.math.BigDecimal;
@@ -19,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The schemas of types that the standard serializer writes as a string, number or boolean. */
 final class ScalarSchemas {

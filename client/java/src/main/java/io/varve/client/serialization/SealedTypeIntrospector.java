@@ -2,21 +2,19 @@ package io.varve.client.serialization;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import com.fasterxml.jackson.core.Version;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
-import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import io.varve.client.commands.EventType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.Version;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.jsontype.NamedType;
 
 /**
  * Gives the permitted classes of a sealed type stable Jackson type ids. Jackson's own annotations
@@ -27,26 +25,29 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
   static final String PROPERTY = "@type";
 
+  /** Jackson's versions differ in the parameters of the factory methods. */
+  @JsonTypeInfo(
+      use = JsonTypeInfo.Id.NAME,
+      property = PROPERTY,
+      requireTypeIdForSubtypes = OptBoolean.TRUE)
+  private interface ByName {}
+
+  private static final JsonTypeInfo.Value BY_NAME =
+      JsonTypeInfo.Value.from(ByName.class.getAnnotation(JsonTypeInfo.class));
+
   @Override
   public Version version() {
     return Version.unknownVersion();
   }
 
   @Override
-  public @Nullable TypeResolverBuilder<?> findTypeResolver(
-      MapperConfig<?> config, AnnotatedClass type, JavaType baseType) {
-    if (!hasSubtypes(type.getRawType())) {
-      return null;
-    }
-    return new StdTypeResolverBuilder()
-        .init(
-            JsonTypeInfo.Value.construct(
-                JsonTypeInfo.Id.NAME, JsonTypeInfo.As.PROPERTY, PROPERTY, null, false, true, true),
-            null);
+  public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+      MapperConfig<?> config, Annotated type) {
+    return type instanceof AnnotatedClass && hasSubtypes(type.getRawType()) ? BY_NAME : null;
   }
 
   @Override
-  public @Nullable List<NamedType> findSubtypes(Annotated type) {
+  public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated type) {
     Class<?> raw = type.getRawType();
     if (!hasSubtypes(raw)) {
       return null;
@@ -58,13 +59,13 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   }
 
   @Override
-  public @Nullable String findTypeName(AnnotatedClass type) {
+  public @Nullable String findTypeName(MapperConfig<?> config, AnnotatedClass type) {
     return nameOf(type.getRawType());
   }
 
-  /** An enum whose constants have bodies is sealed too, but counts as a single type. */
+  /** An enum whose constants have bodies is sealed too, as is {@code ZoneId}: each is one type. */
   private static boolean hasSubtypes(Class<?> type) {
-    return type.isSealed() && !type.isEnum();
+    return type.isSealed() && !type.isEnum() && !MarkSearch.isJdk(type);
   }
 
   private static void collect(

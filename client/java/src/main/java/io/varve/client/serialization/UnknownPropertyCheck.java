@@ -1,21 +1,20 @@
 package io.varve.client.serialization;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.varve.client.Event;
 import io.varve.client.internal.text.Printable;
 import io.varve.client.internal.text.WarningPerClass;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.exc.MismatchedInputException;
 
 /**
  * Rejects an unknown property if ignoring it would lose data: it is a different spelling of a known
@@ -35,10 +34,9 @@ final class UnknownPropertyCheck extends DeserializationProblemHandler {
   public boolean handleUnknownProperty(
       DeserializationContext context,
       JsonParser json,
-      JsonDeserializer<?> deserializer,
+      ValueDeserializer<?> deserializer,
       Object value,
-      String property)
-      throws IOException {
+      String property) {
     Class<?> type = deserializer.handledType();
     Collection<Object> known =
         Objects.requireNonNullElse(deserializer.getKnownPropertyNames(), List.of());

@@ -23,18 +23,18 @@ class SnapshotJsonTest {
   }
 
   private static <S> S read(String json, Class<S> type) throws IOException {
-    return SnapshotJson.read(
-            new Snapshot<>(json.replace('\'', '"'), 1, 1, UUID.randomUUID(), 1), type)
+    return SnapshotJson.STANDARD
+        .read(new Snapshot<>(json.replace('\'', '"'), 1, 1, UUID.randomUUID(), 1), type)
         .state();
   }
 
   @Test
   void nullFieldsRoundTrip() throws IOException {
     Cart cart = new Cart(Set.of(new Line(1, null), new Line(2, "gift")), Optional.empty());
-    String json = SnapshotJson.write(cart, Cart.class);
+    String json = SnapshotJson.STANDARD.write(cart, Cart.class);
 
     assertThat(read(json, Cart.class)).isEqualTo(cart);
-    assertThat(JsonEventSerializer.standardMapper().readValue(json, Cart.class))
+    assertThat(JsonEventSerializer.standard().mapper().readValue(json, Cart.class))
         .as("as older clients read it")
         .isEqualTo(cart);
   }

@@ -1,9 +1,5 @@
 package io.varve.client.localfirst;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.varve.client.Event;
@@ -41,6 +37,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A fake gateway over a {@link FakeLog}, with injectable network faults. The client module must not
@@ -279,7 +278,7 @@ final class FakeGateway implements AutoCloseable {
 
   private void token(HttpExchange exchange, JsonNode asked)
       throws IOException, GeneralSecurityException {
-    String challenge = asked.get("challenge").textValue();
+    String challenge = asked.get("challenge").stringValue(null);
     if (!challenges.remove(challenge)) {
       throw new Refusal(401, "CHALLENGE_REFUSED", "unknown");
     }
@@ -295,14 +294,14 @@ final class FakeGateway implements AutoCloseable {
     Signature check = Signature.getInstance("SHA256withECDSAinP1363Format");
     check.initVerify(key);
     check.update(("varve-identity-v1\nvarve\n" + challenge).getBytes(StandardCharsets.UTF_8));
-    if (!check.verify(Base64.getUrlDecoder().decode(asked.get("signature").textValue()))) {
+    if (!check.verify(Base64.getUrlDecoder().decode(asked.get("signature").stringValue(null)))) {
       throw new Refusal(401, "UNAUTHENTICATED", "the signature is not the key's");
     }
     String canonical =
         "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\""
-            + jwk.get("x").textValue()
+            + jwk.get("x").stringValue(null)
             + "\",\"y\":\""
-            + jwk.get("y").textValue()
+            + jwk.get("y").stringValue(null)
             + "\"}";
     String clientId =
         Base64.getUrlEncoder()
@@ -317,7 +316,7 @@ final class FakeGateway implements AutoCloseable {
   }
 
   private static BigInteger coordinate(JsonNode jwk, String name) {
-    byte[] bytes = Base64.getUrlDecoder().decode(jwk.get(name).textValue());
+    byte[] bytes = Base64.getUrlDecoder().decode(jwk.get(name).stringValue(null));
     if (bytes.length != 32) {
       throw new Refusal(400, "INVALID_ARGUMENT", name + " must have 32 bytes");
     }
@@ -356,16 +355,16 @@ final class FakeGateway implements AutoCloseable {
     }
     JsonNode push = JSON.readTree(body);
     if (push.has("logIdentity")
-        && !push.get("logIdentity").textValue().equals(log.identity().toString())) {
+        && !push.get("logIdentity").stringValue(null).equals(log.identity().toString())) {
       throw new Refusal(409, "LOG_IDENTITY_MISMATCH", "another log");
     }
-    String clientId = push.get("clientId").textValue();
+    String clientId = push.get("clientId").stringValue(null);
     if (keys && !clientId.equals(caller)) {
       throw new Refusal(403, "PERMISSION_DENIED", "clientId is not the token's");
     }
     List<FakeLog.Element> run = elements(push.get("events"));
     runs.add(run.size());
-    String bufferId = push.get("bufferId").textValue();
+    String bufferId = push.get("bufferId").stringValue(null);
     FakeLog.PushResult result = log.push(clientId, bufferId, run);
     if (!result.code().isEmpty()) {
       Refusal refusal = new Refusal(409, result.code(), "refused");
@@ -406,7 +405,7 @@ final class FakeGateway implements AutoCloseable {
     answer(exchange, answer);
   }
 
-  private List<FakeLog.Element> elements(JsonNode events) throws JsonProcessingException {
+  private List<FakeLog.Element> elements(JsonNode events) {
     List<FakeLog.Element> run = new ArrayList<>();
     long last = 0;
     for (JsonNode element : events) {

@@ -9,10 +9,6 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import java.time.LocalTime;
@@ -23,6 +19,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.annotation.JsonPOJOBuilder;
 
 /** A Jackson annotation excuses only the data that it omits or converts. */
 class AnnotatedEventsTest {
@@ -119,25 +119,5 @@ class AnnotatedEventsTest {
 
     assertThat(CODEC.encode("s", event).build().data().toUtf8())
         .isEqualTo("{\"extras\":{},\"at\":\"09:30\"}");
-  }
-
-  @tools.jackson.databind.annotation.JsonNaming
-  interface Named {}
-
-  @EventType
-  record OnlyJackson3(String firstName) implements Named {}
-
-  @EventType
-  @tools.jackson.databind.annotation.JsonNaming
-  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-  record BothJacksons(String firstName) {}
-
-  @Test
-  void annotationOfJackson3IsRefusedWithoutItsCounterpart() {
-    assertThatThrownBy(() -> CODEC.encode("s", new OnlyJackson3("Ada")))
-        .isInstanceOf(EventSerializationException.class)
-        .hasMessageContaining("use @com.fasterxml.jackson.databind.annotation.JsonNaming");
-    assertThat(CODEC.encode("s", new BothJacksons("Ada")).build().data().toUtf8())
-        .contains("first_name");
   }
 }

@@ -3,8 +3,6 @@ package io.varve.client.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.varve.client.Bytes;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
@@ -17,6 +15,7 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.Year;
 import java.time.YearMonth;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.PropertyNamingStrategies;
 
 class JsonEventSerializerTest {
 
@@ -308,13 +308,24 @@ class JsonEventSerializerTest {
     assertThat(back.map()).isEqualTo(ids.map());
   }
 
+  record Zoned(ZoneId zone) {}
+
+  @Test
+  void zoneIsItsIdAlthoughTheClassIsSealed() throws Exception {
+    Zoned berlin = new Zoned(ZoneId.of("Europe/Berlin"));
+    Bytes json = Bytes.utf8("{\"zone\":\"Europe/Berlin\"}");
+
+    assertThat(JsonEventSerializer.standard().serialize(berlin)).isEqualTo(json);
+    assertThat(JsonEventSerializer.standard().deserialize(json, Zoned.class)).isEqualTo(berlin);
+  }
+
   // ---- customization ----
 
   @Test
   void customMapperAppliesWithoutAffectingStandardSerializer() throws Exception {
-    ObjectMapper mapper = JsonEventSerializer.standardMapper();
-    mapper.setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
-    JsonEventSerializer own = JsonEventSerializer.using(mapper);
+    JsonEventSerializer own =
+        JsonEventSerializer.customized(
+            mapper -> mapper.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
     assertThat(own.serialize(new Snake("x")).toUtf8()).isEqualTo("{\"first_name\":\"x\"}");
     assertThat(own.deserialize(Bytes.utf8("{\"first_name\":\"x\"}"), Snake.class))
         .isEqualTo(new Snake("x"));

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.varve.client.ErasedFields;
 import io.varve.client.MarkedTypes;
 import io.varve.client.NewEvent;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.PropertyNamingStrategies;
 
 class PersonalMarksTest {
   private static EventTypes typeOf(Class<?> type) {
@@ -77,13 +77,12 @@ class PersonalMarksTest {
   @Test
   void anotherNamingStrategyNeedsItsCodec() {
     EventTypes types = typeOf(Payment.class);
-    var mapper =
-        JsonEventSerializer.standardMapper()
-            .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+    var codec =
+        EventCodec.json(
+            types, mapper -> mapper.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
     var payment = event("{'payer_id':7,'payee_id':'p','payee_name':'Ada'}");
 
-    assertThat(fields(EventCodec.of(types, JsonEventSerializer.using(mapper)), payment, "p"))
-        .contains(ErasedFields.data("/payee_name"));
+    assertThat(fields(codec, payment, "p")).contains(ErasedFields.data("/payee_name"));
     assertThatThrownBy(() -> fields(types, payment, "p"))
         .isInstanceOf(EventSerializationException.class);
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.varve.client.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.exc.MismatchedInputException;
 
 /**
  * Other writers' JSON is either deserialized without loss, or rejected with the property's name.
@@ -151,7 +151,7 @@ class StrictDeserializationTest {
   @Test
   void duplicatePropertyIsRejected() {
     assertThatThrownBy(() -> read("{'amount':1,'amount':100}", Invoiced.class))
-        .hasMessageContaining("Duplicate field 'amount'");
+        .hasMessageContainingAll("Duplicate", "amount");
   }
 
   @ParameterizedTest

@@ -3,7 +3,6 @@ package io.varve.client.values;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.NewEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventSerializationException;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.tools.ToolProvider;
+import tools.jackson.databind.ObjectMapper;
 
 /** Turns declarations into a program per language, which writes their events and reads others'. */
 final class Exchange implements AutoCloseable {

@@ -2,7 +2,6 @@ package io.varve.client.values;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.testing.PythonPackage;
 import io.varve.testing.TypeScriptPackage;
 import io.varve.testing.seeds.Seeds;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Random declarations and values, which each language writes and all three read. */
 @Tag("system")

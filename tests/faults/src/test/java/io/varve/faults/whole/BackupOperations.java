@@ -2,7 +2,6 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The operations that back up and restore. All use one target, so restores fork its history. */
 final class BackupOperations {
@@ -77,8 +77,8 @@ final class BackupOperations {
       rotateKey();
     }
     JsonNode made = run("backup", target).done();
-    String name = made.get("backup").asText();
-    String identity = made.get("logIdentity").asText();
+    String name = made.get("backup").asString();
+    String identity = made.get("logIdentity").asString();
     world.unrecorded.dropped.forEach(log -> droppedIn.put(log, identity));
     world.note("  backup", backups.size());
     backups.add(
@@ -108,7 +108,7 @@ final class BackupOperations {
     String newest = backUp();
     run("backup", target, "--data=" + lagging).done();
 
-    assertThat(run("backup", "verify", target).done().get("backup").asText())
+    assertThat(run("backup", "verify", target).done().get("backup").asString())
         .as("the newest backup")
         .isEqualTo(newest);
   }
@@ -148,7 +148,7 @@ final class BackupOperations {
     world.note("  of backup", backups.indexOf(backup), "until", until);
     JsonNode report = world.restore(command);
     world.note(" ", report);
-    assertThat(report.get("backup").asText()).isEqualTo(backup.name);
+    assertThat(report.get("backup").asString()).isEqualTo(backup.name);
 
     Map<String, ExpectedLog> lost = Map.copyOf(world.logs);
     resetModel(backup, until, keptDespiteDrops(backup, until, report));
@@ -174,7 +174,7 @@ final class BackupOperations {
 
   /** A drop holds in its own history, and not in one that had forked from that. */
   private List<String> keptDespiteDrops(Saved backup, Instant until, JsonNode report) {
-    List<String> kept = report.get("droppedInFork").valueStream().map(JsonNode::asText).toList();
+    List<String> kept = report.get("droppedInFork").valueStream().map(JsonNode::asString).toList();
     for (ExpectedLog log : backup.logs) {
       Set<String> histories = droppedIn.get(log.name);
       if (histories.isEmpty() || histories.contains(backup.identity)) {
@@ -252,7 +252,7 @@ final class BackupOperations {
   private static List<Written> revived(ExpectedLog log, Removals removals, JsonNode report) {
     List<Written> revived =
         log.where(event -> log.isLive(event) && removals.toRepeat.containsKey(event));
-    assertThat(report.path("erasuresToRepeat").findValuesAsText("reason"))
+    assertThat(report.path("erasuresToRepeat").findValuesAsString("reason"))
         .as("erasures that the operator must repeat in %s", log.name)
         .containsAll(revived.stream().map(removals.toRepeat::get).toList());
     return revived;

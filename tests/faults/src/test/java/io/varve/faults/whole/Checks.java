@@ -170,7 +170,7 @@ final class Checks {
     Cli.Result verified = world.run("verify", "--all-logs");
     assertThat(verified.exit()).as("%s", verified).isZero();
     assertThat(verified.json())
-        .map(log -> log.get("log").asText())
+        .map(log -> log.get("log").asString())
         .containsExactlyInAnyOrderElementsOf(world.logs.keySet());
   }
 

@@ -134,7 +134,7 @@ class CopiesOfCopiesTest {
 
   /** Returns the flag that names the new backup. */
   private String backUp() {
-    return "--backup=" + world.run("backup", target).done().get("backup").asText();
+    return "--backup=" + world.run("backup", target).done().get("backup").asString();
   }
 
   private void copy(String from, String as, String backup) {

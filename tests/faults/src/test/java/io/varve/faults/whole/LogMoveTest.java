@@ -3,7 +3,6 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.varve.cli.Cli;
@@ -47,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Cases of moves that random histories do not reach, and bugs that their checks must find. */
 @Tag("integration")
@@ -262,7 +262,7 @@ class LogMoveTest {
   @Test
   void repeatedFinishPropagatesDropToSourceAndItsBackups() throws IOException {
     String backups = directory.resolve("backups-a").toString();
-    String before = source.run("backup", backups).done().get("backup").asText();
+    String before = source.run("backup", backups).done().get("backup").asString();
     move("--yes").done();
     move("--finish", "--force").done();
     target.client.logs().drop(log.name);
@@ -481,11 +481,11 @@ class LogMoveTest {
   @ValueSource(booleans = {false, true})
   void moveInAForkHoldsUnlessTheForkIsAbandoned(boolean abandoned) throws IOException {
     String backups = directory.resolve("backups-a").toString();
-    String shared = source.run("backup", backups).done().get("backup").asText();
+    String shared = source.run("backup", backups).done().get("backup").asString();
     source.client.append(NewEvent.builder("a", "T").build());
-    String later = source.run("backup", backups).done().get("backup").asText();
+    String later = source.run("backup", backups).done().get("backup").asString();
     String fork =
-        source.restore(List.of(backups, "--backup=" + shared)).get("logIdentity").asText();
+        source.restore(List.of(backups, "--backup=" + shared)).get("logIdentity").asString();
     move("--yes").done();
     backUp(source);
     if (abandoned) {

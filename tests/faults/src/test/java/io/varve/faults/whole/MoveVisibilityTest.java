@@ -3,7 +3,6 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.cli.moves.LogMover;
 import io.varve.client.Erasures;
@@ -18,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Checks the output of other commands at each stage of a move. */
 @Tag("integration")
@@ -37,7 +37,7 @@ class MoveVisibilityTest {
       assertThat(source.run("log", "describe", LOG).done().has("move")).isFalse();
 
       String backups = directory.resolve("backups").toString();
-      String beforeMove = source.run("backup", backups).done().get("backup").asText();
+      String beforeMove = source.run("backup", backups).done().get("backup").asString();
 
       stopBeforeRelease(source, target);
       assertState(source, "sealed", target);
@@ -66,7 +66,7 @@ class MoveVisibilityTest {
       source.run("log", "move", LOG, "--to=" + b.target(), "--finish", "--force").done();
       assertState(source, "moved", target);
       assertSkipped(source);
-      assertThat(target.run("erase", "status").done().at("/formerClusters/0/hasCopy").asText())
+      assertThat(target.run("erase", "status").done().at("/formerClusters/0/hasCopy").asString())
           .isEqualTo("false");
       assertThat(text(target, "erase", "status"))
           .startsWith("gone")
@@ -110,8 +110,8 @@ class MoveVisibilityTest {
 
   private static void assertState(World world, String state, World other) {
     JsonNode move = world.run("log", "describe", LOG).done().path("move");
-    assertThat(move.path("state").asText()).isEqualTo(state);
-    assertThat(move.path("cluster").asText()).isEqualTo(id(other));
+    assertThat(move.path("state").asString()).isEqualTo(state);
+    assertThat(move.path("cluster").asString()).isEqualTo(id(other));
     assertThat(move.has("since")).isTrue();
     assertThat(text(world, "log", "list"))
         .containsPattern(LOG + " .* " + state + " .* " + id(other));

@@ -3,7 +3,6 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Cases that random histories do not reach: exact reports, large sizes and interruptions. */
 @Tag("integration")
@@ -85,7 +85,7 @@ class RemovalAndRestoreTest {
 
     assertThat(report.get("logs").get(1).toString())
         .contains("\"log\":\"tenant\",\"position\":61,\"kept\":20,\"cut\":2");
-    assertThat(report.get("lackingKeys")).map(JsonNode::asText).containsExactly("tenant a");
+    assertThat(report.get("lackingKeys")).map(JsonNode::asString).containsExactly("tenant a");
     assertThat(live("tenant")).hasSize(20);
     assertThat(tenant().getAppend(cut).appended()).isEmpty();
     assertThat(
@@ -186,7 +186,7 @@ class RemovalAndRestoreTest {
     tenant().rules().trim("person-10", 1);
 
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertThat(erase("--source=person-1").get("expired").asText()).isEqualTo("covered");
+      assertThat(erase("--source=person-1").get("expired").asString()).isEqualTo("covered");
     }
 
     assertThat(World.read(tenant(), ReadOptions.builder()))
@@ -206,7 +206,7 @@ class RemovalAndRestoreTest {
     String before = backUp();
     tenant().rules().trim("a", 1);
 
-    assertThat(erase("--position=1").get("expired").asText()).isEqualTo("unidentified");
+    assertThat(erase("--position=1").get("expired").asString()).isEqualTo("unidentified");
 
     assertThat(tenant().erasures().status().mayMatchExpired()).isTrue();
     backUp();
@@ -515,7 +515,7 @@ class RemovalAndRestoreTest {
     String shared = backUp();
     world.restore(List.of(target, shared));
     backUp();
-    String trial = world.restore(List.of(target, shared)).get("logIdentity").asText();
+    String trial = world.restore(List.of(target, shared)).get("logIdentity").asString();
     world.client.logs().drop("tenant");
     backUp();
     world.run("backup", "delete", target, "--log=" + trial).done();
@@ -577,7 +577,7 @@ class RemovalAndRestoreTest {
 
   /** Returns the flag that names the new backup. */
   private String backUp() {
-    return "--backup=" + world.run("backup", target).done().get("backup").asText();
+    return "--backup=" + world.run("backup", target).done().get("backup").asString();
   }
 
   private JsonNode erase(String selection) {

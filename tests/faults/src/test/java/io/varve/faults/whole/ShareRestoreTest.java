@@ -3,7 +3,6 @@ package io.varve.faults.whole;
 import static io.varve.faults.whole.ShareOperations.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.AppendRequest;
 import io.varve.client.Erasures;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Restores, copies and moves of shares that random histories reach rarely or never. */
 @Tag("integration")
@@ -104,7 +104,7 @@ class ShareRestoreTest {
     append(tenant(), USER.withdraw("later/"));
     assertThat(world.restore(List.of(target, backUp())).get("sharesToReview")).isEmpty();
     assertThat(world.restore(List.of(target, before)).get("sharesToReview"))
-        .extracting(JsonNode::asText)
+        .extracting(JsonNode::asString)
         .containsExactly(LOG);
   }
 
@@ -384,7 +384,7 @@ class ShareRestoreTest {
 
   /** Returns the flag that names the new backup. */
   private String backUp() {
-    return "--backup=" + world.run("backup", target).done().get("backup").asText();
+    return "--backup=" + world.run("backup", target).done().get("backup").asString();
   }
 
   private void copy(String as, String point) {

@@ -3,7 +3,6 @@ package io.varve.faults.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import io.varve.cli.Cli;
 import io.varve.client.ClusterOptions;
@@ -41,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Two devices use two gateways while their shares change at random. */
 @Tag("integration")
@@ -104,8 +104,8 @@ class SharesThroughGatewaysTest {
                   "--http=" + gateways.get(i).uri(),
                   "--key=" + directory.resolve("device-" + i))
               .done();
-      Share.Holder device = Share.withClient(issued.get("clientId").asText());
-      tokens.put(device, issued.get("token").asText());
+      Share.Holder device = Share.withClient(issued.get("clientId").asString());
+      tokens.put(device, issued.get("token").asString());
       shares.addAll(List.of(device.withdraw("p/1/"), device.withdraw("p/10/")));
     }
   }
@@ -146,7 +146,7 @@ class SharesThroughGatewaysTest {
               "--as=" + logs.get(i))
           .done();
     }
-    String before = home.run("backup", target).done().get("backup").asText();
+    String before = home.run("backup", target).done().get("backup").asString();
     ShareOperations.append(home.client.log("copy-2"), device.withdraw("p/gone/"));
     assertReads(device, "copy-1", "p/gone/", true);
     assertReads(device, "copy-2", "p/gone/", false);
@@ -236,7 +236,7 @@ class SharesThroughGatewaysTest {
   private void restore(World owner) throws IOException {
     home.note("backup");
     String target = directory.resolve(home.newName("backups")).toString();
-    String backup = owner.run("backup", target).done().get("backup").asText();
+    String backup = owner.run("backup", target).done().get("backup").asString();
     List<Share> restored = new ArrayList<>(shares);
     for (int i = 0; i < 4; i++) {
       int changed = changeRandomShare();

@@ -1,6 +1,5 @@
 package io.varve.faults.whole;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -24,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** What the operations of one history share: the cluster, its model, and the random choices. */
 final class World implements AutoCloseable {
@@ -125,7 +125,8 @@ final class World implements AutoCloseable {
                     Stream.of("restore", "--config=" + nodes.configFile()), arguments.stream())
                 .toArray(String[]::new))
             .done();
-    restoredFrom.put(report.get("logIdentity").asText(), report.get("formerLogIdentity").asText());
+    restoredFrom.put(
+        report.get("logIdentity").asString(), report.get("formerLogIdentity").asString());
     run("inspect", nodes.dataDirectories().get(0).toString()).done();
     nodes.start();
     client = connect(nodes.target()).build();

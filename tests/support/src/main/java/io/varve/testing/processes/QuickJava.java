@@ -1,6 +1,5 @@
 package io.varve.testing.processes;
 
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Programs;
 import io.varve.testing.nodes.TestCluster;
@@ -17,6 +16,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Starts JVMs with the tests' class path and a class data sharing (CDS) archive. Tests start

@@ -2,23 +2,23 @@ package io.varve.client.internal.append;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
+import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /** Reads and adds top-level strings in the JSON metadata of events. */
 final class EventMetadata {
-  private static final JsonFactory JSON = new JsonFactory();
 
   /** The log's default limit. */
   private static final int MAX_METADATA_BYTES = 16 << 10;
@@ -63,7 +63,7 @@ final class EventMetadata {
     if (members.isEmpty() || members.get().containsKey(name)) {
       return metadata;
     }
-    String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(value));
+    String escaped = new String(JsonStringEncoder.getInstance().quoteAsCharArray(value));
     String member = (members.get().isEmpty() ? "\"" : ",\"") + name + "\":\"" + escaped + "\"";
     StringBuilder text = new StringBuilder(object.toUtf8());
     Bytes added = Bytes.utf8(text.insert(text.lastIndexOf("}"), member).toString());
@@ -81,17 +81,17 @@ final class EventMetadata {
    */
   private static Optional<Map<String, String>> members(Bytes metadata) {
     try (JsonParser json =
-        JSON.createParser(UTF_8.newDecoder().decode(metadata.asByteBuffer()).toString())) {
+        Json.parser(UTF_8.newDecoder().decode(metadata.asByteBuffer()).toString())) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         return Optional.empty();
       }
       Map<String, String> members = new HashMap<>();
-      for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-        members.put(name, json.nextToken() == JsonToken.VALUE_STRING ? json.getText() : "");
+      for (String name = json.nextName(); name != null; name = json.nextName()) {
+        members.put(name, json.nextToken() == JsonToken.VALUE_STRING ? json.getString() : "");
         json.skipChildren();
       }
       return json.nextToken() == null ? Optional.of(members) : Optional.empty();
-    } catch (IOException notJson) {
+    } catch (CharacterCodingException | JacksonException notJson) {
       return Optional.empty();
     }
   }

@@ -1,14 +1,8 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The JSON form of events.
@@ -32,7 +30,7 @@ public final class EventJson {
   private static final Set<String> LOG_ASSIGNED_FIELDS =
       Set.of("position", "version", "recorded", "clientId", "bufferId", "clientSeq");
 
-  /** Jackson reads 1,000 levels; the event, and an array around it, take some of them. */
+  /** Parsers read 1,000 levels; the event, and an array around it, take some of them. */
   private static final int MAX_EXPORTED_DEPTH = 990;
 
   /** Above any log's limit; bounds the memory used per line. */
@@ -57,18 +55,18 @@ public final class EventJson {
     return Json.object(out -> writeFields(out, event, exactly));
   }
 
-  static void writeFields(JsonGenerator out, Event event, boolean exactly) throws IOException {
-    out.writeNumberField("position", event.position());
-    out.writeStringField("source", event.source());
-    out.writeNumberField("version", event.version());
-    out.writeStringField("type", event.type());
+  static void writeFields(JsonGenerator out, Event event, boolean exactly) {
+    out.writeNumberProperty("position", event.position());
+    out.writeStringProperty("source", event.source());
+    out.writeNumberProperty("version", event.version());
+    out.writeStringProperty("type", event.type());
     writeLabelsAndContent(out, event.toNewEvent(), exactly);
-    out.writeStringField("recorded", Json.time(event.recorded()));
+    out.writeStringProperty("recorded", Json.time(event.recorded()));
     Json.label(out, "id", event.id());
     Json.label(out, "clientId", event.clientId());
     Json.label(out, "bufferId", event.bufferId());
     if (event.clientSequence() != 0) {
-      out.writeNumberField("clientSeq", event.clientSequence());
+      out.writeNumberProperty("clientSeq", event.clientSequence());
     }
   }
 
@@ -77,28 +75,27 @@ public final class EventJson {
     return Json.object(out -> writeFields(out, event, true));
   }
 
-  static void writeFields(JsonGenerator out, NewEvent event, boolean exactly) throws IOException {
-    out.writeStringField("source", event.source());
-    out.writeStringField("type", event.type());
+  static void writeFields(JsonGenerator out, NewEvent event, boolean exactly) {
+    out.writeStringProperty("source", event.source());
+    out.writeStringProperty("type", event.type());
     writeLabelsAndContent(out, event, exactly);
     Json.label(out, "id", event.id());
   }
 
-  private static void writeLabelsAndContent(JsonGenerator out, NewEvent event, boolean exactly)
-      throws IOException {
+  private static void writeLabelsAndContent(JsonGenerator out, NewEvent event, boolean exactly) {
     Json.label(out, "sourceType", event.sourceType());
     Json.label(out, "streamType", event.streamType());
     Json.label(out, "streamId", event.streamId());
     Json.labels(out, "tags", event.tags());
     Json.label(out, "key", event.key());
     if (event.tombstone()) {
-      out.writeBooleanField("tombstone", true);
+      out.writeBooleanProperty("tombstone", true);
     }
     bytes(out, "data", event.data(), event.contentType(), exactly);
     Json.label(out, "contentType", event.contentType());
     bytes(out, "metadata", event.metadata(), "", exactly);
     if (event.occurred().isPresent()) {
-      out.writeStringField("occurred", event.occurred().get().toString());
+      out.writeStringProperty("occurred", event.occurred().get().toString());
     }
   }
 
@@ -128,7 +125,7 @@ public final class EventJson {
   }
 
   private static Reader read(String json, boolean recorded) {
-    try (JsonParser in = Json.FACTORY.createParser(json)) {
+    try (JsonParser in = Json.parser(json)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
         throw new JsonSyntaxException("an event must be a JSON object");
       }
@@ -138,11 +135,8 @@ public final class EventJson {
         throw new JsonSyntaxException("unexpected content after the event");
       }
       return reader;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(Json.mistake(e));
-    } catch (IOException e) {
-      // Reading a String cannot fail.
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -152,9 +146,9 @@ public final class EventJson {
    * @throws JsonSyntaxException if the text is malformed or has no position
    */
   public static long position(String json) {
-    try (JsonParser in = Json.FACTORY.createParser(json)) {
+    try (JsonParser in = Json.parser(json)) {
       if (in.nextToken() == JsonToken.START_OBJECT) {
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
+        while (in.nextToken() == JsonToken.PROPERTY_NAME) {
           boolean found = in.currentName().equals("position");
           if (in.nextToken() == JsonToken.VALUE_NUMBER_INT && found && in.getLongValue() >= 1) {
             return in.getLongValue();
@@ -163,11 +157,8 @@ public final class EventJson {
         }
       }
       throw new JsonSyntaxException("it has no position");
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(Json.mistake(e));
-    } catch (IOException e) {
-      // Reading a String cannot fail.
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -178,18 +169,17 @@ public final class EventJson {
   }
 
   private static void bytes(
-      JsonGenerator out, String name, Bytes bytes, String contentType, boolean exactly)
-      throws IOException {
+      JsonGenerator out, String name, Bytes bytes, String contentType, boolean exactly) {
     if (bytes.isEmpty()) {
       return;
     }
     Optional<String> json =
         json(bytes, contentType).filter(text -> !exactly || isReadBack(name, text, bytes));
     if (json.isPresent()) {
-      out.writeFieldName(name);
+      out.writeName(name);
       out.writeRawValue(json.get());
     } else {
-      out.writeStringField(
+      out.writeStringProperty(
           name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
     }
   }
@@ -231,7 +221,7 @@ public final class EventJson {
       return event().recordedAt(position, version, recorded, clientId, bufferId, clientSequence);
     }
 
-    void read() throws IOException {
+    void read() {
       while (in.nextToken() != JsonToken.END_OBJECT) {
         String field = in.currentName();
         if (!seen.add(field)) {
@@ -255,7 +245,7 @@ public final class EventJson {
       }
     }
 
-    private void field(String field) throws IOException {
+    private void field(String field) {
       switch (field) {
         case "source" -> event.source(text(field));
         case "type" -> event.type(text(field));
@@ -285,7 +275,7 @@ public final class EventJson {
       }
     }
 
-    private void logsOwn(String field) throws IOException {
+    private void logsOwn(String field) {
       switch (field) {
         case "position" -> position = number(field);
         case "version" -> version = number(field);
@@ -296,7 +286,7 @@ public final class EventJson {
       }
     }
 
-    private long number(String field) throws IOException {
+    private long number(String field) {
       if (in.currentToken() != JsonToken.VALUE_NUMBER_INT || in.getLongValue() < 1) {
         throw new JsonSyntaxException("field '" + field + "' must be a positive integer");
       }
@@ -316,15 +306,15 @@ public final class EventJson {
       }
     }
 
-    private String value() throws IOException {
+    private String value() {
       return Json.text(out -> Json.copyValue(in, out));
     }
 
-    private String text(String field) throws IOException {
+    private String text(String field) {
       if (in.currentToken() != JsonToken.VALUE_STRING) {
         throw new JsonSyntaxException("field '" + field + "' must be a string");
       }
-      String text = in.getText();
+      String text = in.getString();
       if (Json.halfSurrogate(text, 0) >= 0) {
         throw new JsonSyntaxException(
             "field '" + field + "' is not valid Unicode: it contains an unpaired surrogate");
@@ -332,7 +322,7 @@ public final class EventJson {
       return text;
     }
 
-    private List<String> texts(String field) throws IOException {
+    private List<String> texts(String field) {
       if (in.currentToken() != JsonToken.START_ARRAY) {
         throw new JsonSyntaxException("field '" + field + "' must be an array of strings");
       }
@@ -355,7 +345,7 @@ public final class EventJson {
       return token == JsonToken.VALUE_TRUE;
     }
 
-    private Bytes base64(String field) throws IOException {
+    private Bytes base64(String field) {
       try {
         return Bytes.wrap(Base64.getDecoder().decode(text(field)));
       } catch (IllegalArgumentException e) {
@@ -363,7 +353,7 @@ public final class EventJson {
       }
     }
 
-    private Instant time(String field) throws IOException {
+    private Instant time(String field) {
       try {
         return Instant.parse(text(field));
       } catch (DateTimeException e) {

@@ -1,18 +1,16 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.FieldMatch;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The JSON form of filters and scopes. Unknown fields are errors, because a mistyped label would
@@ -52,15 +50,16 @@ public final class FilterJson {
           "a scope needs \"after\", a position; 0 = nothing matching may exist yet");
     }
     if (!after.isIntegralNumber() || !after.canConvertToLong() || after.longValue() < 0) {
-      throw new JsonSyntaxException("\"after\" must be a position, 0 or more: " + after);
+      throw new JsonSyntaxException(
+          "\"after\" must be a position, 0 or more: " + Json.MAPPER.writeValueAsString(after));
     }
     return new ConcurrencyScope(filter, after.longValue());
   }
 
-  static void write(JsonGenerator out, ConcurrencyScope scope) throws IOException {
+  static void write(JsonGenerator out, ConcurrencyScope scope) {
     out.writeStartObject();
     writeItems(out, scope.filter());
-    out.writeNumberField("after", scope.after());
+    out.writeNumberProperty("after", scope.after());
     out.writeEndObject();
   }
 
@@ -69,13 +68,13 @@ public final class FilterJson {
     return Json.text(out -> write(out, filter));
   }
 
-  static void write(JsonGenerator out, Filter filter) throws IOException {
+  static void write(JsonGenerator out, Filter filter) {
     out.writeStartObject();
     if (!filter.anyOf().isEmpty()) {
       writeItems(out, filter);
     }
     if (filter.exceptTypes().isPresent()) {
-      out.writeFieldName(EXCEPT_TYPES);
+      out.writeName(EXCEPT_TYPES);
       out.writeArray(
           filter.exceptTypes().get().toArray(String[]::new), 0, filter.exceptTypes().get().size());
     }
@@ -83,8 +82,8 @@ public final class FilterJson {
     out.writeEndObject();
   }
 
-  private static void writeItems(JsonGenerator out, Filter filter) throws IOException {
-    out.writeArrayFieldStart("anyOf");
+  private static void writeItems(JsonGenerator out, Filter filter) {
+    out.writeArrayPropertyStart("anyOf");
     for (FilterItem item : filter.anyOf()) {
       out.writeStartObject();
       Json.label(out, "source", item.source());
@@ -94,11 +93,11 @@ public final class FilterJson {
       Json.labels(out, "types", item.types());
       Json.labels(out, "tags", item.tags());
       if (!item.fields().isEmpty()) {
-        out.writeArrayFieldStart("fields");
+        out.writeArrayPropertyStart("fields");
         for (FieldMatch match : item.fields()) {
           out.writeStartObject();
-          out.writeStringField("index", match.index());
-          out.writeStringField("value", match.value());
+          out.writeStringProperty("index", match.index());
+          out.writeStringProperty("value", match.value());
           out.writeEndObject();
         }
         out.writeEndArray();
@@ -109,8 +108,7 @@ public final class FilterJson {
   }
 
   private static Filter filter(JsonNode node, boolean scope) {
-    for (Iterator<String> fields = node.fieldNames(); fields.hasNext(); ) {
-      String field = fields.next();
+    for (String field : node.propertyNames()) {
       if (scope && field.equals(EXCEPT_TYPES)) {
         throw new JsonSyntaxException(
             "a scope cannot have \"exceptTypes\": only reads and subscriptions can exclude types");
@@ -180,12 +178,12 @@ public final class FilterJson {
         throw new JsonSyntaxException(expected);
       }
       JsonNode value = match.get("value");
-      if (!value.isTextual() && !value.isIntegralNumber()) {
+      if (!value.isString() && !value.isIntegralNumber()) {
         throw new JsonSyntaxException("\"value\" must be a string, or an integer in digits");
       }
       item.field(
           text("index", match.get("index")),
-          value.isTextual() ? text("value", value) : value.asText());
+          value.isString() ? text("value", value) : value.asString());
     }
   }
 
@@ -196,10 +194,10 @@ public final class FilterJson {
   }
 
   private static String text(String name, JsonNode value) {
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw new JsonSyntaxException("\"" + name + "\" must be a string");
     }
-    String text = value.textValue();
+    String text = value.stringValue();
     if (Json.halfSurrogate(text, 0) >= 0) {
       // Encoding would replace the unpaired surrogate with a question mark.
       throw new JsonSyntaxException(

@@ -1,15 +1,14 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.Delivery;
 import io.varve.client.Event;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStatus;
 import io.varve.client.Reaction;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The JSON form of consumer groups, for the gateway and the command line. Methods write into the
@@ -19,90 +18,89 @@ public final class GroupJson {
   private GroupJson() {}
 
   /** Writes a group's name and settings. */
-  public static void writeFields(JsonGenerator out, Group group) throws IOException {
+  public static void writeFields(JsonGenerator out, Group group) {
     GroupSettings settings = group.settings();
-    out.writeStringField("group", group.name());
-    out.writeStringField(group.isPrefix() ? "logPrefix" : "log", group.logs());
+    out.writeStringProperty("group", group.name());
+    out.writeStringProperty(group.isPrefix() ? "logPrefix" : "log", group.logs());
     if (settings.filter().isPresent()) {
-      out.writeFieldName("filter");
+      out.writeName("filter");
       FilterJson.write(out, settings.filter().get());
     }
-    out.writeNumberField("timeToAnswerMillis", settings.timeToAnswer().toMillis());
-    out.writeNumberField("attempts", settings.attempts());
-    out.writeNumberField("backoffMillis", settings.backoff().toMillis());
-    out.writeNumberField("maxBackoffMillis", settings.maxBackoff().toMillis());
-    out.writeNumberField("maxBehind", settings.maxBehind());
+    out.writeNumberProperty("timeToAnswerMillis", settings.timeToAnswer().toMillis());
+    out.writeNumberProperty("attempts", settings.attempts());
+    out.writeNumberProperty("backoffMillis", settings.backoff().toMillis());
+    out.writeNumberProperty("maxBackoffMillis", settings.maxBackoff().toMillis());
+    out.writeNumberProperty("maxBehind", settings.maxBehind());
     if (!settings.retryParked().isZero()) {
-      out.writeNumberField("retryParkedMillis", settings.retryParked().toMillis());
+      out.writeNumberProperty("retryParkedMillis", settings.retryParked().toMillis());
     }
   }
 
   /** Writes a group and its status, with ages relative to {@code now}. */
-  public static void writeFields(JsonGenerator out, GroupStatus status, Instant now)
-      throws IOException {
+  public static void writeFields(JsonGenerator out, GroupStatus status, Instant now) {
     writeFields(out, status.group());
-    out.writeNumberField("waiting", status.waiting());
-    out.writeBooleanField("atLeast", status.atLeast());
+    out.writeNumberProperty("waiting", status.waiting());
+    out.writeBooleanProperty("atLeast", status.atLeast());
     if (status.oldest().isPresent()) {
-      out.writeStringField("oldest", Json.time(status.oldest().get()));
-      out.writeNumberField(
+      out.writeStringProperty("oldest", Json.time(status.oldest().get()));
+      out.writeNumberProperty(
           "oldestSeconds", Math.max(0, Duration.between(status.oldest().get(), now).toSeconds()));
     }
     if (status.checkpoint().isPresent()) {
-      out.writeNumberField("checkpoint", status.checkpoint().getAsLong());
+      out.writeNumberProperty("checkpoint", status.checkpoint().getAsLong());
     }
-    out.writeArrayFieldStart("consumers");
+    out.writeArrayPropertyStart("consumers");
     for (GroupStatus.Consumer consumer : status.consumers()) {
       out.writeStartObject();
-      out.writeStringField("name", consumer.name());
-      out.writeNumberField("open", consumer.open());
+      out.writeStringProperty("name", consumer.name());
+      out.writeNumberProperty("open", consumer.open());
       out.writeEndObject();
     }
     out.writeEndArray();
-    out.writeNumberField("parkedSources", status.parkedSources());
-    out.writeNumberField("parkedEvents", status.parkedEvents());
-    out.writeArrayFieldStart("parked");
+    out.writeNumberProperty("parkedSources", status.parkedSources());
+    out.writeNumberProperty("parkedEvents", status.parkedEvents());
+    out.writeArrayPropertyStart("parked");
     for (GroupStatus.Parked parked : status.parked()) {
       out.writeStartObject();
       writeFields(out, parked);
       out.writeEndObject();
     }
     out.writeEndArray();
-    out.writeFieldName("stalledLogs");
+    out.writeName("stalledLogs");
     out.writeArray(status.stalledLogs().toArray(String[]::new), 0, status.stalledLogs().size());
-    out.writeNumberField("failingSources", status.failingSources());
-    out.writeArrayFieldStart("failing");
+    out.writeNumberProperty("failingSources", status.failingSources());
+    out.writeArrayPropertyStart("failing");
     for (GroupStatus.Failing failing : status.failing()) {
       out.writeStartObject();
-      out.writeStringField("log", failing.log());
-      out.writeStringField("source", failing.source());
-      out.writeNumberField("version", failing.version());
-      out.writeNumberField("position", failing.position());
-      out.writeNumberField("attempts", failing.attempts());
-      out.writeStringField("error", failing.error());
+      out.writeStringProperty("log", failing.log());
+      out.writeStringProperty("source", failing.source());
+      out.writeNumberProperty("version", failing.version());
+      out.writeNumberProperty("position", failing.position());
+      out.writeNumberProperty("attempts", failing.attempts());
+      out.writeStringProperty("error", failing.error());
       out.writeEndObject();
     }
     out.writeEndArray();
   }
 
   /** Writes a parked source. */
-  public static void writeFields(JsonGenerator out, GroupStatus.Parked parked) throws IOException {
-    out.writeStringField("log", parked.log());
-    out.writeStringField("source", parked.source());
-    out.writeNumberField("version", parked.version());
-    out.writeNumberField("position", parked.position());
-    out.writeNumberField("attempts", parked.attempts());
-    out.writeStringField("error", parked.error());
-    out.writeStringField("since", Json.time(parked.since()));
-    out.writeNumberField("events", parked.events());
+  public static void writeFields(JsonGenerator out, GroupStatus.Parked parked) {
+    out.writeStringProperty("log", parked.log());
+    out.writeStringProperty("source", parked.source());
+    out.writeNumberProperty("version", parked.version());
+    out.writeNumberProperty("position", parked.position());
+    out.writeNumberProperty("attempts", parked.attempts());
+    out.writeStringProperty("error", parked.error());
+    out.writeStringProperty("since", Json.time(parked.since()));
+    out.writeNumberProperty("events", parked.events());
   }
 
   /** Writes a delivery. Each event has its {@link Reaction#text} as {@code reaction}. */
-  public static void writeFields(JsonGenerator out, Delivery delivery) throws IOException {
-    out.writeNumberField("delivery", delivery.number());
-    out.writeStringField("log", delivery.log());
-    out.writeNumberField("attempt", delivery.attempt());
-    out.writeArrayFieldStart("events");
+  public static void writeFields(JsonGenerator out, Delivery delivery) {
+    out.writeNumberProperty("delivery", delivery.number());
+    out.writeStringProperty("log", delivery.log());
+    out.writeNumberProperty("attempt", delivery.attempt());
+    out.writeArrayPropertyStart("events");
     for (Event event : delivery.events()) {
       out.writeStartObject();
       EventJson.writeFields(out, event, false);

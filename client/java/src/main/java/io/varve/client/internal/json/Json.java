@@ -1,19 +1,8 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.varve.client.internal.text.Names;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -26,14 +15,47 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
-/** JSON helpers shared by this package. Thread-safe. */
+/** The client's Jackson settings, and JSON helpers. Thread-safe. */
 public final class Json {
 
-  static final JsonFactory FACTORY = new JsonFactory();
+  /** The nesting that Varve reads and writes. Jackson's default is 500 levels. */
+  public static final int MAX_DEPTH = 1_000;
 
-  private static final JsonMapper STRICT =
-      JsonMapper.builder()
+  private static final int MAX_STRING_CHARACTERS = 20_000_000;
+
+  /** Writes characters outside the BMP to bytes as two escapes, as in all stored events. */
+  private static final JsonFactory FACTORY =
+      JsonFactory.builderWithJackson2Defaults()
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(MAX_DEPTH)
+                  .maxStringLength(MAX_STRING_CHARACTERS)
+                  .build())
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+          .build();
+
+  /** Reads the first value of a text, and ignores what follows. */
+  public static final JsonMapper MAPPER = mapper().build();
+
+  /** Also rejects duplicate fields and trailing content. */
+  public static final JsonMapper STRICT =
+      mapper()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
@@ -48,6 +70,23 @@ public final class Json {
       Pattern.compile("(: enable `|, from `| \\(start marker at ).*", Pattern.DOTALL);
 
   private Json() {}
+
+  /** Starts a mapper with the settings that stored JSON was written with, which are Jackson 2's. */
+  public static JsonMapper.Builder mapper() {
+    return JsonMapper.builder(FACTORY).configureForJackson2();
+  }
+
+  public static JsonParser parser(String json) {
+    return FACTORY.createParser(ObjectReadContext.empty(), json);
+  }
+
+  public static JsonParser parser(byte[] json) {
+    return FACTORY.createParser(ObjectReadContext.empty(), json);
+  }
+
+  public static JsonGenerator generator(Writer text) {
+    return FACTORY.createGenerator(ObjectWriteContext.empty(), text);
+  }
 
   /** Returns a single-line JSON object with the fields that {@code fields} writes. */
   public static String object(Writing fields) {
@@ -83,8 +122,8 @@ public final class Json {
    */
   public static String compact(String json) {
     StringWriter text = new StringWriter(json.length());
-    try (JsonParser in = FACTORY.createParser(json);
-        JsonGenerator out = FACTORY.createGenerator(text)) {
+    try (JsonParser in = parser(json);
+        JsonGenerator out = generator(text)) {
       if (in.nextToken() == null) {
         throw new JsonSyntaxException("there is no JSON value");
       }
@@ -93,16 +132,14 @@ public final class Json {
         throw new JsonSyntaxException(
             "unexpected content after the JSON value" + place(in.currentTokenLocation()));
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(mistake(e));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return encodable(text.toString());
   }
 
   /** Copies the current value, leaving the parser at its last token. Numbers keep their digits. */
-  static void copyValue(JsonParser in, JsonGenerator out) throws IOException {
+  static void copyValue(JsonParser in, JsonGenerator out) {
     int depth = 0;
     while (true) {
       JsonToken token = in.currentToken();
@@ -110,7 +147,7 @@ public final class Json {
         throw new JsonSyntaxException("the JSON value ends too early");
       }
       if (token.isNumeric()) {
-        out.writeNumber(in.getText());
+        out.writeNumber(in.getString());
       } else {
         out.copyCurrentEvent(in);
       }
@@ -138,18 +175,18 @@ public final class Json {
         throw new JsonSyntaxException("there is no JSON value");
       }
       return node;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(mistake(e));
     }
   }
 
   /** Describes a parse error and its location. */
-  static String mistake(JsonProcessingException mistake) {
+  static String mistake(JacksonException mistake) {
     String what = PARSER_MESSAGE_SUFFIX.matcher(mistake.getOriginalMessage()).replaceFirst("");
     return what + place(mistake.getLocation());
   }
 
-  private static String place(@Nullable JsonLocation place) {
+  private static String place(@Nullable TokenStreamLocation place) {
     if (place == null || place.getColumnNr() < 1) {
       return "";
     }
@@ -166,13 +203,10 @@ public final class Json {
    */
   static String text(Writing writing) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(text)) {
+    try (JsonGenerator out = generator(text)) {
       writing.to(out);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(mistake(e));
-    } catch (IOException e) {
-      // A StringWriter does not fail.
-      throw new UncheckedIOException(e);
     }
     return encodable(text.toString());
   }
@@ -205,27 +239,25 @@ public final class Json {
     if (json.length() <= 2 * levels) {
       return false;
     }
-    try (JsonParser in = FACTORY.createParser(json)) {
+    try (JsonParser in = parser(json)) {
       while (in.nextToken() != null) {
-        if (in.getParsingContext().getNestingDepth() > levels) {
+        if (in.streamReadContext().getNestingDepth() > levels) {
           return true;
         }
       }
       return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
-  static void label(JsonGenerator out, String name, String value) throws IOException {
+  static void label(JsonGenerator out, String name, String value) {
     if (!value.isEmpty()) {
-      out.writeStringField(name, value);
+      out.writeStringProperty(name, value);
     }
   }
 
-  static void labels(JsonGenerator out, String name, Iterable<String> values) throws IOException {
+  static void labels(JsonGenerator out, String name, Iterable<String> values) {
     if (values.iterator().hasNext()) {
-      out.writeArrayFieldStart(name);
+      out.writeArrayPropertyStart(name);
       for (String value : values) {
         out.writeString(value);
       }
@@ -237,13 +269,12 @@ public final class Json {
   @FunctionalInterface
   public interface Writing {
     /** Writes to the generator. */
-    void to(JsonGenerator out) throws IOException;
+    void to(JsonGenerator out);
   }
 
   /** Writes a field whose value is an array of strings. */
-  public static void writeTexts(JsonGenerator out, String name, List<String> texts)
-      throws IOException {
-    out.writeFieldName(name);
+  public static void writeTexts(JsonGenerator out, String name, List<String> texts) {
+    out.writeName(name);
     out.writeArray(texts.toArray(String[]::new), 0, texts.size());
   }
 }

@@ -1,30 +1,25 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
 
 /**
  * Streams JSON values from an array or a plain sequence, using little memory for input of any
  * length. Not thread-safe.
  */
 public final class JsonValueReader {
-  private static final JsonFactory JSON = new JsonFactory();
 
   private final JsonParser in;
 
-  /**
-   * Begins before the first value.
-   *
-   * @throws IOException if {@code text} cannot be read
-   */
-  public JsonValueReader(Reader text) throws IOException {
-    in = JSON.createParser(text);
+  /** Begins before the first value. */
+  public JsonValueReader(Reader text) {
+    in = Json.MAPPER.createParser(text);
   }
 
   /**
@@ -38,11 +33,13 @@ public final class JsonValueReader {
     try {
       JsonToken token = in.nextToken();
       while (token == JsonToken.END_ARRAY
-          || (token == JsonToken.START_ARRAY && in.getParsingContext().getParent().inRoot())) {
+          || (token == JsonToken.START_ARRAY && in.streamReadContext().getParent().inRoot())) {
         token = in.nextToken();
       }
       return token != null;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(Json.mistake(e));
     }
   }
@@ -59,9 +56,11 @@ public final class JsonValueReader {
    * @throws IOException if reading or writing fails
    */
   public void copyTo(Writer to) throws IOException {
-    try (JsonGenerator out = JSON.createGenerator(to)) {
+    try (JsonGenerator out = Json.generator(to)) {
       Json.copyValue(in, out);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(Json.mistake(e));
     }
   }

@@ -1,6 +1,5 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
 import io.varve.client.AppendResult.Conflict;
@@ -8,9 +7,9 @@ import io.varve.client.AppendResult.ConflictingEvent;
 import io.varve.client.AppendResult.FailedCondition;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.ExpectedVersion;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /** The JSON form of append results and errors. */
 public final class ResultJson {
@@ -30,43 +29,43 @@ public final class ResultJson {
   /** An error on one line; {@code field} is empty when no one field is at fault. */
   public static String error(String code, String message, String field) {
     return Json.object(out -> {
-      out.writeStringField("outcome", "error");
-      out.writeStringField("code", code);
-      out.writeStringField("message", message);
-      out.writeStringField("field", field);
+      out.writeStringProperty("outcome", "error");
+      out.writeStringProperty("code", code);
+      out.writeStringProperty("message", message);
+      out.writeStringProperty("field", field);
     });
   }
 
-  private static void appended(JsonGenerator out, Appended appended) throws IOException {
-    out.writeStringField("outcome", "appended");
-    out.writeNumberField("firstPosition", appended.firstPosition());
-    out.writeNumberField("lastPosition", appended.lastPosition());
-    out.writeObjectFieldStart("versions");
+  private static void appended(JsonGenerator out, Appended appended) {
+    out.writeStringProperty("outcome", "appended");
+    out.writeNumberProperty("firstPosition", appended.firstPosition());
+    out.writeNumberProperty("lastPosition", appended.lastPosition());
+    out.writeObjectPropertyStart("versions");
     for (Map.Entry<String, Long> version : appended.versions().entrySet()) {
-      out.writeNumberField(version.getKey(), version.getValue());
+      out.writeNumberProperty(version.getKey(), version.getValue());
     }
     out.writeEndObject();
-    out.writeStringField("recorded", Json.time(appended.recorded()));
-    out.writeBooleanField("replayed", appended.replayed());
+    out.writeStringProperty("recorded", Json.time(appended.recorded()));
+    out.writeBooleanProperty("replayed", appended.replayed());
     if (appended.doneBefore()) {
-      out.writeBooleanField("doneBefore", true);
+      out.writeBooleanProperty("doneBefore", true);
     }
     if (appended.causeErased()) {
-      out.writeBooleanField("causeErased", true);
+      out.writeBooleanProperty("causeErased", true);
     }
   }
 
-  private static void conflict(JsonGenerator out, Conflict conflict) throws IOException {
-    out.writeStringField("outcome", "conflict");
+  private static void conflict(JsonGenerator out, Conflict conflict) {
+    out.writeStringProperty("outcome", "conflict");
     writeFailed(out, conflict);
   }
 
   /** Writes the failed conditions as the field {@code failed} of the current object. */
-  public static void writeFailed(JsonGenerator out, Conflict conflict) throws IOException {
-    out.writeArrayFieldStart("failed");
+  public static void writeFailed(JsonGenerator out, Conflict conflict) {
+    out.writeArrayPropertyStart("failed");
     for (FailedCondition failed : conflict.failed()) {
       out.writeStartObject();
-      out.writeNumberField("condition", failed.index());
+      out.writeNumberProperty("condition", failed.index());
       if (failed.expected() instanceof ExpectedVersion version) {
         failedVersion(out, failed, version);
       } else if (failed.expected() instanceof ConcurrencyScope scope) {
@@ -81,36 +80,36 @@ public final class ResultJson {
    * {@code expected} uses the syntax of {@code --expected-version}; {@code found} is the version.
    */
   private static void failedVersion(
-      JsonGenerator out, FailedCondition failed, ExpectedVersion expected) throws IOException {
+      JsonGenerator out, FailedCondition failed, ExpectedVersion expected) {
     if (expected.expected() instanceof ExpectedVersion.Exactly exactly) {
-      out.writeNumberField("expected", exactly.version());
+      out.writeNumberProperty("expected", exactly.version());
     } else {
-      out.writeStringField(
+      out.writeStringProperty(
           "expected",
           expected.expected() == ExpectedVersion.Existence.MUST_EXIST ? "exists" : "none");
     }
-    out.writeNumberField("found", failed.foundVersion());
+    out.writeNumberProperty("found", failed.foundVersion());
     Optional<ConflictingEvent> newest = failed.newest();
     if (newest.isPresent()) {
-      out.writeNumberField("position", newest.get().position());
+      out.writeNumberProperty("position", newest.get().position());
     }
-    out.writeStringField("source", expected.source());
+    out.writeStringProperty("source", expected.source());
     if (newest.isPresent()) {
-      out.writeStringField("type", newest.get().type());
+      out.writeStringProperty("type", newest.get().type());
     }
   }
 
   /** {@code expected} is the scope; {@code found} is the newest conflicting position. */
   private static void failedScope(
-      JsonGenerator out, FailedCondition failed, ConcurrencyScope expected) throws IOException {
-    out.writeFieldName("expected");
+      JsonGenerator out, FailedCondition failed, ConcurrencyScope expected) {
+    out.writeName("expected");
     FilterJson.write(out, expected);
     if (failed.newest().isPresent()) {
       ConflictingEvent newest = failed.newest().get();
-      out.writeNumberField("found", newest.position());
-      out.writeNumberField("position", newest.position());
-      out.writeStringField("source", newest.source());
-      out.writeStringField("type", newest.type());
+      out.writeNumberProperty("found", newest.position());
+      out.writeNumberProperty("position", newest.position());
+      out.writeStringProperty("source", newest.source());
+      out.writeStringProperty("type", newest.type());
     }
   }
 }

@@ -1,17 +1,16 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.Share;
-import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
 
 /** The JSON form of a share. */
 public final class ShareJson {
   private ShareJson() {}
 
-  public static void writeFields(JsonGenerator out, Share share) throws IOException {
-    out.writeStringField(word(share.holder().kind()), share.holder().id());
-    out.writeStringField("prefix", share.prefix());
-    out.writeStringField("access", word(share.access()));
+  public static void writeFields(JsonGenerator out, Share share) {
+    out.writeStringProperty(word(share.holder().kind()), share.holder().id());
+    out.writeStringProperty("prefix", share.prefix());
+    out.writeStringProperty("access", word(share.access()));
   }
 
   public static String word(Share.Holder.Kind kind) {

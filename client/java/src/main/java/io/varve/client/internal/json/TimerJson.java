@@ -1,29 +1,28 @@
 package io.varve.client.internal.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.varve.client.NewEvent;
 import io.varve.client.PendingTimer;
 import io.varve.client.Timer;
-import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** The JSON form of a pending timer. */
 public final class TimerJson {
   private TimerJson() {}
 
-  public static void writeFields(JsonGenerator out, PendingTimer timer) throws IOException {
-    out.writeStringField("source", timer.event().source());
-    out.writeStringField("name", timer.name());
-    out.writeStringField("due", Json.time(timer.due()));
-    out.writeNumberField("position", timer.position());
-    out.writeObjectFieldStart("event");
+  public static void writeFields(JsonGenerator out, PendingTimer timer) {
+    out.writeStringProperty("source", timer.event().source());
+    out.writeStringProperty("name", timer.name());
+    out.writeStringProperty("due", Json.time(timer.due()));
+    out.writeNumberProperty("position", timer.position());
+    out.writeObjectPropertyStart("event");
     EventJson.writeFields(out, timer.event(), false);
     out.writeEndObject();
   }
@@ -33,11 +32,11 @@ public final class TimerJson {
    *
    * @throws JsonSyntaxException if the text is something else
    */
-  public static Timer read(String json) throws IOException {
+  public static Timer read(String json) {
     Map<String, String> fields = new HashMap<>();
-    try (JsonParser in = Json.FACTORY.createParser(json)) {
+    try (JsonParser in = Json.parser(json)) {
       for (boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
-          isObject && in.nextToken() == JsonToken.FIELD_NAME; ) {
+          isObject && in.nextToken() == JsonToken.PROPERTY_NAME; ) {
         String name = in.currentName();
         if (in.nextToken() == JsonToken.START_OBJECT && name.equals("event")) {
           int start = (int) in.currentTokenLocation().getCharOffset();
@@ -45,7 +44,7 @@ public final class TimerJson {
               name,
               json.substring(start, (int) in.skipChildren().currentLocation().getCharOffset()));
         } else if (in.currentToken() == JsonToken.VALUE_STRING) {
-          fields.put(name, in.getText());
+          fields.put(name, in.getString());
         }
         in.skipChildren();
       }
@@ -60,7 +59,7 @@ public final class TimerJson {
       return Timer.at(Instant.parse(fields.get("due")), fields.get("name"), event);
     } catch (DateTimeParseException e) {
       throw new JsonSyntaxException("'due' is not an RFC 3339 time: " + e.getParsedString());
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonSyntaxException(Json.mistake(e));
     }
   }

@@ -1,8 +1,8 @@
 package io.varve.client.internal.util;
 
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.reflect.Modifier;
 import java.util.stream.Stream;
+import tools.jackson.databind.util.ClassUtil;
 
 /** Relations between the classes of events and of their values. */
 public final class EventClasses {

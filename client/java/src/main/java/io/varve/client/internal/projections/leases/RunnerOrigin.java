@@ -1,10 +1,10 @@
 package io.varve.client.internal.projections.leases;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.client.Event;
-import java.io.IOException;
+import io.varve.client.internal.json.Json;
 import java.lang.management.ManagementFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The checkpoint store and the process of a runner, which its leases and heartbeats carry as
@@ -15,7 +15,6 @@ import java.lang.management.ManagementFactory;
  * @param started when the process started, in milliseconds since the epoch
  */
 public record RunnerOrigin(String store, String host, long pid, long started) {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final RunnerOrigin UNKNOWN = new RunnerOrigin("", "", 0, 0);
   private static final RunnerOrigin THIS_PROCESS =
       new RunnerOrigin(
@@ -31,19 +30,20 @@ public record RunnerOrigin(String store, String host, long pid, long started) {
 
   public static RunnerOrigin of(Event event) {
     try {
-      JsonNode fields = JSON.readTree(event.metadata().toUtf8());
+      JsonNode fields = Json.MAPPER.readTree(event.metadata().toUtf8());
       return new RunnerOrigin(
-          fields.path("store").asText(),
-          fields.path("host").asText(),
-          fields.path("pid").asLong(),
-          fields.path("started").asLong());
-    } catch (IOException notJson) {
+          fields.path("store").asString(""),
+          fields.path("host").asString(""),
+          fields.path("pid").asLong(0),
+          fields.path("started").asLong(0));
+    } catch (JacksonException notJson) {
       return UNKNOWN;
     }
   }
 
   String json() {
-    return JSON.createObjectNode()
+    return Json.MAPPER
+        .createObjectNode()
         .put("store", store)
         .put("host", host)
         .put("pid", pid)
