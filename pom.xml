@@ -108,8 +108,6 @@
     <!-- Jackson asks for 3.0.1, which fails on an emoji at the end of its buffer. -->
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>4.2.1</spring-boot.version>
-    <!-- The oldest that the starter supports. -->
-    <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <xz.version>1.13</xz.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>

@@ -13,13 +13,7 @@
 
   <artifactId>varve-spring-boot-starter</artifactId>
   <name>Varve: Spring Boot starter</name>
-  <description>A configured client, commands, read models, consumers and health, for Spring Boot 3.5 and 4.</description>
-
-  <properties>
-    <!-- The profiles below repeat each test on Spring Boot 3, mostly one tier later. -->
-    <varve.spring-boot-3.phase>none</varve.spring-boot-3.phase>
-    <varve.spring-boot-3.tags/>
-  </properties>
+  <description>A configured client, commands, read models, consumers and health, for Spring Boot 4.</description>
 
   <dependencies>
     <dependency>
@@ -42,31 +36,6 @@
       <artifactId>spring-boot-health</artifactId>
       <version>${spring-boot.version}</version>
       <scope>provided</scope>
-    </dependency>
-    <!-- Where Spring Boot 3.5 has the interfaces of health. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
-      <version>${spring-boot-3.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
-      <version>${spring-boot-3.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- Read models need JDBC, and work with JPA. -->
     <dependency>
@@ -116,6 +85,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-jackson</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-testkit</artifactId>
       <scope>test</scope>
@@ -155,141 +130,19 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- The same tests twice, with one Spring Boot each. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <classpathDependencyExcludes>
-                <exclude>org.springframework.boot:spring-boot-actuator</exclude>
-                <exclude>org.springframework.boot:spring-boot-actuator-autoconfigure</exclude>
-              </classpathDependencyExcludes>
-              <systemPropertyVariables>
-                <spring-boot.version>${spring-boot.version}</spring-boot.version>
-                <spring.flyway.enabled>false</spring.flyway.enabled>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot-3</id>
-            <phase>${varve.spring-boot-3.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups combine.self="override">${varve.spring-boot-3.tags}</groups>
-              <reportNameSuffix>spring-boot-3</reportNameSuffix>
-              <classpathDependencyExcludes>
-                <exclude>org.springframework:*</exclude>
-                <exclude>org.springframework.boot:*</exclude>
-                <exclude>org.springframework.data:*</exclude>
-                <exclude>org.hibernate*:*</exclude>
-                <exclude>jakarta.*:*</exclude>
-                <exclude>com.sun.istack:*</exclude>
-                <exclude>com.zaxxer:*</exclude>
-                <exclude>net.bytebuddy:*</exclude>
-                <exclude>org.aspectj:*</exclude>
-                <exclude>org.eclipse.angus:*</exclude>
-                <exclude>org.glassfish.jaxb:*</exclude>
-                <exclude>org.jboss.logging:*</exclude>
-                <exclude>io.micrometer:*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-actuator-autoconfigure</artifactId>
-                  <version>${spring-boot-3.version}</version>
-                  <exclusions>
-                    <!-- The client brings Jackson. -->
-                    <exclusion>
-                      <groupId>tools.jackson.core</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>com.fasterxml.jackson.datatype</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-data-jpa</artifactId>
-                  <version>${spring-boot-3.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>spring-boot-starter-logging</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>org.slf4j</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>org.yaml</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>io.micrometer</groupId>
-                  <artifactId>micrometer-core</artifactId>
-                  <!-- That of Spring Boot 3.5. -->
-                  <version>1.15.12</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-test</artifactId>
-                  <version>${spring-boot-3.version}</version>
-                </dependency>
-              </additionalClasspathDependencies>
-              <systemPropertyVariables>
-                <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
-                <spring.flyway.enabled>false</spring.flyway.enabled>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <systemPropertyVariables>
+            <spring.flyway.enabled>false</spring.flyway.enabled>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <profile>
-      <id>integration</id>
-      <properties>
-        <varve.spring-boot-3.phase>test</varve.spring-boot-3.phase>
-        <varve.spring-boot-3.tags>!(integration | extended | system)</varve.spring-boot-3.tags>
-      </properties>
-    </profile>
-    <profile>
-      <id>extended</id>
-      <properties>
-        <varve.spring-boot-3.phase>test</varve.spring-boot-3.phase>
-        <varve.spring-boot-3.tags>(integration | extended) &amp; !system</varve.spring-boot-3.tags>
-      </properties>
-    </profile>
-    <profile>
-      <id>system</id>
-      <properties>
-        <varve.spring-boot-3.phase>test</varve.spring-boot-3.phase>
-        <varve.spring-boot-3.tags>system</varve.spring-boot-3.tags>
-      </properties>
-    </profile>
-    <profile>
-      <id>named-tests</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <varve.spring-boot-3.phase>test</varve.spring-boot-3.phase>
-        <varve.spring-boot-3.tags/>
-      </properties>
-    </profile>
     <profile>
       <!-- A build without tests does not build what only tests need. -->
       <id>tests</id>

@@ -21,7 +21,7 @@
       <groupId>io.varve</groupId>
       <artifactId>varve-proto</artifactId>
     </dependency>
-    <!-- With a Netty of its own: the one that an application manages (4.1 with Spring Boot 3) is another. -->
+    <!-- With a Netty of its own: the one that an application manages may be another version. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>

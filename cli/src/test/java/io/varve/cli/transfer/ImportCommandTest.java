@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -166,7 +167,7 @@ class ImportCommandTest {
       byte[] bytes =
           copy.has("data")
               ? copy.get("data").toString().getBytes(StandardCharsets.UTF_8)
-              : copy.path("dataBase64").binaryValue();
+              : Base64.getDecoder().decode(copy.path("dataBase64").asString());
       if (i > 0) {
         assertThat(bytes).isEqualTo(payloads.get(i));
       }

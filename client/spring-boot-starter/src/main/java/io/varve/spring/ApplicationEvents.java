@@ -3,6 +3,7 @@ package io.varve.spring;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.JsonCustomizer;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -39,7 +40,15 @@ final class ApplicationEvents {
 
   /** Returns the application's {@link EventTypes} bean, or else the result of a scan. */
   static EventTypes types(ConfigurableListableBeanFactory beans) {
-    return definesTypes(beans) ? beans.getBean(EventTypes.class) : scan(beans);
+    return definesTypes(beans) ? beans.getBean(EventTypes.class) : customized(scan(beans), beans);
+  }
+
+  /** Applies the application's {@link JsonCustomizer} beans, in their order. */
+  static EventTypes customized(EventTypes types, ListableBeanFactory beans) {
+    List<JsonCustomizer> all = beans.getBeanProvider(JsonCustomizer.class).orderedStream().toList();
+    return all.isEmpty()
+        ? types
+        : types.customizeJson(mapper -> all.forEach(one -> one.customize(mapper)));
   }
 
   /** Returns the annotated classes of the application's packages. */

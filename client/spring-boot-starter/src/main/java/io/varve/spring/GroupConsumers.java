@@ -209,11 +209,13 @@ final class GroupConsumers implements SmartLifecycle, ApplicationListener<Contex
     return EventCodec.json(
         ApplicationEvents.definesTypes(beans)
             ? beans.getBean(EventTypes.class)
-            : EventTypes.of(
-                methods.stream()
-                    .flatMap(method -> method.eventClass().stream())
-                    .distinct()
-                    .toArray(Class<?>[]::new)));
+            : ApplicationEvents.customized(
+                EventTypes.of(
+                    methods.stream()
+                        .flatMap(method -> method.eventClass().stream())
+                        .distinct()
+                        .toArray(Class<?>[]::new)),
+                beans));
   }
 
   /** No newer instance would ever come for a type that this application itself declares. */

@@ -20,8 +20,8 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * The health check shared by Spring Boot 3 and 4: whether a majority of the cluster responds, and
- * whether projections or group consumers have failed.
+ * Checks whether a majority of the cluster responds, and whether projections or group consumers
+ * have failed.
  */
 final class HealthCheck {
 

@@ -11,8 +11,10 @@ import io.varve.client.tracing.OpenTelemetryTracing;
 import java.lang.reflect.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -40,6 +42,20 @@ import org.springframework.util.ClassUtils;
 public class VarveAutoConfiguration {
   private static final ParameterNameDiscoverer PARAMETER_NAMES =
       new DefaultParameterNameDiscoverer();
+
+  public VarveAutoConfiguration() {
+    requireSupported(SpringBootVersion.getVersion());
+  }
+
+  /** On Spring Boot 3 the starter would run, but silently lack its health indicator. */
+  static void requireSupported(String springBoot) {
+    if (springBoot.startsWith("3.")) {
+      throw new IllegalStateException(
+          "varve-spring-boot-starter needs Spring Boot 4, but this is "
+              + springBoot
+              + ": upgrade Spring Boot, or use varve-client without the starter");
+    }
+  }
 
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
@@ -82,6 +98,17 @@ public class VarveAutoConfiguration {
   @ConditionalOnMissingBean
   EventTypes varveEventTypes(ConfigurableListableBeanFactory beans) {
     return ApplicationEvents.scan(beans);
+  }
+
+  /** Also applies to application-defined event types. */
+  @Bean
+  static BeanPostProcessor varveJsonCustomizers(ConfigurableListableBeanFactory beans) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof EventTypes types ? ApplicationEvents.customized(types, beans) : bean;
+      }
+    };
   }
 
   @Bean(ApplicationEvents.CODEC_BEAN)

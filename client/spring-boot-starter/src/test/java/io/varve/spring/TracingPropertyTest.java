@@ -89,7 +89,6 @@ class TracingPropertyTest {
 
   @Test
   void tracingWithoutOpenTelemetryFailsStartup(EmbeddedVarve varve) {
-    // Only the starter, because the actuator of Spring Boot 3 would supply a bean.
     ApplicationContextRunner enabled =
         new ApplicationContextRunner()
             .withUserConfiguration(VarveAutoConfiguration.class)

@@ -2,6 +2,7 @@ package io.varve.spring;
 
 import static io.varve.spring.HealthText.health;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
@@ -25,12 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Tests the starter in an application. Runs once per supported Spring Boot version. */
+/** Tests the starter in an application. */
 @VarveTest
 class VarveStarterTest {
 
@@ -49,8 +49,9 @@ class VarveStarterTest {
   }
 
   @Test
-  void springBootVersionMatchesBuildProperty() {
-    assertThat(SpringBootVersion.getVersion()).isEqualTo(System.getProperty("spring-boot.version"));
+  void springBoot3IsRefused() {
+    assertThatThrownBy(() -> VarveAutoConfiguration.requireSupported("3.5.16"))
+        .hasMessageContaining("needs Spring Boot 4, but this is 3.5.16");
   }
 
   @Test

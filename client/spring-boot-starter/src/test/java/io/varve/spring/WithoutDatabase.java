@@ -1,11 +1,8 @@
 package io.varve.spring;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 
-/** An application of Spring Boot 3 or 4 that needs no database, and so starts quickly. */
-@EnableAutoConfiguration(
-    excludeName = {
-      "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
-      "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
-    })
+/** An application that needs no database, and so starts quickly. */
+@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
 class WithoutDatabase {}

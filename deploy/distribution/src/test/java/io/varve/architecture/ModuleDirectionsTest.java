@@ -251,6 +251,13 @@ class ModuleDirectionsTest {
                   resideInAnyPackage(WIRE).or(resideInAnyPackage(PROTO, "com.google.protobuf.."))))
           .as("no gRPC and no Protocol Buffers type shows in the client's public signatures");
 
+  private static final ArchRule ONLY_JACKSON_3 =
+      noClasses()
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("com.fasterxml.jackson.core..", "com.fasterxml.jackson.databind..")
+          .because("only Armeria brings Jackson 2");
+
   private static Stream<ArchRule> rules() {
     return Stream.of(
         PackageCycles.NONE,
@@ -267,7 +274,8 @@ class ModuleDirectionsTest {
         CLIENT_SEES_NO_SERVER,
         CLI_SEES_NO_RATIS,
         CORE_IS_PURE,
-        CLIENT_HIDES_GRPC);
+        CLIENT_HIDES_GRPC,
+        ONLY_JACKSON_3);
   }
 
   private static void check(ArchRule rule) {

@@ -111,6 +111,20 @@ class ConsumerClasspathTest {
     }
   }
 
+  /** Hibernate, for one, switches to Jackson 2 if it finds that. */
+  @Tag("smoke")
+  @Test
+  void clientStarterAndTestKitBringNoJackson2() throws IOException {
+    String jackson2 = "com.fasterxml.jackson.core.jackson-(core|databind)";
+
+    assertThat(String.join(" ", classpath("runtime")))
+        .containsPattern("tools.jackson.core.jackson-databind")
+        .doesNotContainPattern(jackson2);
+    assertThat(Files.readString(Path.of("spring-boot", "target", "resolved.txt")))
+        .contains("varve-spring-boot-starter", "varve-testkit", "json-schema-validator")
+        .doesNotContainPattern(jackson2);
+  }
+
   @Test
   void runtimeClasspathHasNoServerDependencies() {
     assertThat(names(classpath("runtime")))

@@ -26,6 +26,7 @@ import io.varve.client.internal.aggregates.Turns;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
+import io.varve.client.serialization.JsonEventSerializer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -399,9 +400,23 @@ public final class Aggregates<S> {
     public Aggregates<S> build() {
       return new Aggregates<>(
           StateLoader.create(
-              client, aggregate, codec, deferUnknownTypes, cacheSize, snapshots, snapshotEvery),
+              client,
+              aggregate,
+              codec,
+              deferUnknownTypes,
+              cacheSize,
+              snapshots.map(this::withCodecsJson),
+              snapshotEvery),
           retry,
           new Turns());
+    }
+
+    private SnapshotStore<S> withCodecsJson(SnapshotStore<S> store) {
+      Optional<JsonEventSerializer> customized =
+          codec.jsonSerializer().filter(JsonEventSerializer::isCustomized);
+      return store instanceof JdbcSnapshotStore<S> table && customized.isPresent()
+          ? table.with(customized.get())
+          : store;
     }
   }
 }

@@ -7,6 +7,7 @@ import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.Projection;
+import io.varve.client.serialization.JsonEventSerializer;
 import io.varve.sources.SystemType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,22 +40,26 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
   private final String aggregate;
   private final Class<S> type;
   private final String log;
+  private final SnapshotJson json;
 
-  private JdbcSnapshotStore(DataSource dataSource, String aggregate, Class<S> type, String log) {
+  private JdbcSnapshotStore(
+      DataSource dataSource, String aggregate, Class<S> type, String log, SnapshotJson json) {
     this.dataSource = Objects.requireNonNull(dataSource, "dataSource");
     this.aggregate = Objects.requireNonNull(aggregate, "aggregate");
     this.type = Objects.requireNonNull(type, "type");
     this.log = log;
+    this.json = json;
   }
 
   /**
-   * Creates a store without connecting. {@link Aggregates} selects its client's log.
+   * Creates a store without connecting. {@link Aggregates} selects its client's log, and applies
+   * its JSON customizations.
    *
    * @param aggregate distinguishes the aggregate types in the table
    */
   public static <S> JdbcSnapshotStore<S> of(
       DataSource dataSource, String aggregate, Class<S> type) {
-    return new JdbcSnapshotStore<>(dataSource, aggregate, type, "default");
+    return new JdbcSnapshotStore<>(dataSource, aggregate, type, "default", SnapshotJson.STANDARD);
   }
 
   /**
@@ -98,7 +103,11 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
 
   @Override
   public Optional<SnapshotStore<S>> forLog(String log) {
-    return Optional.of(new JdbcSnapshotStore<>(dataSource, aggregate, type, log));
+    return Optional.of(new JdbcSnapshotStore<>(dataSource, aggregate, type, log, json));
+  }
+
+  JdbcSnapshotStore<S> with(JsonEventSerializer events) {
+    return new JdbcSnapshotStore<>(dataSource, aggregate, type, log, new SnapshotJson(events));
   }
 
   /**
@@ -123,15 +132,13 @@ public final class JdbcSnapshotStore<S> implements SnapshotStore<S> {
               "SELECT state, version, log_position, log_identity, fold_version FROM varve_snapshot WHERE id = ? AND state IS NOT NULL",
               id(log, source));
     }
-    return found.isEmpty()
-        ? Optional.empty()
-        : Optional.of(SnapshotJson.STANDARD.read(found.get(0), type));
+    return found.isEmpty() ? Optional.empty() : Optional.of(json.read(found.get(0), type));
   }
 
   /** Keeps a newer snapshot, and refuses one from before an erasure. */
   @Override
   public void save(String source, Snapshot<S> snapshot) throws SQLException, IOException {
-    String state = SnapshotJson.STANDARD.write(snapshot.state(), type);
+    String state = json.write(snapshot.state(), type);
     String id = id(log, source);
     String identity = snapshot.logIdentity().toString();
     try (Connection connection = connect()) {

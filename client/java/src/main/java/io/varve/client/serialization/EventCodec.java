@@ -44,17 +44,12 @@ public final class EventCodec implements MarkedTypes {
     this.lenient = lenient;
   }
 
-  /** Reads and writes these event types as JSON. */
-  public static EventCodec json(EventTypes types) {
-    return of(types, JsonEventSerializer.standard());
-  }
-
   /**
-   * Reads and writes these event types with a {@linkplain JsonEventSerializer#customized
-   * customized} mapper.
+   * Reads and writes these event types as JSON, with {@linkplain EventTypes#customizeJson their
+   * customizations}.
    */
-  public static EventCodec json(EventTypes types, JsonCustomizer customizer) {
-    return of(types, JsonEventSerializer.customized(customizer));
+  public static EventCodec json(EventTypes types) {
+    return of(types, types.json());
   }
 
   /**
@@ -104,13 +99,20 @@ public final class EventCodec implements MarkedTypes {
   /** Uses the property names of this codec's {@link JsonEventSerializer}, which it must have. */
   @Override
   public PersonalFields personalFields() {
-    for (EventSerializer serializer : serializers) {
-      if (serializer instanceof JsonEventSerializer json) {
-        return new JsonPersonalFields(this, json);
-      }
-    }
-    throw new IllegalArgumentException(
-        "this codec has no JsonEventSerializer, so the JSON of its fields is not known: erase them by their pointers");
+    return new JsonPersonalFields(
+        this,
+        jsonSerializer()
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "this codec has no JsonEventSerializer, so the JSON of its fields is not known: erase them by their pointers")));
+  }
+
+  /** The serializer with which this codec reads or writes JSON, if it has one of Varve's. */
+  public Optional<JsonEventSerializer> jsonSerializer() {
+    return serializers.stream()
+        .filter(JsonEventSerializer.class::isInstance)
+        .map(JsonEventSerializer.class::cast)
+        .findFirst();
   }
 
   /**

@@ -56,6 +56,7 @@ public final class EventTypes implements MarkedTypes {
   private final Map<String, String> renamed;
 
   private final Set<String> ignored;
+  private final @Nullable JsonEventSerializer customizedJson;
   private final Map<Class<?>, MissedTags> missedTags = new ConcurrentHashMap<>();
 
   /** The annotated event types of unregistered classes. */
@@ -110,9 +111,11 @@ public final class EventTypes implements MarkedTypes {
     this.others = Map.copyOf(builder.others);
     this.renamed = new TreeMap<>(builder.renamed);
     this.ignored = Set.of();
+    this.customizedJson = null;
   }
 
-  private EventTypes(EventTypes types, Set<String> ignored) {
+  private EventTypes(
+      EventTypes types, Set<String> ignored, @Nullable JsonEventSerializer customizedJson) {
     this.classes = types.classes;
     this.ids = types.ids;
     this.upcasters = types.upcasters;
@@ -121,6 +124,7 @@ public final class EventTypes implements MarkedTypes {
     this.others = types.others;
     this.renamed = types.renamed;
     this.ignored = Set.copyOf(ignored);
+    this.customizedJson = customizedJson;
   }
 
   /** Returns an empty registry, which is enough for writing events but not for decoding them. */
@@ -158,7 +162,20 @@ public final class EventTypes implements MarkedTypes {
       }
       all.add(name);
     }
-    return new EventTypes(this, all);
+    return new EventTypes(this, all, customizedJson);
+  }
+
+  /**
+   * Returns a copy whose JSON mapper has Varve's defaults, then any earlier customizations, and
+   * then this one. It applies wherever the copy is used: to events, and to the states of a {@link
+   * io.varve.client.aggregates.JdbcSnapshotStore}.
+   */
+  public EventTypes customizeJson(JsonCustomizer customizer) {
+    return new EventTypes(this, ignored, json().customize(customizer));
+  }
+
+  JsonEventSerializer json() {
+    return customizedJson == null ? JsonEventSerializer.standard() : customizedJson;
   }
 
   /**
@@ -170,7 +187,8 @@ public final class EventTypes implements MarkedTypes {
   public EventTypes with(Class<?> type) {
     Builder builder = new Builder(this);
     EventClasses.concrete(type).filter(one -> !ids.containsKey(one)).forEach(builder::add);
-    return builder.build().ignoring(ignored.toArray(String[]::new));
+    return new EventTypes(builder.build(), Set.of(), customizedJson)
+        .ignoring(ignored.toArray(String[]::new));
   }
 
   /** Returns the registered classes, of all generations. */
@@ -197,7 +215,7 @@ public final class EventTypes implements MarkedTypes {
     return DeclaredTags.names(type);
   }
 
-  /** Uses the property names of {@link JsonEventSerializer#standard()}. */
+  /** Uses the property names of these types' JSON. */
   @Override
   public PersonalFields personalFields() {
     return EventCodec.json(this).personalFields();

@@ -93,11 +93,22 @@ public final class JsonEventSerializer implements EventSerializer {
     return STANDARD.toLenient();
   }
 
-  /**
-   * Returns a serializer whose mapper has the settings described above, and then the customizer's.
-   */
-  public static JsonEventSerializer customized(JsonCustomizer customizer) {
-    return new JsonEventSerializer(Objects.requireNonNull(customizer, "customizer"), true);
+  /** Returns a copy whose mapper has this one's settings, and then the customizer's. */
+  public JsonEventSerializer customize(JsonCustomizer more) {
+    Objects.requireNonNull(more, "more");
+    return new JsonEventSerializer(
+        builder -> {
+          if (customizer != null) {
+            customizer.customize(builder);
+          }
+          more.customize(builder);
+        },
+        strict);
+  }
+
+  /** Whether this serializer is the result of {@link #customize}. */
+  public boolean isCustomized() {
+    return customizer != null;
   }
 
   /** The mapper, for example to read an event's payload as a tree. */
@@ -127,7 +138,7 @@ public final class JsonEventSerializer implements EventSerializer {
 
   /** Whether the customizer may have a type written as something other than its properties. */
   boolean hasCustomSerializer(JavaType type) {
-    return customizer != null
+    return isCustomized()
         && !(mapper._serializationContext().findValueSerializer(type)
             instanceof BeanSerializerBase);
   }

@@ -39,6 +39,21 @@ class SnapshotJsonTest {
         .isEqualTo(cart);
   }
 
+  @com.fasterxml.jackson.databind.annotation.JsonNaming
+  record OfJackson2(String firstName) {}
+
+  @Test
+  void stateWithAnAnnotationOfJackson2IsNeitherWrittenNorRead() {
+    String remedy = "use @tools.jackson.databind.annotation.JsonNaming";
+
+    assertThatThrownBy(() -> SnapshotJson.STANDARD.write(new OfJackson2("Ada"), OfJackson2.class))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(remedy);
+    assertThatThrownBy(() -> read("{'firstName':'Ada'}", OfJackson2.class))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(remedy);
+  }
+
   @Test
   void missingFieldErrorNamesTheField() {
     assertThatThrownBy(() -> read("{'note':null}", Cart.class)).hasMessageContaining("[lines]");

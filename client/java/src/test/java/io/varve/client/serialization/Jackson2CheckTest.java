@@ -110,8 +110,8 @@ class Jackson2CheckTest {
   void counterpartOnTheClassOrInAMixInIsAccepted() throws Exception {
     var mixedIn =
         EventCodec.json(
-            EventTypes.of(Inherited.class),
-            mapper -> mapper.addMixIn(Inherited.class, Counterpart.class));
+            EventTypes.of(Inherited.class)
+                .customizeJson(mapper -> mapper.addMixIn(Inherited.class, Counterpart.class)));
 
     assertThat(JsonEventSerializer.standard().serialize(new Both("Ada")).toUtf8())
         .isEqualTo("{\"first_name\":\"Ada\"}");

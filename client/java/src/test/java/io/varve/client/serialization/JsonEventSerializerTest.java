@@ -324,8 +324,9 @@ class JsonEventSerializerTest {
   @Test
   void customMapperAppliesWithoutAffectingStandardSerializer() throws Exception {
     JsonEventSerializer own =
-        JsonEventSerializer.customized(
-            mapper -> mapper.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
+        JsonEventSerializer.standard()
+            .customize(
+                mapper -> mapper.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
     assertThat(own.serialize(new Snake("x")).toUtf8()).isEqualTo("{\"first_name\":\"x\"}");
     assertThat(own.deserialize(Bytes.utf8("{\"first_name\":\"x\"}"), Snake.class))
         .isEqualTo(new Snake("x"));

@@ -75,14 +75,14 @@ class PersonalMarksTest {
   }
 
   @Test
-  void anotherNamingStrategyNeedsItsCodec() {
+  void pointersFollowACustomNamingStrategy() {
     EventTypes types = typeOf(Payment.class);
-    var codec =
-        EventCodec.json(
-            types, mapper -> mapper.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
+    var snakeCase =
+        types.customizeJson(
+            mapper -> mapper.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
     var payment = event("{'payer_id':7,'payee_id':'p','payee_name':'Ada'}");
 
-    assertThat(fields(codec, payment, "p")).contains(ErasedFields.data("/payee_name"));
+    assertThat(fields(snakeCase, payment, "p")).contains(ErasedFields.data("/payee_name"));
     assertThatThrownBy(() -> fields(types, payment, "p"))
         .isInstanceOf(EventSerializationException.class);
   }

@@ -6,6 +6,7 @@ import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.util.LruMap;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.JsonEventSerializer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,11 +44,20 @@ public final class Loaders {
             "the Aggregates for %s lack some of the commands' event types: give both the same EventTypes"
                 .formatted(loader.aggregate()));
       }
+      if (isCustomized(loader.fold().codec()) != isCustomized(codec)) {
+        throw new IllegalArgumentException(
+            "the Aggregates for %s and the commands differ in their JSON customizations: give both the same EventTypes"
+                .formatted(loader.aggregate()));
+      }
       if (configured.putIfAbsent(loader.aggregate(), loader) != null) {
         throw new IllegalArgumentException(
             "there are two Aggregates for " + loader.aggregate() + ": keep one");
       }
     }
+  }
+
+  private static boolean isCustomized(EventCodec codec) {
+    return codec.jsonSerializer().filter(JsonEventSerializer::isCustomized).isPresent();
   }
 
   private static boolean hasAll(EventTypes types, EventTypes others) {

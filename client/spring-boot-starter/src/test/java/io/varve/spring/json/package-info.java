@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.spring.json;
+
+import org.jspecify.annotations.NullMarked;
