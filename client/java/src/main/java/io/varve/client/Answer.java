@@ -28,8 +28,7 @@ public record Answer(long delivery, Verdict verdict, int handled, String error) 
     MORE_TIME,
     /**
      * This consumer does not know the first unhandled event. Its source waits for a consumer that
-     * has not deferred that event, and no attempt is counted. Only on a {@link DeliveryStream};
-     * older nodes fail it with {@link InvalidArgumentException}.
+     * has not deferred that event, and no attempt is counted. Only on a {@link DeliveryStream}.
      */
     DEFER
   }

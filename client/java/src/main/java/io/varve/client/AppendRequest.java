@@ -21,8 +21,7 @@ import java.util.Optional;
  *     and may have voids instead of events
  * @param deadline the timeout, including retries; empty = the client's deadline
  * @param recorded the original recorded time of events copied from another log, with microsecond
- *     precision; empty = now. Requires {@link ClusterDescription#formatLevel()} 2; at level 1,
- *     older nodes ignore it
+ *     precision; empty = now. Requires {@link ClusterDescription#formatLevel()} 2
  * @param reaction the delivered event that this append reacts to, so that the reaction commits
  *     once. Without events, the request only checks whether one has committed
  * @param timers applied in order, and counted towards the limits of events. They need a source and

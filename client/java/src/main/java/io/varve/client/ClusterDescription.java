@@ -15,8 +15,7 @@ import java.util.UUID;
  * @param leaderId the leader's node id, if known
  * @param term the current Raft term
  * @param members all members
- * @param removedMembers the ids of removed members; empty if the node's release does not report
- *     them
+ * @param removedMembers the ids of removed members
  * @param formatLevel the active version of the log format; 1 is that of the first release. Raised
  *     by {@link ClusterAdmin#activate()}
  * @param standbys the ids of the members that are {@linkplain ClusterAdmin#addStandby standbys}. A

@@ -307,7 +307,6 @@ public interface Erasures {
    * @throws FailedPreconditionException if a selected event cannot be changed, such as one that is
    *     not JSON or that a pending timer holds, or if matching events keep being appended. Earlier
    *     steps remain done
-   * @throws UnimplementedException if the nodes need an upgrade
    */
   default FieldReport eraseFields(Selection selection, ErasedFields fields, String reason) {
     return eraseFields(selection, fields, reason, "");

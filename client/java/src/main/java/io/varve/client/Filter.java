@@ -18,8 +18,7 @@ import java.util.stream.Stream;
  * Filter.types("OrderPlaced").under("order/")
  * }</pre>
  *
- * <p>A {@link ConcurrencyScope} rejects such filters. With nodes too old to support them, the call
- * fails with {@link UnimplementedException}.
+ * <p>A {@link ConcurrencyScope} rejects such filters.
  *
  * @param anyOf the alternatives: 1 to 1,024 for reads and conditions (1,024 in total per append), 1
  *     to 16 for subscriptions. An empty list matches any event if {@code exceptTypes} is present

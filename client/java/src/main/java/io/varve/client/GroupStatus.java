@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  * @param stalledLogs logs in which delivery has stopped because {@code maxBehind} sources are
  *     deferred or parked
  * @param failingSources the number of sources that have failed and have attempts left, or are
- *     deferred; 0 from a leader that is too old to report them
+ *     deferred
  * @param failing up to 100 of them, sorted by log and source
  */
 public record GroupStatus(
@@ -90,7 +90,7 @@ public record GroupStatus(
    * @param error the last error
    * @param since the time of the last failure
    * @param events the number of matching events held back, including the failed one
-   * @param erasureNotice whether the failed event is an erasure notice; false from an older leader
+   * @param erasureNotice whether the failed event is an erasure notice
    */
   public record Parked(
       String log,

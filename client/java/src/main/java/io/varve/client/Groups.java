@@ -51,8 +51,6 @@ public interface Groups {
    *
    * @throws FailedPreconditionException if {@code retryParked} is turned on below format level 5,
    *     or a filter is given below level 7
-   * @throws InvalidArgumentException if a filter is given, and the nodes are too old to change it
-   * @throws UnimplementedException if the nodes are too old; use {@link #createOrUpdate} with them
    */
   default GroupUpdate.Result update(String name, GroupUpdate changes) {
     throw new UnsupportedOperationException(getClass().getName() + " does not support update");
@@ -104,8 +102,7 @@ public interface Groups {
    * not read that far.
    *
    * @return empty if the source is not parked at or below that version, as when the call was
-   *     retried after a lost response; 0 if the leader skipped events but is too old to report the
-   *     version
+   *     retried after a lost response
    */
   default OptionalLong skipUpTo(String name, String source, long upToVersion) {
     return skip(name, source, upToVersion) ? OptionalLong.of(0) : OptionalLong.empty();

@@ -13,8 +13,7 @@ public final class InvalidArgumentException extends VarveException {
 
   private final @Nullable SchemaViolation violation;
 
-  /** Null if an earlier release serialized this exception. */
-  private final InvalidArgumentException @Nullable [] others;
+  private final InvalidArgumentException[] others;
 
   /**
    * Public for application tests.
@@ -60,6 +59,6 @@ public final class InvalidArgumentException extends VarveException {
    * that also violate their schemas, in order. The list may be incomplete.
    */
   public List<InvalidArgumentException> others() {
-    return others == null ? List.of() : List.of(others);
+    return List.of(others);
   }
 }

@@ -71,10 +71,7 @@ public record LatestOptions(
     return new Builder(source, "");
   }
 
-  /**
-   * Returns a builder for all sources with a prefix. Nodes of earlier releases reject such a read
-   * as invalid.
-   */
+  /** Returns a builder for all sources with a prefix. */
   public static Builder under(String sourcePrefix) {
     return new Builder("", sourcePrefix);
   }

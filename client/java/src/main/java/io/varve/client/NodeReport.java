@@ -6,8 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A node's health report. Nodes of older releases report only their id, leaving strings empty and
- * sizes 0.
+ * A node's health report.
  *
  * @param nodeId the responding node
  * @param version its release; empty if it runs from an unpacked build

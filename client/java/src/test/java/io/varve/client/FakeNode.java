@@ -203,7 +203,7 @@ final class FakeNode implements AutoCloseable {
   /** Like {@link #silent}, but probes are answered. */
   volatile boolean slow;
 
-  /** The value of the lagging header; null = no header, like a release before 0.6. */
+  /** The value of the lagging header; null = no header. */
   volatile @Nullable Boolean lagging = false;
 
   /** Answers batches of reads; null = the node announces no features. */

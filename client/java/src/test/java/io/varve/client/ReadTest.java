@@ -246,36 +246,6 @@ class ReadTest extends ScriptedClusterTest {
     }
   }
 
-  /**
-   * An older node sees a filter without items, so it fails instead of returning excluded events.
-   */
-  @Test
-  void filterUnsupportedByOlderNodeFailsAsUnimplemented() {
-    FakeNode node = leader("n1");
-    node.refuse =
-        Optional.of(
-            Error.newBuilder()
-                .setCode(ErrorCode.ERROR_CODE_INVALID_ARGUMENT)
-                .setField("filter.any_of")
-                .setMessage("filter.any_of: a filter needs at least one item")
-                .build());
-    VarveClient client = client(node);
-    Filter filter = Filter.types("T").except("U");
-
-    assertThatThrownBy(() -> positions(client.read(ReadOptions.matching(filter))))
-        .isInstanceOf(UnimplementedException.class)
-        .hasMessageContaining("upgrade all nodes");
-    assertThat(node.readRequests.get(0).getFilter().getAnyOfList()).isEmpty();
-    assertThatThrownBy(() -> positions(client.read(ReadOptions.matching(Filter.field("i", 7)))))
-        .isInstanceOf(UnimplementedException.class)
-        .hasMessageContaining("field indexes");
-    try (SubscriptionStream events =
-        client.follow(SubscribeOptions.builder().filter(filter).build())) {
-      assertThatThrownBy(() -> events.poll(Duration.ofMinutes(1)))
-          .isInstanceOf(UnimplementedException.class);
-    }
-  }
-
   /** A node that reports progress while skipping excluded events is not unresponsive. */
   @Test
   void scanProgressKeepsReadAlivePastDeadline() {

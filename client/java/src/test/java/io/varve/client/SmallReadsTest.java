@@ -75,7 +75,7 @@ class SmallReadsTest extends ScriptedClusterTest {
   }
 
   @Test
-  void readsFallBackAfterNodeDowngrade() {
+  void readsOfARejectedBatchAreRepeatedIndividually() {
     announce();
     node.batches = null;
     assertThat(version("none")).isZero();

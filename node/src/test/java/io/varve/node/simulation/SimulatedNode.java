@@ -72,7 +72,7 @@ public final class SimulatedNode {
     this.between = between;
   }
 
-  /** Behaves like nodes before 0.6: once an append times out, all behind it are unknown too. */
+  /** Once an append times out, all behind it are unknown too. */
   public void endStreamsAtFirstTimeout() {
     endsStreamsAtFirstTimeout = true;
   }

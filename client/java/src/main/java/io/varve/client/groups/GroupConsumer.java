@@ -12,11 +12,9 @@ import io.varve.client.GroupNotFoundException;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
-import io.varve.client.InvalidArgumentException;
 import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
 import io.varve.client.internal.json.FilterJson;
@@ -254,12 +252,6 @@ public final class GroupConsumer implements AutoCloseable {
         read(stream);
       } catch (GroupNotFoundException e) {
         create(toCreate.orElseThrow(() -> declared.isEmpty() ? withRemedy(e) : e));
-      } catch (InvalidArgumentException e) {
-        if (e.field().endsWith(".verdict")) {
-          throw new UnimplementedException(
-              "the nodes are too old to defer events of " + deferred.names() + ": upgrade them");
-        }
-        throw e;
       } finally {
         joined = false;
         inbox.disconnected();
@@ -445,8 +437,7 @@ public final class GroupConsumer implements AutoCloseable {
      *
      * <p>System events and {@linkplain EventTypes#ignoring ignored types} are skipped, so use
      * {@link #onErased} and {@link #onMissing} for notices and gaps. An unknown event from a device
-     * or a gateway's user is refused, and finally parks its source. If the nodes are too old to
-     * defer an event, the consumer stops with {@link UnimplementedException}.
+     * or a gateway's user is refused, and finally parks its source.
      */
     public Builder deferUnknownTypes() {
       this.defers = true;

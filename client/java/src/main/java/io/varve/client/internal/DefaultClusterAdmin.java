@@ -2,15 +2,11 @@ package io.varve.client.internal;
 
 import io.grpc.MethodDescriptor;
 import io.varve.client.ClusterAdmin;
-import io.varve.client.FailedPreconditionException;
 import io.varve.client.internal.transport.Unary;
-import io.varve.proto.features.Capability;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.ActivateResponse;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
-import io.varve.proto.v1.DescribeRequest;
-import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
@@ -71,16 +67,6 @@ final class DefaultClusterAdmin implements ClusterAdmin {
 
   @Override
   public void addStandby(String id, String peerAddress, String clientAddress) {
-    // An older node would add a plain listener.
-    int level =
-        waiter.await(() ->
-            call(
-                ClusterServiceGrpc.getDescribeMethod(),
-                DescribeRequest.getDefaultInstance(),
-                DescribeResponse::getFormatLevel));
-    if (!Capability.STANDBYS.isIn(level)) {
-      throw new FailedPreconditionException(Capability.STANDBYS.inactiveMessage(level));
-    }
     Void _ =
         waiter.await(
             () -> add(member(id, peerAddress, clientAddress).setListener(true).setStandby(true)));

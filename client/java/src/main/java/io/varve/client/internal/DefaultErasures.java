@@ -4,7 +4,6 @@ import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.MarkedTypes;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
@@ -146,13 +145,8 @@ final class DefaultErasures implements Erasures {
   }
 
   private EraseFieldsResponse call(EraseFieldsRequest.Builder request) {
-    try {
-      return calls.call(
-          ClusterServiceGrpc.getEraseFieldsMethod(),
-          request.setLogIdentity(log.identity()).build());
-    } catch (UnimplementedException e) {
-      throw new UnimplementedException("upgrade the nodes to erase fields: " + e.getMessage());
-    }
+    return calls.call(
+        ClusterServiceGrpc.getEraseFieldsMethod(), request.setLogIdentity(log.identity()).build());
   }
 
   /** Validates all given positions before any is erased. */

@@ -3,7 +3,6 @@ package io.varve.client.internal;
 import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.DeliveryStream;
-import io.varve.client.FailedPreconditionException;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
@@ -15,13 +14,10 @@ import io.varve.client.internal.groups.GroupMessages;
 import io.varve.client.internal.text.Names;
 import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Route;
-import io.varve.proto.features.Capability;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
-import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DescribeGroupRequest;
-import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.FetchRequest;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupServiceGrpc;
@@ -95,9 +91,6 @@ final class DefaultGroups implements Groups {
   }
 
   private boolean create(String name, GroupSettings settings, GroupStart start, boolean update) {
-    if (!settings.retryParked().isZero()) {
-      requireRetryParked();
-    }
     return calls
         .call(
             GroupServiceGrpc.getCreateGroupMethod(),
@@ -107,19 +100,6 @@ final class DefaultGroups implements Groups {
                 .setUpdate(update)
                 .build())
         .getCreated();
-  }
-
-  /** An older leader would store the setting and ignore it. */
-  private void requireRetryParked() {
-    // Listing waits until the node has caught up. Describe alone could report a stale level.
-    var _ = list();
-    int level =
-        calls
-            .call(ClusterServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance())
-            .getFormatLevel();
-    if (!Capability.RETRY_PARKED.isIn(level)) {
-      throw new FailedPreconditionException(Capability.RETRY_PARKED.inactiveMessage(level));
-    }
   }
 
   @Override

@@ -74,7 +74,7 @@ final class GrantsChecks {
       // Poll while the tags differ: the stream would not report a change back to its own.
       due = !fetched.tag().equals(streamTag) || !uncovered().isEmpty();
     } catch (GatewayException e) {
-      // Keep the stream: unlike this request, it needs neither a quorum nor a gateway of 0.6.
+      // Keep the stream: unlike this request, it needs no quorum.
       LOG.debug("the grants check failed, and will be retried", e);
       minDelayNanos = e.retryAfter().toNanos();
     }

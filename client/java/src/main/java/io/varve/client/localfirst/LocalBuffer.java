@@ -404,7 +404,7 @@ public final class LocalBuffer implements AutoCloseable {
    * from the first call on, the buffer keeps a stream open for this even if no source is open. A
    * failed update is retried, and does not affect the {@link #status}.
    *
-   * @return empty until a gateway of version 0.6 or later has answered
+   * @return empty until a gateway has answered
    */
   public Optional<LocalGrants> grants() {
     pulling.watchGrants();

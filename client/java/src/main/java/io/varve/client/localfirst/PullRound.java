@@ -76,15 +76,11 @@ final class PullRound implements SyncLoop.Round {
     refusals.expire(open.keySet());
     open.keySet().removeAll(refusals.sources());
     if (open.isEmpty() && refusals.size() == 0 && !watchesGrants) {
-      idle(seen, TimeUnit.HOURS.toNanos(1));
+      loop.link(refusals.linkOr(GatewayConnectivity.UNKNOWN));
+      loop.signal().await(seen, TimeUnit.HOURS.toNanos(1));
     } else if (catchUp(open)) {
-      stream(sync.read(PullRound::open), open.keySet(), seen);
+      stream(sync.read(PullRound::open), open.keySet());
     }
-  }
-
-  private void idle(long seen, long nanos) throws InterruptedException {
-    loop.link(refusals.linkOr(GatewayConnectivity.UNKNOWN));
-    loop.signal().await(seen, nanos);
   }
 
   private static Map<String, PullCursor> open(BufferState ledger) {
@@ -156,41 +152,21 @@ final class PullRound implements SyncLoop.Round {
 
   // --- the stream ---
 
-  private void stream(Map<String, PullCursor> open, Set<String> names, long seen)
+  private void stream(Map<String, PullCursor> open, Set<String> names)
       throws GatewayException, InterruptedException {
     open.keySet().retainAll(names);
     GrantsChecks grants = new GrantsChecks(sync, refusals, retry);
     long began = System.nanoTime();
     PulledStream stream = new PulledStream(sync, loop, pages, refusals, streak, silence, open);
-    try (ByteQueue body = connect(open, grants.streamTag())) {
+    String path = "/v1/stream" + query(open).add("grants", grants.streamTag());
+    try (ByteQueue body = sync.gateways().stream(path)) {
       stream.follow(body, new ExpiryChecks(sync, open.keySet(), expiryInterval), grants);
     } catch (GatewayException e) {
-      if (predatesGrants(e)) {
-        idle(seen, DeniedSources.NANOS);
-      } else {
-        ended(open, e, System.nanoTime() - began, stream.retryMillis());
-      }
+      ended(open, e, System.nanoTime() - began, stream.retryMillis());
     } finally {
       // Do not wait: the thread may have been interrupted.
       sync.changeLater(ledger -> ledger.sources().notCaughtUp());
     }
-  }
-
-  private ByteQueue connect(Map<String, PullCursor> open, String grantsTag)
-      throws GatewayException, InterruptedException {
-    try {
-      return sync.gateways().stream("/v1/stream" + query(open).add("grants", grantsTag));
-    } catch (GatewayException e) {
-      if (!predatesGrants(e) || open.isEmpty()) {
-        throw e;
-      }
-      return sync.gateways().stream("/v1/stream" + query(open));
-    }
-  }
-
-  /** Gateways before 0.6 reject the parameter. */
-  private static boolean predatesGrants(GatewayException e) {
-    return e.status() == 400 && e.field().equals("grants");
   }
 
   private Query query(Map<String, PullCursor> open) throws InterruptedException {

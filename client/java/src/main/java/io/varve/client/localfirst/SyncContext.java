@@ -107,19 +107,8 @@ final class SyncContext {
   /** The same, and where a restore has cut the events that the buffer sent to a former log. */
   private ResponseParser.Fields origin(String bufferId, Optional<UUID> formerLog)
       throws GatewayException, InterruptedException {
-    try {
-      if (formerLog.isPresent()) {
-        return ResponseParser.fields(
-            gateways.get(
-                "/v1/origin" + originQuery(bufferId).add("formerLog", formerLog.get().toString())));
-      }
-    } catch (GatewayException e) {
-      // A gateway before 0.9 does not know the parameter.
-      if (!e.field().equals("formerLog")) {
-        throw e;
-      }
-    }
-    return origin(bufferId);
+    return ResponseParser.fields(
+        gateways.get("/v1/origin" + originQuery(bufferId).add("formerLog", formerLog)));
   }
 
   private Gateways.Query originQuery(String bufferId) {

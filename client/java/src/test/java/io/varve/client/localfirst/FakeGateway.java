@@ -36,7 +36,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -64,13 +63,12 @@ final class FakeGateway implements AutoCloseable {
   final AtomicInteger refusals = new AtomicInteger();
   volatile boolean keys;
 
-  /** The prefixes that are listed as shared; null acts as a gateway before 0.6. */
-  private volatile @Nullable List<String> shares;
+  /** The prefixes that are listed as shared. */
+  private volatile List<String> shares = List.of();
 
   /** The HTTP status of {@code /v1/grants}. */
   volatile int grantsStatus = 200;
 
-  final AtomicInteger refusedGrantsStreams = new AtomicInteger();
   final AtomicInteger grantsReads = new AtomicInteger();
 
   /** Runs before a token is issued. */
@@ -325,9 +323,9 @@ final class FakeGateway implements AutoCloseable {
 
   private void grants(HttpExchange exchange) throws IOException {
     List<String> prefixes = shares;
-    int status = prefixes == null ? 404 : grantsStatus;
+    int status = grantsStatus;
     grantsReads.incrementAndGet();
-    if (prefixes == null || status != 200) {
+    if (status != 200) {
       throw new Refusal(status, "HTTP_" + status, "no grants");
     }
     ObjectNode answer = identified().put("tag", prefixes.toString());
@@ -528,12 +526,6 @@ final class FakeGateway implements AutoCloseable {
   private void stream(HttpExchange exchange, Map<String, List<String>> query)
       throws IOException, InterruptedException {
     String tag = query.getOrDefault("grants", List.of("")).get(0);
-    if (!tag.isEmpty() && shares == null) {
-      Refusal refusal = new Refusal(400, "INVALID_ARGUMENT", "unknown query parameter 'grants'");
-      refusal.problem.put("field", "grants");
-      refusedGrantsStreams.incrementAndGet();
-      throw refusal;
-    }
     Set<String> sources = Set.copyOf(query.get("source"));
     sources.forEach(this::requireReadable);
     streams.incrementAndGet();
@@ -564,8 +556,8 @@ final class FakeGateway implements AutoCloseable {
               "event: reset\ndata: {\"logIdentity\":\"" + log.identity() + "\",\"reason\":\"r\"}");
           return;
         }
-        if (!tag.isEmpty() && !tag.equals(String.valueOf(shares))) {
-          tag = String.valueOf(shares);
+        if (!tag.isEmpty() && !tag.equals(shares.toString())) {
+          tag = shares.toString();
           write(out, "event: grants\ndata: " + JSON.createObjectNode().put("tag", tag));
         }
         List<Event> events = log.events();

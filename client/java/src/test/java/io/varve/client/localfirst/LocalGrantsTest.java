@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,22 +51,6 @@ class LocalGrantsTest {
       log.wake();
       return condition.getAsBoolean();
     });
-  }
-
-  @Test
-  void gatewayWithoutGrantsSupportSyncsWithoutError() {
-    try (LocalBuffer buffer = open()) {
-      List<LocalProblem> errors = new CopyOnWriteArrayList<>();
-      buffer.onStatus(status -> status.lastError().ifPresent(errors::add));
-      assertThat(buffer.grants()).isEmpty();
-      Eventually.holds(() -> gateway.refusedGrantsStreams.get() > 0);
-
-      get(buffer.source("canvas").caughtUp());
-
-      Eventually.holds(() -> buffer.status().state() == LocalStatus.State.ONLINE);
-      assertThat(buffer.grants()).isEmpty();
-      assertThat(errors).isEmpty();
-    }
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.features.PositionIds;
 import io.varve.proto.v1.Error;
-import io.varve.proto.v1.ErrorCode;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -128,15 +127,6 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
       return error;
     }
     String kind = index < firstShare ? "timer" : "share";
-    if (error.getMessage().endsWith("an event needs a source")) {
-      return Error.newBuilder()
-          .setCode(ErrorCode.ERROR_CODE_FAILED_PRECONDITION)
-          .setMessage(
-              "this node predates "
-                  + kind
-                  + "s: upgrade all nodes, then run 'varve cluster activate'")
-          .build();
-    }
     String part = entry.group(2);
     String field =
         "append."

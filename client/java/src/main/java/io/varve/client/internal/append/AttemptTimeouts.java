@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Chooses how long a node may take for an attempt. Append thread only.
  *
- * <p>Nodes before 0.6 end the stream as soon as an append times out in flight. The oldest append of
- * a backlog always has almost no time left, and would end each new stream in turn. So once a stream
- * has failed, no attempt times out before the backlog's last deadline. Callers still get their
- * results at their own deadlines.
+ * <p>A stream can end when an append times out in flight. The oldest append of a backlog always has
+ * almost no time left, and would end each new stream in turn. So once a stream has failed, no
+ * attempt times out before the backlog's last deadline. Callers still get their results at their
+ * own deadlines.
  */
 final class AttemptTimeouts {
 

@@ -7,7 +7,6 @@ import io.varve.client.Condition;
 import io.varve.client.Filter;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.VarveException;
-import io.varve.client.internal.read.BroadFilters;
 import io.varve.client.internal.read.WideFilters;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -123,9 +122,6 @@ final class SentConditions {
       partPath = item.group();
       path += ITEMS + "[" + (itemsBefore + Integer.parseInt(item.group(1))) + "]";
     }
-    VarveException renamed = WideFilters.renamed(refused, partPath, path);
-    return sent.get(part) instanceof ConcurrencyScope scope && scope.filter().hasFields()
-        ? BroadFilters.explainFields(renamed)
-        : renamed;
+    return WideFilters.renamed(refused, partPath, path);
   }
 }

@@ -25,7 +25,6 @@ import io.varve.client.SharesPage;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.TimersPage;
-import io.varve.client.UnimplementedException;
 import io.varve.client.internal.text.Names;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
@@ -360,7 +359,7 @@ public final class PointCalls {
         deadline);
   }
 
-  /** Whether a caller is revoked in a cluster. False if the node is too old to tell. */
+  /** Whether a caller is revoked in a cluster. */
   public CompletableFuture<Boolean> isRevoked(List<Share.Holder> caller, Nodes cluster) {
     return unary
         .on(cluster)
@@ -369,11 +368,7 @@ public final class PointCalls {
             () -> ShareMessages.revocationRequest(caller),
             CheckRevocationResponse::getRevoked,
             true,
-            deadline)
-        .exceptionallyCompose(error ->
-            error instanceof UnimplementedException
-                ? CompletableFuture.completedFuture(false)
-                : CompletableFuture.failedFuture(error));
+            deadline);
   }
 
   /** The newest position recorded at or before a time. */

@@ -1,9 +1,7 @@
 package io.varve.client.internal.read;
 
-import io.grpc.Metadata;
 import io.varve.client.ClientClosedException;
 import io.varve.client.ReadConsistency;
-import io.varve.client.UnimplementedException;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Completions;
 import io.varve.client.internal.transport.Failure;
@@ -287,10 +285,7 @@ public final class ReadBatches {
 
     @Override
     public void failed(Failure failure, Optional<Address> leader) {
-      if (failure.exception() instanceof UnimplementedException) {
-        // The node was downgraded to an older release.
-        nodes.learnFeatures(node, new Metadata());
-      } else if (failure.blamesNode()) {
+      if (failure.blamesNode()) {
         nodes.failed(node);
       }
       answered(List.of(), leader);

@@ -245,8 +245,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadMessage> {
 
   @Override
   void failed(Throwable error) {
-    Throwable explained = BroadFilters.explained(options.filter(), error);
-    headFuture.completeExceptionally(explained);
-    sink.failed(explained);
+    headFuture.completeExceptionally(error);
+    sink.failed(error);
   }
 }

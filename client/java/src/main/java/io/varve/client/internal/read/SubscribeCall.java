@@ -229,6 +229,6 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
 
   @Override
   void failed(Throwable error) {
-    sink.failed(BroadFilters.explained(options.filter(), error));
+    sink.failed(error);
   }
 }

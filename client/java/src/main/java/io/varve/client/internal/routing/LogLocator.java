@@ -4,7 +4,6 @@ import io.varve.client.AmbiguousLogException;
 import io.varve.client.LogDescription;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
-import io.varve.client.UnimplementedException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.Completions;
@@ -160,10 +159,6 @@ public final class LogLocator {
                     == MoveState.MOVE_STATE_ARRIVING,
             true,
             timeout)
-        .exceptionallyCompose(error ->
-            error instanceof UnimplementedException
-                ? CompletableFuture.completedFuture(false)
-                : CompletableFuture.failedFuture(error))
         .thenCompose(arriving ->
             arriving
                 ? CompletableFuture.completedFuture(

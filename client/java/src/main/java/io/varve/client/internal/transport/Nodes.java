@@ -47,7 +47,7 @@ public final class Nodes implements Route {
   private static final Metadata.Key<String> MEMBERS =
       Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Response header: "true" or "false". Releases before 0.6 do not send it. */
+  /** Response header: "true" or "false". */
   private static final Metadata.Key<String> LAGGING =
       Metadata.Key.of("varve-lagging", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -271,7 +271,7 @@ public final class Nodes implements Route {
     return lagging.getOrDefault(address, false);
   }
 
-  /** Whether a node has said that it does not lag. One of an older release says neither. */
+  /** Whether a node has said that it does not lag. */
   boolean isUpToDate(Address address) {
     return !lagging.getOrDefault(address, true);
   }

@@ -32,8 +32,9 @@ class AppendRecoveryTest {
 
   @ParameterizedTest
   @CsvSource({"false, 250, 20", "true, 250, 20", "true, 40, 200", "false, 2500, 10"})
-  void busyClientRecoversWithinOneTimeoutAfterAnOutage(boolean oldNode, int millis, int rate) {
-    SimulatedNode node = start(Duration.ofMillis(millis), oldNode);
+  void busyClientRecoversWithinOneTimeoutAfterAnOutage(
+      boolean failsAllAtATimeout, int millis, int rate) {
+    SimulatedNode node = start(Duration.ofMillis(millis), failsAllAtATimeout);
     assertAcknowledgedInOrder(offer(rate, Duration.ofSeconds(2)), rate);
 
     node.kill();
@@ -78,11 +79,11 @@ class AppendRecoveryTest {
     assertThat(raft.log().events()).doesNotHaveDuplicates();
   }
 
-  private SimulatedNode start(Duration latency, boolean oldNode) {
+  private SimulatedNode start(Duration latency, boolean failsAllAtATimeout) {
     SimulatedNode node =
         new SimulatedNode(
             NODE, List.of(NODE), time, network, raft, r -> new SlowReplicator(r, time, latency));
-    if (oldNode) {
+    if (failsAllAtATimeout) {
       node.endStreamsAtFirstTimeout();
     }
     node.start();

@@ -17,7 +17,6 @@ import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.ScopeTooWideException;
-import io.varve.client.UnimplementedException;
 import io.varve.client.internal.read.MergedPage;
 import io.varve.client.internal.read.ScopeScanCache;
 import java.util.ArrayList;
@@ -194,22 +193,6 @@ class CheckedAppendTest {
     assertThat(scanCache.after(ConcurrencyScope.never(filter))).isZero();
     assertThatThrownBy(append(AppendRequest.builder().event(EVENT).scope(filter, 1).build())::join)
         .hasCauseInstanceOf(ScopeTooWideException.class);
-  }
-
-  @Test
-  void fieldScopeOnOlderNodeFailsAsUnimplemented() {
-    String path = "append.conditions[0].concurrency_scope.filter.any_of";
-    Function<AppendOp, AppendOp> older =
-        op -> {
-          op.completeExceptionally(
-              new InvalidArgumentException(path + ": a filter needs at least one item", path));
-          return op;
-        };
-    AppendRequest request = AppendRequest.builder().scope(Filter.field("coupon", "a"), 0).build();
-
-    assertThatThrownBy(append(request, older, this::read)::join)
-        .hasCauseInstanceOf(UnimplementedException.class)
-        .hasMessageContaining("field indexes");
   }
 
   @Test
