@@ -2,9 +2,10 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.Answer;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
@@ -147,7 +148,13 @@ class ConfirmationTest {
   private void appendAndPark(Groups groups, String source) {
     append(source);
     long delivery =
-        groups.fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT).join().getFirst().number();
-    groups.answerAsync("g", List.of(Answer.refuse(delivery, 0, "no paper"))).join();
+        InternalGroups.of(groups)
+            .fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT)
+            .join()
+            .getFirst()
+            .number();
+    InternalGroups.of(groups)
+        .answerAsync("g", List.of(Answer.refuse(delivery, 0, "no paper")))
+        .join();
   }
 }

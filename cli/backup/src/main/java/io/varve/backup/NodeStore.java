@@ -6,7 +6,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.transport.Failure;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreRequest;
@@ -59,7 +59,7 @@ public final class NodeStore implements CopiedStore {
       // False means that the call has ended; the next read reports why.
       var _ = call.write(request);
     } catch (StatusException e) {
-      throw NodeCalls.exception(e);
+      throw Failure.exceptionOf(e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -73,7 +73,7 @@ public final class NodeStore implements CopiedStore {
       }
       return response;
     } catch (StatusException e) {
-      throw NodeCalls.exception(e);
+      throw Failure.exceptionOf(e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -109,7 +109,7 @@ public final class NodeStore implements CopiedStore {
         }
       }
     } catch (StatusException e) {
-      throw NodeCalls.exception(e);
+      throw Failure.exceptionOf(e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     } finally {

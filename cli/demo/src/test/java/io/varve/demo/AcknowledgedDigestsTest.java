@@ -92,7 +92,8 @@ class AcknowledgedDigestsTest {
   }
 
   private static Appended appended(long first, long last) {
-    return new Appended(first, last, Map.of(), Instant.EPOCH, false);
+    return new Appended(
+        first, last, Map.of(), Instant.EPOCH, false, List.of(), false, false, false);
   }
 
   private static NewEvent event(String source, String data) {

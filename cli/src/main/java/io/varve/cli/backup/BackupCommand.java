@@ -32,7 +32,8 @@ import io.varve.client.ClusterDescription.Member;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.transport.Failure;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.StoreCopy;
@@ -295,7 +296,7 @@ public final class BackupCommand extends ClientCommand {
     VarveException failure = new UnavailableException("no node is available to back up", null);
     while (untried.hasNext()) {
       try {
-        return NodeStore.begin(NodeCalls.channel(client, untried.next()), local);
+        return NodeStore.begin(InternalClient.of(client).channel(untried.next()), local);
       } catch (VarveException e) {
         // Another node may be free, or run a release that supports backups.
         failure = e;
@@ -396,7 +397,7 @@ public final class BackupCommand extends ClientCommand {
     } catch (StatusException e) {
       output.remark(
           "varve: the backup is complete, but the cluster could not record it: "
-              + NodeCalls.exception(e).getMessage()
+              + Failure.exceptionOf(e).getMessage()
               + ". Its metrics and 'varve erase status' miss this backup until you take another");
     }
   }

@@ -1,6 +1,6 @@
 package io.varve.cli.doctor;
 
-import io.varve.client.NodeReport;
+import io.varve.client.internal.api.NodeReport;
 import io.varve.config.Overrides;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,11 +4,12 @@ import io.varve.cli.command.MemberNames;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.Event;
-import io.varve.client.NodeReport;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ public record Survey(
       // A separate call on the open connection: a shorter round trip gives a more precise clock
       // offset.
       Instant asked = Instant.now();
-      NodeReport report = client.nodeReport();
+      NodeReport report = InternalClient.of(client).nodeReport();
       Duration half = Duration.between(asked, Instant.now()).dividedBy(2);
       Optional<Duration> ahead =
           report.clock().map(clock -> Duration.between(asked.plus(half), clock));

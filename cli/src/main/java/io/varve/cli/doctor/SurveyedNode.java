@@ -2,7 +2,7 @@ package io.varve.cli.doctor;
 
 import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
-import io.varve.client.NodeReport;
+import io.varve.client.internal.api.NodeReport;
 import java.time.Duration;
 import java.util.Optional;
 

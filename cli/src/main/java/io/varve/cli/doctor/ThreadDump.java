@@ -1,6 +1,6 @@
 package io.varve.cli.doctor;
 
-import io.varve.client.NodeReport;
+import io.varve.client.internal.api.NodeReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -11,6 +11,7 @@ import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.groups.GroupMessages;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -79,7 +80,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
       output.remark("--from does not move an existing group: use 'varve group rewind'");
     }
     GroupSettings current = existing(groups).orElse(settings);
-    if (!settings.filterCovers(current)) {
+    if (!GroupMessages.filterCovers(settings, current)) {
       output.remark("the group keeps its wider filter: use 'varve group update' to narrow it");
     }
     if (update && previous.isPresent()) {

@@ -64,7 +64,8 @@ final class GroupSettingsFlags {
         duration("--backoff", backoff),
         duration("--max-backoff", maxBackoff),
         count("--max-behind", maxBehind),
-        retryInterval());
+        retryInterval(),
+        Optional.empty());
   }
 
   /** Parses the flags, with defaults for those that were omitted. */

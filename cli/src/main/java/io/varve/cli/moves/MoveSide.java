@@ -6,7 +6,7 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.text.Sizes;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.moves.ImageReader;
 import io.varve.proto.features.Capability;
@@ -69,7 +69,7 @@ public final class MoveSide {
         new Calls() {
           @Override
           public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
-            return NodeCalls.call(client, method, request);
+            return InternalClient.of(client).call(method, request);
           }
         },
         log);

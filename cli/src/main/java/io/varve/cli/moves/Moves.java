@@ -2,7 +2,7 @@ package io.varve.cli.moves;
 
 import io.varve.cli.text.UnitText;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.node.moves.MoveStatus;
 import io.varve.proto.v1.ListMovesRequest;
 import io.varve.proto.v1.LogMove;
@@ -21,10 +21,10 @@ public final class Moves {
   public static SortedMap<String, LogMove> unfinished(VarveClient client) {
     return new TreeMap<>(
         MoveSide.await(
-                NodeCalls.call(
-                    client,
-                    MoveServiceGrpc.getListMovesMethod(),
-                    ListMovesRequest.getDefaultInstance()))
+                InternalClient.of(client)
+                    .call(
+                        MoveServiceGrpc.getListMovesMethod(),
+                        ListMovesRequest.getDefaultInstance()))
             .getMovesMap());
   }
 

@@ -6,11 +6,12 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
-import io.varve.client.ListTimersOptions;
 import io.varve.client.Paged;
 import io.varve.client.PendingTimer;
-import io.varve.client.TimersPage;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.ListTimersOptions;
+import io.varve.client.internal.api.TimersPage;
 import io.varve.client.internal.json.Json;
 import io.varve.client.internal.json.TimerJson;
 import io.varve.client.internal.text.Printable;
@@ -61,7 +62,7 @@ public final class TimerListCommand extends EventsCommand {
     }
     ListTimersOptions first =
         new ListTimersOptions(source == null ? "" : source, Instant.EPOCH, 0, 1);
-    if (client
+    if (InternalClient.of(client)
         .listTimersPageAsync(first)
         .thenApply(TimersPage::paused)
         .exceptionally(failure -> false)

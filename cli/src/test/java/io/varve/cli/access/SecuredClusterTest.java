@@ -24,7 +24,7 @@ import io.varve.client.TlsOptions;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.config.HostAndPort;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Grant;
@@ -229,7 +229,7 @@ class SecuredClusterTest {
   }
 
   private static String probe(VarveClient client, String address) {
-    return PeerServiceGrpc.newBlockingStub(NodeCalls.channel(client, address))
+    return PeerServiceGrpc.newBlockingStub(InternalClient.of(client).channel(address))
         .probe(ProbeRequest.getDefaultInstance())
         .getNodeId();
   }
@@ -375,7 +375,8 @@ class SecuredClusterTest {
     cluster.nodes.stop(2);
     try (VarveClient client = at(0, token)) {
       var stub =
-          LogServiceGrpc.newBlockingStub(NodeCalls.channel(client, cluster.nodes.address(0)));
+          LogServiceGrpc.newBlockingStub(
+              InternalClient.of(client).channel(cluster.nodes.address(0)));
       GetHeadRequest.Builder local = GetHeadRequest.newBuilder();
       local.getConsistencyBuilder().setLocal(true);
       Eventually.value(
@@ -396,7 +397,8 @@ class SecuredClusterTest {
     List<ListenableFuture<CreateLogsResponse>> calls = new ArrayList<>();
     try (VarveClient client = at(0, cluster.administrator)) {
       var stub =
-          ClusterServiceGrpc.newFutureStub(NodeCalls.channel(client, cluster.nodes.address(0)));
+          ClusterServiceGrpc.newFutureStub(
+              InternalClient.of(client).channel(cluster.nodes.address(0)));
       for (int i = 0; i < 200; i++) {
         calls.add(
             stub.createLogs(CreateLogsRequest.newBuilder().addNames("burst-" + i + "-x").build()));

@@ -12,7 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.varve.client.AppendRequest;
-import io.varve.client.DeliveryStream;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
@@ -43,7 +42,9 @@ import io.varve.client.Timer;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.DeliveryStream;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
@@ -301,7 +302,8 @@ class TenantsTest {
       VarveClient caller, int node, MethodDescriptor<?, ?> method, String log) throws IOException {
     CompletableFuture<String> answer = new CompletableFuture<>();
     ClientCall<Message, Message> call =
-        NodeCalls.channel(caller, cluster.nodes.address(node))
+        InternalClient.of(caller)
+            .channel(cluster.nodes.address(node))
             .newCall((MethodDescriptor<Message, Message>) method, CallOptions.DEFAULT);
     call.start(
         new ClientCall.Listener<>() {
@@ -430,15 +432,15 @@ class TenantsTest {
       administrator.log("shared-a").append(event("own" + node));
       try (VarveClient worker = at(node, token)) {
         Groups shared = worker.groups().ofPrefix("shared-");
-        assertThat(shared.fetchAsync("all", "w", 9, 1, Duration.ZERO).join())
+        assertThat(InternalGroups.of(shared).fetchAsync("all", "w", 9, 1, Duration.ZERO).join())
             .extracting(delivery -> delivery.events().get(0).source())
             .containsExactly("own" + node);
         assertThat(shared.describe("all").waiting()).isEqualTo(node + 1);
         try (VarveClient neighbour =
                 clientWithNewToken("neighbour" + node + " --rights consume --log shared-b");
             DeliveryStream theirs =
-                neighbour.groups().ofPrefix("shared-").join("all", "theirs", 1);
-            DeliveryStream ours = shared.join("all", "ours", 1)) {
+                InternalGroups.of(neighbour.groups().ofPrefix("shared-")).join("all", "theirs", 1);
+            DeliveryStream ours = InternalGroups.of(shared).join("all", "ours", 1)) {
           Eventually.holds(() ->
               theirs.poll(Eventually.TIMEOUT).isPresent()
                   && ours.poll(Eventually.TIMEOUT).isPresent());
@@ -460,7 +462,8 @@ class TenantsTest {
       assertThat(manager.log("shared-a").groups().create("own", GroupSettings.defaults())).isTrue();
       assertThatThrownBy(() -> shared.delete("all"))
           .hasMessageContaining("only part of that prefix");
-      assertThatThrownBy(shared.fetchAsync("all", "m", 1, 1, Duration.ZERO)::join)
+      assertThatThrownBy(
+              InternalGroups.of(shared).fetchAsync("all", "m", 1, 1, Duration.ZERO)::join)
           .hasMessageContaining("lacks the right 'consume'");
       shared.rewind("all", GroupStart.head());
     }

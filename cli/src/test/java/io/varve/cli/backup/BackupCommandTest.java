@@ -14,7 +14,7 @@ import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.SharedCluster;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
@@ -273,7 +273,7 @@ class BackupCommandTest {
     String good = done(cli.run("backup", target(), "--json")).get("backup").asString();
     try (BackupTarget at = BackupTargets.open(target(), Map.of(), S3Options.DEFAULTS);
         VarveClient client = VarveClient.builder().target(address).build();
-        NodeStore store = NodeStore.begin(NodeCalls.channel(client, address), false)) {
+        NodeStore store = NodeStore.begin(InternalClient.of(client).channel(address), false)) {
       Instant ahead = Instant.now().plus(Duration.ofDays(365));
       Backup made =
           new BackupWriter(at, "a test")

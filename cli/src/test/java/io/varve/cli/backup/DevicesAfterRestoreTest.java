@@ -7,9 +7,10 @@ import io.varve.cli.CliNodes;
 import io.varve.client.AppendRequest;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
-import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.OriginCut;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,14 +57,16 @@ class DevicesAfterRestoreTest {
         second = client.logIdentity().orElseThrow();
         assertThat(booking.lastSequence()).as("what older devices take as sent").isEqualTo(3);
         assertThat(booking.lostEvents()).isEqualTo(2);
-        assertThat(client.originCutAsync("device", "booking", first).get())
+        assertThat(InternalClient.of(client).originCutAsync("device", "booking", first).get())
             .hasValue(new OriginCut(1, 1, List.of()));
-        assertThat(client.originCutAsync("device", "person", first).get())
+        assertThat(InternalClient.of(client).originCutAsync("device", "person", first).get())
             .as("an erased event is not offered")
             .hasValue(new OriginCut(0, 1, List.of(2L)));
-        assertThat(client.originCutAsync("device", "after the backup", first).get())
+        assertThat(
+                InternalClient.of(client).originCutAsync("device", "after the backup", first).get())
             .hasValue(new OriginCut(0, 1, List.of()));
-        assertThat(client.originCutAsync("device", "booking", second).get()).isEmpty();
+        assertThat(InternalClient.of(client).originCutAsync("device", "booking", second).get())
+            .isEmpty();
 
         nodes.cli().run("import", "--json", export).done();
         assertThat(nodes.cli().run("read", "--source=booking", "--json").json()).hasSize(4);
@@ -75,10 +78,12 @@ class DevicesAfterRestoreTest {
     try (CliNodes nodes = nodes("third")) {
       assertThat(restore("second", nodes)).contains("Devices resend their own events");
       try (VarveClient client = started(nodes)) {
-        assertThat(client.originCutAsync("device", "booking", first).get())
+        assertThat(InternalClient.of(client).originCutAsync("device", "booking", first).get())
             .hasValue(new OriginCut(1, 1, List.of()));
-        assertThat(client.originCutAsync("device", "new", second).get()).isEmpty();
-        assertThat(client.originCutAsync("device", "new", UUID.randomUUID()).get())
+        assertThat(InternalClient.of(client).originCutAsync("device", "new", second).get())
+            .isEmpty();
+        assertThat(
+                InternalClient.of(client).originCutAsync("device", "new", UUID.randomUUID()).get())
             .as("another restore of the same backup")
             .isEmpty();
       }

@@ -434,7 +434,7 @@ final class ShopModel {
           }
           Object result = invoke(method, client, arguments);
           if (bug == Bug.READS_AT_SEVERAL_POSITIONS && result instanceof Head head) {
-            return new Head(Long.MAX_VALUE - 1, head.recorded(), head.logIdentity());
+            return new Head(Long.MAX_VALUE - 1, head.recorded(), head.logIdentity(), 0);
           }
           return bug == Bug.HIDES_ERASURES && result instanceof EventStream events
               ? withoutErasures(events)

@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.varve.cli.Cli;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.node.NodeConfig;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
@@ -122,7 +122,7 @@ class StandbyPageTest {
       for (String address : cluster.targets()) {
         AtomicReference<Metadata> headers = new AtomicReference<>();
         DescribeResponse described =
-            ClusterServiceGrpc.newBlockingStub(NodeCalls.channel(client, address))
+            ClusterServiceGrpc.newBlockingStub(InternalClient.of(client).channel(address))
                 .withInterceptors(
                     MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()))
                 .describe(DescribeRequest.getDefaultInstance());

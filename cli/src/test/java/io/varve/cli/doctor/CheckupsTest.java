@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.varve.cli.doctor.Finding.Severity;
 import io.varve.client.ClusterDescription;
-import io.varve.client.NodeReport;
+import io.varve.client.internal.api.NodeReport;
 import io.varve.node.membership.LeaderPlacement;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.Speed;
@@ -164,8 +164,7 @@ class CheckupsTest {
     SurveyedNode leader =
         new SurveyedNode(
             "127.0.0.1:1",
-            new ClusterDescription(
-                Optional.empty(), Optional.empty(), "n3", Optional.of("n3"), 1, List.of()),
+            description("n3", Optional.of("n3")),
             new NodeReport(
                 "n3",
                 "1",
@@ -193,11 +192,15 @@ class CheckupsTest {
                 "run 'varve cluster transfer-leader n1'; docs/runbook.md#appends-are-slow"));
   }
 
+  private static ClusterDescription description(String node, Optional<String> leader) {
+    return new ClusterDescription(
+        Optional.empty(), Optional.empty(), node, leader, 1, List.of(), List.of(), 1, List.of());
+  }
+
   private static SurveyedNode clock(String id, long aheadMillis, long errorMillis) {
     return new SurveyedNode(
         "127.0.0.1:1",
-        new ClusterDescription(
-            Optional.empty(), Optional.empty(), id, Optional.empty(), 1, List.of()),
+        description(id, Optional.empty()),
         report(1, Optional.empty()),
         Optional.of(Duration.ofMillis(aheadMillis)),
         Duration.ofMillis(errorMillis),

@@ -32,7 +32,9 @@ class GroupCheckupTest {
         parked,
         parked,
         List.of(),
-        stalled ? List.of("t-a") : List.of());
+        stalled ? List.of("t-a") : List.of(),
+        0,
+        List.of());
   }
 
   @Test

@@ -6,7 +6,7 @@ import io.varve.cli.doctor.Finding.Severity;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.ClusterDescription.Role;
-import io.varve.client.NodeReport;
+import io.varve.client.internal.api.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -45,11 +45,31 @@ class ReleaseCheckupTest {
   private static SurveyedNode node(String id, String version, int level, int activeLevel) {
     Optional<UUID> founded = Optional.of(new UUID(1, 1));
     Optional<Instant> time = Optional.of(Instant.EPOCH);
-    Member self = new Member(id, "", "", Role.FOLLOWER, true, 0, 0, false, level);
+    Member self =
+        new Member(
+            id,
+            "",
+            "",
+            Role.FOLLOWER,
+            true,
+            0,
+            0,
+            false,
+            level,
+            Optional.empty(),
+            Optional.empty());
     return new SurveyedNode(
         "",
         new ClusterDescription(
-            founded, founded, id, Optional.empty(), 1, List.of(self), List.of(), activeLevel),
+            founded,
+            founded,
+            id,
+            Optional.empty(),
+            1,
+            List.of(self),
+            List.of(),
+            activeLevel,
+            List.of()),
         new NodeReport(id, version, time, time, 1, "", 0, 0, 0, 0, "", List.of()),
         Optional.empty(),
         Duration.ZERO,

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
-import io.varve.client.DeliveryStream;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStatus;
 import io.varve.client.NewEvent;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.DeliveryStream;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
@@ -160,14 +161,16 @@ class GroupCommandsTest {
               .deadline(Eventually.TIMEOUT)
               .build()) {
         CompletableFuture<List<Delivery>> waiting =
-            through.groups().fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT);
+            InternalGroups.of(through.groups()).fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT);
         direct.append(NewEvent.builder("a", "T").build());
         List<Answer> answer = List.of(Answer.acknowledge(waiting.join().get(0).number()));
-        assertThat(through.groups().answerAsync("g", answer).join().confirmed()).hasSize(1);
-        assertThat(through.groups().answerAsync("g", answer).join().late()).hasSize(1);
+        assertThat(InternalGroups.of(through.groups()).answerAsync("g", answer).join().confirmed())
+            .hasSize(1);
+        assertThat(InternalGroups.of(through.groups()).answerAsync("g", answer).join().late())
+            .hasSize(1);
 
         direct.append(NewEvent.builder("b", "T").build());
-        DeliveryStream stream = through.groups().join("g", "c", 1);
+        DeliveryStream stream = InternalGroups.of(through.groups()).join("g", "c", 1);
         stream.grant(1);
         Eventually.holds(() ->
             direct
@@ -184,7 +187,10 @@ class GroupCommandsTest {
                 })
             .isInstanceOf(UnavailableException.class);
       }
-      assertThat(direct.groups().fetchAsync("g", "c", 9, 1, Eventually.TIMEOUT).join())
+      assertThat(
+              InternalGroups.of(direct.groups())
+                  .fetchAsync("g", "c", 9, 1, Eventually.TIMEOUT)
+                  .join())
           .extracting(delivery -> delivery.events().get(0).source() + delivery.attempt())
           .containsExactly("b1");
     }

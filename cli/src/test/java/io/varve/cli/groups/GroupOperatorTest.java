@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.varve.cli.Cli;
-import io.varve.client.Answer;
 import io.varve.client.AppendRequest;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
@@ -12,6 +11,8 @@ import io.varve.client.GroupUpdate;
 import io.varve.client.Groups;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
@@ -66,11 +67,14 @@ class GroupOperatorTest {
   private static void refuse(Groups groups, int deliveries) {
     for (int left = deliveries; left > 0; ) {
       List<Answer> answers =
-          groups.fetchAsync("g", "c", left, 1, Eventually.TIMEOUT).join().stream()
+          InternalGroups.of(groups)
+              .fetchAsync("g", "c", left, 1, Eventually.TIMEOUT)
+              .join()
+              .stream()
               .map(one -> Answer.refuse(one.number(), 0, "no paper"))
               .toList();
       assertThat(answers).isNotEmpty();
-      left -= groups.answerAsync("g", answers).join().confirmed().size();
+      left -= InternalGroups.of(groups).answerAsync("g", answers).join().confirmed().size();
     }
   }
 

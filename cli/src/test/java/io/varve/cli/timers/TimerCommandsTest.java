@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.Cli;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.testing.Eventually;
@@ -92,7 +92,8 @@ class TimerCommandsTest {
     try (TestCluster node = start();
         VarveClient client = VarveClient.builder().target(node.target()).build()) {
       run("timer set t --source a --type T --in 1d --json").done();
-      var released = ClusterServiceGrpc.newBlockingStub(NodeCalls.channel(client, node.target()));
+      var released =
+          ClusterServiceGrpc.newBlockingStub(InternalClient.of(client).channel(node.target()));
 
       assertThatThrownBy(() ->
               released.erase(

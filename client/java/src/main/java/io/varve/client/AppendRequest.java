@@ -60,51 +60,17 @@ public record AppendRequest(
     }
   }
 
-  /** Creates a request without shares. */
-  public AppendRequest(
-      List<NewEvent> events,
-      List<Condition> conditions,
-      Identity identity,
-      Optional<Duration> deadline,
-      Optional<Instant> recorded,
-      Optional<Reaction> reaction,
-      List<Timer> timers) {
-    this(events, conditions, identity, deadline, recorded, reaction, timers, List.of());
-  }
-
-  /** Creates a request without timers. */
-  public AppendRequest(
-      List<NewEvent> events,
-      List<Condition> conditions,
-      Identity identity,
-      Optional<Duration> deadline,
-      Optional<Instant> recorded,
-      Optional<Reaction> reaction) {
-    this(events, conditions, identity, deadline, recorded, reaction, List.of());
-  }
-
-  /** Creates a request that is not a reaction. */
-  public AppendRequest(
-      List<NewEvent> events,
-      List<Condition> conditions,
-      Identity identity,
-      Optional<Duration> deadline,
-      Optional<Instant> recorded) {
-    this(events, conditions, identity, deadline, recorded, Optional.empty());
-  }
-
-  /** Creates a request that is recorded at the current time. */
-  public AppendRequest(
-      List<NewEvent> events,
-      List<Condition> conditions,
-      Identity identity,
-      Optional<Duration> deadline) {
-    this(events, conditions, identity, deadline, Optional.empty());
-  }
-
   /** Creates a request with the client's deadline and a generated append id. */
   public static AppendRequest of(List<NewEvent> events, List<Condition> conditions) {
-    return new AppendRequest(events, conditions, Automatic.INSTANCE, Optional.empty());
+    return new AppendRequest(
+        events,
+        conditions,
+        Automatic.INSTANCE,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of());
   }
 
   /** Returns a copy that is a reaction to a delivered event. */

@@ -65,69 +65,6 @@ public sealed interface AppendResult {
       originPositions = List.copyOf(originPositions);
     }
 
-    /** Creates a result with {@code causeErased} false. */
-    public Appended(
-        long firstPosition,
-        long lastPosition,
-        Map<String, Long> versions,
-        Instant recorded,
-        boolean replayed,
-        List<Long> originPositions,
-        boolean uncompared,
-        boolean doneBefore) {
-      this(
-          firstPosition,
-          lastPosition,
-          versions,
-          recorded,
-          replayed,
-          originPositions,
-          uncompared,
-          doneBefore,
-          false);
-    }
-
-    /** Creates a result with {@code doneBefore} false. */
-    public Appended(
-        long firstPosition,
-        long lastPosition,
-        Map<String, Long> versions,
-        Instant recorded,
-        boolean replayed,
-        List<Long> originPositions,
-        boolean uncompared) {
-      this(
-          firstPosition,
-          lastPosition,
-          versions,
-          recorded,
-          replayed,
-          originPositions,
-          uncompared,
-          false);
-    }
-
-    /** Creates a result with {@code uncompared} and {@code doneBefore} false. */
-    public Appended(
-        long firstPosition,
-        long lastPosition,
-        Map<String, Long> versions,
-        Instant recorded,
-        boolean replayed,
-        List<Long> originPositions) {
-      this(firstPosition, lastPosition, versions, recorded, replayed, originPositions, false);
-    }
-
-    /** Creates the result of an append without an origin. */
-    public Appended(
-        long firstPosition,
-        long lastPosition,
-        Map<String, Long> versions,
-        Instant recorded,
-        boolean replayed) {
-      this(firstPosition, lastPosition, versions, recorded, replayed, List.of());
-    }
-
     /**
      * The version of a source after the append.
      *

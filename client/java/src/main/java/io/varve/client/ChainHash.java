@@ -20,9 +20,4 @@ public record ChainHash(
     Objects.requireNonNull(hash, "hash");
     Objects.requireNonNull(nodeId, "nodeId");
   }
-
-  /** Creates the hash of a log without erased or expired events. */
-  public ChainHash(long position, Bytes hash, String nodeId) {
-    this(position, hash, nodeId, 1, 0, 0);
-  }
 }

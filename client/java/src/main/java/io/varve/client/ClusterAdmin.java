@@ -47,9 +47,7 @@ public interface ClusterAdmin {
    *
    * @throws FailedPreconditionException if the node votes, or format level 5 is not active
    */
-  default void addStandby(String id, String peerAddress, String clientAddress) {
-    throw new UnsupportedOperationException("addStandby");
-  }
+  void addStandby(String id, String peerAddress, String clientAddress);
 
   /** Promotes a listener to a voter once it has caught up. */
   CompletableFuture<Void> promoteMemberAsync(String id);

@@ -42,28 +42,6 @@ public record ClusterDescription(
     standbys = List.copyOf(standbys);
   }
 
-  /** Creates a description without standbys. */
-  public ClusterDescription(
-      Optional<UUID> clusterId,
-      Optional<UUID> logIdentity,
-      String nodeId,
-      Optional<String> leaderId,
-      long term,
-      List<Member> members,
-      List<String> removedMembers,
-      int formatLevel) {
-    this(
-        clusterId,
-        logIdentity,
-        nodeId,
-        leaderId,
-        term,
-        members,
-        removedMembers,
-        formatLevel,
-        List.of());
-  }
-
   /** Returns the highest format level that any member supports. */
   public int newestFormatLevel() {
     return members.stream().mapToInt(Member::formatLevel).reduce(formatLevel, Math::max);
@@ -79,17 +57,6 @@ public record ClusterDescription(
         .filter(member -> formatLevel < newest && member.formatLevel() < newest)
         .map(Member::id)
         .toList();
-  }
-
-  /** Creates a description at format level 1 without removed members. */
-  public ClusterDescription(
-      Optional<UUID> clusterId,
-      Optional<UUID> logIdentity,
-      String nodeId,
-      Optional<String> leaderId,
-      long term,
-      List<Member> members) {
-    this(clusterId, logIdentity, nodeId, leaderId, term, members, List.of(), 1);
   }
 
   /**
@@ -127,43 +94,6 @@ public record ClusterDescription(
       Objects.requireNonNull(clientAddress, "clientAddress");
       Objects.requireNonNull(peerAddress, "peerAddress");
       Objects.requireNonNull(role, "role");
-    }
-
-    /** Creates a member with empty {@code link} and {@code diverged}. */
-    public Member(
-        String id,
-        String clientAddress,
-        String peerAddress,
-        Role role,
-        boolean reachable,
-        long head,
-        long appliedIndex,
-        boolean listener,
-        int formatLevel) {
-      this(
-          id,
-          clientAddress,
-          peerAddress,
-          role,
-          reachable,
-          head,
-          appliedIndex,
-          listener,
-          formatLevel,
-          Optional.empty(),
-          Optional.empty());
-    }
-
-    /** Creates a voting member that supports format level 1. */
-    public Member(
-        String id,
-        String clientAddress,
-        String peerAddress,
-        Role role,
-        boolean reachable,
-        long head,
-        long appliedIndex) {
-      this(id, clientAddress, peerAddress, role, reachable, head, appliedIndex, false, 1);
     }
   }
 

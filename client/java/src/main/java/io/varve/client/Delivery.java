@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.append.CausationMetadata;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,6 +29,7 @@ public record Delivery(long number, UUID group, String log, List<Event> events, 
     return event.source().isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Reaction(group, log, event.source(), event.version()).causedBy(log, event));
+            CausationMetadata.withCause(
+                new Reaction(group, log, event.source(), event.version()), log, event));
   }
 }

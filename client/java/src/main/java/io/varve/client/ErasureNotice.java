@@ -35,12 +35,6 @@ public record ErasureNotice(
     positions = List.copyOf(positions);
   }
 
-  /** A notice that covers only the events that it lists. */
-  public ErasureNotice(
-      Event event, List<Long> versions, List<Long> positions, String reason, String by) {
-    this(event, versions, positions, reason, by, 0);
-  }
-
   /** Parses the event; returns empty if it is no notice, or a {@link FieldErasureNotice}. */
   public static Optional<ErasureNotice> of(Event event) {
     return dataOf(event)

@@ -93,40 +93,6 @@ public interface Erasures {
       List<String> blockedGroups,
       List<String> relatedLogs,
       long unindexable) {
-    /** A report without unindexable events. */
-    public Report(
-        long events,
-        long unprovable,
-        long sources,
-        List<String> examples,
-        Expired expired,
-        List<String> blockedGroups,
-        List<String> relatedLogs) {
-      this(events, unprovable, sources, examples, expired, blockedGroups, relatedLogs, 0);
-    }
-
-    /** A report without related logs. */
-    public Report(
-        long events,
-        long unprovable,
-        long sources,
-        List<String> examples,
-        Expired expired,
-        List<String> blockedGroups) {
-      this(events, unprovable, sources, examples, expired, blockedGroups, List.of());
-    }
-
-    /** A report without blocked groups. */
-    public Report(
-        long events, long unprovable, long sources, List<String> examples, Expired expired) {
-      this(events, unprovable, sources, examples, expired, List.of());
-    }
-
-    /** A report without expired events. */
-    public Report(long events, long unprovable, long sources, List<String> examples) {
-      this(events, unprovable, sources, examples, Expired.NONE);
-    }
-
     public Report {
       examples = List.copyOf(examples);
       blockedGroups = List.copyOf(blockedGroups);
@@ -213,36 +179,6 @@ public interface Erasures {
       boolean mayMatchExpired,
       List<FormerCluster> formerClusters,
       List<String> copies) {
-    /** The status of a cluster that knows of no further copies. */
-    public Status(
-        Optional<Instant> newest,
-        List<Pending> pending,
-        List<String> removedMembers,
-        boolean backedUp,
-        boolean mayMatchExpired,
-        List<FormerCluster> formerClusters) {
-      this(newest, pending, removedMembers, backedUp, mayMatchExpired, formerClusters, List.of());
-    }
-
-    /** The status of a cluster that no log has moved to. */
-    public Status(
-        Optional<Instant> newest,
-        List<Pending> pending,
-        List<String> removedMembers,
-        boolean backedUp,
-        boolean mayMatchExpired) {
-      this(newest, pending, removedMembers, backedUp, mayMatchExpired, List.of());
-    }
-
-    /** The status of erasures that matched no unidentified events. */
-    public Status(
-        Optional<Instant> newest,
-        List<Pending> pending,
-        List<String> removedMembers,
-        boolean backedUp) {
-      this(newest, pending, removedMembers, backedUp, false);
-    }
-
     public Status {
       pending = List.copyOf(pending);
       removedMembers = List.copyOf(removedMembers);
@@ -267,9 +203,7 @@ public interface Erasures {
    *
    * @throws IllegalArgumentException if the position is negative
    */
-  default Erasures upToPosition(long position) {
-    throw new UnsupportedOperationException("upToPosition");
-  }
+  Erasures upToPosition(long position);
 
   /** Reports what {@link #erase} would do now, without changing anything. */
   Report preview(Selection selection);
@@ -291,9 +225,7 @@ public interface Erasures {
    * Reports what {@link #eraseFields(Selection, ErasedFields, String)} would do now, without
    * changing anything. Throws if that call would refuse an event.
    */
-  default FieldReport previewFields(Selection selection, ErasedFields fields) {
-    throw new UnsupportedOperationException("previewFields");
-  }
+  FieldReport previewFields(Selection selection, ErasedFields fields);
 
   /**
    * Sets fields of the selected events to {@code null}, and removes tags, in atomic steps of up to
@@ -313,10 +245,7 @@ public interface Erasures {
   }
 
   /** Erases fields on behalf of {@code by}, which the notices record after the token's name. */
-  default FieldReport eraseFields(
-      Selection selection, ErasedFields fields, String reason, String by) {
-    throw new UnsupportedOperationException("eraseFields");
-  }
+  FieldReport eraseFields(Selection selection, ErasedFields fields, String reason, String by);
 
   /**
    * Reports what {@link #eraseFields(MarkedTypes, String, String)} would do now, without changing
@@ -327,10 +256,8 @@ public interface Erasures {
   }
 
   /** Previews {@link #eraseFields(MarkedTypes, Collection, String, String, Consumer)}. */
-  default FieldReport previewFields(
-      MarkedTypes types, Collection<String> subjects, Consumer<Progress> onProgress) {
-    throw new UnsupportedOperationException("previewFields");
-  }
+  FieldReport previewFields(
+      MarkedTypes types, Collection<String> subjects, Consumer<Progress> onProgress);
 
   /**
    * Erases one person's {@link io.varve.client.commands.Personal} fields, and the tags declared on
@@ -362,14 +289,12 @@ public interface Erasures {
    * @param onProgress runs on the calling thread, after every 10,000 events and after each pass. An
    *     exception from it ends the erasure
    */
-  default FieldReport eraseFields(
+  FieldReport eraseFields(
       MarkedTypes types,
       Collection<String> subjects,
       String reason,
       String by,
-      Consumer<Progress> onProgress) {
-    throw new UnsupportedOperationException("eraseFields");
-  }
+      Consumer<Progress> onProgress);
 
   /**
    * Reports whether the members have purged erased bytes from their files, which they do within a

@@ -40,19 +40,14 @@ public record Filter(
     }
   }
 
-  /** Creates a filter without source prefixes. */
-  public Filter(List<FilterItem> anyOf, Optional<List<String>> exceptTypes) {
-    this(anyOf, exceptTypes, List.of());
-  }
-
   /** Events that match any of the items. */
   public Filter(List<FilterItem> anyOf) {
-    this(anyOf, Optional.empty());
+    this(anyOf, Optional.empty(), List.of());
   }
 
   /** Any event; for reads and subscriptions. */
   public static Filter anyEvent() {
-    return new Filter(List.of(), Optional.of(List.of()));
+    return new Filter(List.of(), Optional.of(List.of()), List.of());
   }
 
   /**

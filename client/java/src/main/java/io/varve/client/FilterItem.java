@@ -37,17 +37,6 @@ public record FilterItem(
     fields = List.copyOf(fields);
   }
 
-  /** Creates an item without fields. */
-  public FilterItem(
-      String source,
-      String sourceType,
-      String streamType,
-      String streamId,
-      List<String> types,
-      List<String> tags) {
-    this(source, sourceType, streamType, streamId, types, tags, List.of());
-  }
-
   boolean matches(Event event) {
     return (source.isEmpty() || source.equals(event.source()))
         && (sourceType.isEmpty() || sourceType.equals(event.sourceType()))

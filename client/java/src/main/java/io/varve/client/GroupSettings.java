@@ -1,7 +1,5 @@
 package io.varve.client;
 
-import io.varve.client.internal.transport.Convert;
-import io.varve.sources.GroupFilters;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,17 +29,6 @@ public record GroupSettings(
     Duration maxBackoff,
     int maxBehind,
     Duration retryParked) {
-  /** Settings that never retry parked sources. */
-  public GroupSettings(
-      Optional<Filter> filter,
-      Duration timeToAnswer,
-      int attempts,
-      Duration backoff,
-      Duration maxBackoff,
-      int maxBehind) {
-    this(filter, timeToAnswer, attempts, backoff, maxBackoff, maxBehind, Duration.ZERO);
-  }
-
   public GroupSettings {
     Objects.requireNonNull(filter, "filter");
     Objects.requireNonNull(timeToAnswer, "timeToAnswer");
@@ -72,17 +59,8 @@ public record GroupSettings(
         10,
         Duration.ofSeconds(1),
         Duration.ofMinutes(1),
-        4_096);
-  }
-
-  /**
-   * Returns whether a group with these settings receives every event that {@code other}'s filter
-   * selects.
-   */
-  public boolean filterCovers(GroupSettings other) {
-    return GroupFilters.covers(
-        Convert.filter(filter.orElseGet(Filter::anyEvent)),
-        Convert.filter(other.filter.orElseGet(Filter::anyEvent)));
+        4_096,
+        Duration.ZERO);
   }
 
   /** Returns a copy with this filter. */

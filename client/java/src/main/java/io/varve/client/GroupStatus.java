@@ -37,33 +37,6 @@ public record GroupStatus(
     List<String> stalledLogs,
     long failingSources,
     List<Failing> failing) {
-  /** A status without failing sources. */
-  public GroupStatus(
-      Group group,
-      long waiting,
-      boolean atLeast,
-      Optional<Instant> oldest,
-      OptionalLong checkpoint,
-      List<Consumer> consumers,
-      long parkedSources,
-      long parkedEvents,
-      List<Parked> parked,
-      List<String> stalledLogs) {
-    this(
-        group,
-        waiting,
-        atLeast,
-        oldest,
-        checkpoint,
-        consumers,
-        parkedSources,
-        parkedEvents,
-        parked,
-        stalledLogs,
-        0,
-        List.of());
-  }
-
   public GroupStatus {
     consumers = List.copyOf(consumers);
     parked = List.copyOf(parked);
@@ -101,20 +74,7 @@ public record GroupStatus(
       String error,
       Instant since,
       long events,
-      boolean erasureNotice) {
-    /** A source that is parked on an ordinary event. */
-    public Parked(
-        String log,
-        String source,
-        long version,
-        long position,
-        int attempts,
-        String error,
-        Instant since,
-        long events) {
-      this(log, source, version, position, attempts, error, since, events, false);
-    }
-  }
+      boolean erasureNotice) {}
 
   /**
    * A source whose event has failed and will be retried, or was deferred, which counts no attempt.

@@ -21,17 +21,6 @@ public record GroupUpdate(
     Optional<Duration> retryParked,
     Optional<Filter> filter) {
 
-  /** An update that keeps the filter. */
-  public GroupUpdate(
-      Optional<Duration> timeToAnswer,
-      OptionalInt attempts,
-      Optional<Duration> backoff,
-      Optional<Duration> maxBackoff,
-      OptionalInt maxBehind,
-      Optional<Duration> retryParked) {
-    this(timeToAnswer, attempts, backoff, maxBackoff, maxBehind, retryParked, Optional.empty());
-  }
-
   public GroupUpdate {
     Objects.requireNonNull(timeToAnswer, "timeToAnswer");
     Objects.requireNonNull(backoff, "backoff");
@@ -57,11 +46,6 @@ public record GroupUpdate(
     public Result {
       filterAppliesAfter = Collections.unmodifiableMap(new TreeMap<>(filterAppliesAfter));
     }
-
-    /** The result of an update without a filter. */
-    public Result(GroupSettings previous, GroupSettings current) {
-      this(previous, current, Map.of());
-    }
   }
 
   /** Returns an update that changes nothing. */
@@ -72,6 +56,7 @@ public record GroupUpdate(
         Optional.empty(),
         Optional.empty(),
         OptionalInt.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -1,18 +1,15 @@
 package io.varve.client;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Manages the consumer groups of a log or of a log name prefix. Use {@code GroupConsumer} to
  * consume one.
  *
- * <p>Thread-safe. Calls block unless they return a future, are safe to retry, and fail with a
- * {@link VarveException} such as {@link GroupNotFoundException}. They require format level 4.
- * Changing groups requires the right {@code groups}, consuming requires {@code consume}, and
- * inspecting either one.
+ * <p>Thread-safe. Calls block, are safe to retry, and fail with a {@link VarveException} such as
+ * {@link GroupNotFoundException}. They require format level 4. Changing groups requires the right
+ * {@code groups}, consuming requires {@code consume}, and inspecting either one.
  */
 public interface Groups {
   /** Returns the groups that span all current and future logs with this name prefix. */
@@ -52,9 +49,7 @@ public interface Groups {
    * @throws FailedPreconditionException if {@code retryParked} is turned on below format level 5,
    *     or a filter is given below level 7
    */
-  default GroupUpdate.Result update(String name, GroupUpdate changes) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support update");
-  }
+  GroupUpdate.Result update(String name, GroupUpdate changes);
 
   /**
    * Lists the groups that deliver this log's events, including prefix groups; for a prefix, the
@@ -94,7 +89,9 @@ public interface Groups {
    *
    * @return false if the source is not parked at or below that version
    */
-  boolean skip(String name, String source, long upToVersion);
+  default boolean skip(String name, String source, long upToVersion) {
+    return skipUpTo(name, source, upToVersion).isPresent();
+  }
 
   /**
    * Like {@link #skip}, but returns the last version skipped. It is lower than requested if the
@@ -104,47 +101,8 @@ public interface Groups {
    * @return empty if the source is not parked at or below that version, as when the call was
    *     retried after a lost response
    */
-  default OptionalLong skipUpTo(String name, String source, long upToVersion) {
-    return skip(name, source, upToVersion) ? OptionalLong.of(0) : OptionalLong.empty();
-  }
+  OptionalLong skipUpTo(String name, String source, long upToVersion);
 
   /** Removes a group; returns false if there was none. */
   boolean delete(String name);
-
-  /**
-   * Opens a delivery stream with no credit. Does not block; the stream reports errors.
-   *
-   * @param consumer the consumer's name as shown to operators, at most 128 bytes
-   * @param batchEvents the maximum number of events per delivery, 1 to 1,000
-   */
-  DeliveryStream join(String name, String consumer, int batchEvents);
-
-  /**
-   * Like {@link #join}, but the stream's deliveries are held for 5 s after it breaks or the leader
-   * changes, so that the next stream can claim them.
-   *
-   * @param claims up to 8,192 deliveries of earlier streams whose answers are not confirmed. Those
-   *     that are no longer open are {@linkplain DeliveryStream.News#cancelled cancelled} in the
-   *     first message; answer the others on this stream
-   */
-  default DeliveryStream joinResumable(
-      String name, String consumer, int batchEvents, List<Delivery> claims) {
-    return join(name, consumer, batchEvents);
-  }
-
-  /**
-   * Fetches deliveries, which stay open until they are answered or time out. Deliveries that arrive
-   * after the future is cancelled are handed back.
-   *
-   * @param limit the maximum number of deliveries, 1 to 4,096
-   * @param wait how long to wait for the first delivery before returning an empty list
-   */
-  CompletableFuture<List<Delivery>> fetchAsync(
-      String name, String consumer, int limit, int batchEvents, Duration wait);
-
-  /**
-   * Answers up to 4,096 deliveries. An answer that is resent after a lost response is reported as
-   * late.
-   */
-  CompletableFuture<Answer.Receipt> answerAsync(String name, List<Answer> answers);
 }

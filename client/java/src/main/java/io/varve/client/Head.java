@@ -19,9 +19,4 @@ public record Head(
     Objects.requireNonNull(recorded, "recorded");
     Objects.requireNonNull(logIdentity, "logIdentity");
   }
-
-  /** The head of a log without expired events. */
-  public Head(long position, Optional<Instant> recorded, UUID logIdentity) {
-    this(position, recorded, logIdentity, 0);
-  }
 }

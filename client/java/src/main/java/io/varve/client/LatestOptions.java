@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.api.PageSizes;
 import io.varve.client.internal.text.Names;
 import java.time.Duration;
 import java.util.Objects;
@@ -47,18 +48,6 @@ public record LatestOptions(
       throw new IllegalArgumentException("position must not be negative: " + asOf);
     }
     PageSizes.require(pageSize, MAX_PAGE_SIZE);
-  }
-
-  /** Creates options for one source. */
-  public LatestOptions(
-      String source,
-      String keyPrefix,
-      String afterKey,
-      long asOf,
-      int pageSize,
-      ReadConsistency consistency,
-      Optional<Duration> deadline) {
-    this(source, keyPrefix, afterKey, asOf, pageSize, consistency, deadline, "", "");
   }
 
   /** Every key of a source, linearizable. */

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.api.PageSizes;
 import java.util.Objects;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.api.PageSizes;
 import io.varve.client.internal.text.Names;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,16 +37,6 @@ public record ListSourcesOptions(
     if (expiredFrom < 0) {
       throw new IllegalArgumentException("expiredFrom must not be negative: " + expiredFrom);
     }
-  }
-
-  /** Options that skip no source. */
-  public ListSourcesOptions(
-      String prefix,
-      String afterSource,
-      int pageSize,
-      ReadConsistency consistency,
-      Optional<Duration> deadline) {
-    this(prefix, afterSource, pageSize, consistency, deadline, 0);
   }
 
   /** Every source. */

@@ -29,10 +29,4 @@ public record LogDescription(
     Objects.requireNonNull(created, "created");
     Objects.requireNonNull(movedTo, "movedTo");
   }
-
-  /** Describes a log that has not moved away. */
-  public LogDescription(
-      String name, UUID identity, long head, long bytes, Optional<Instant> created) {
-    this(name, identity, head, bytes, created, Optional.empty());
-  }
 }

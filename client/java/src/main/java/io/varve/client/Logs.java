@@ -53,17 +53,12 @@ public interface Logs {
    * @throws LogNotFoundException if the log does not exist
    * @throws FailedPreconditionException if format level 7 is not active
    */
-  default void pauseTimers(String name) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support pauseTimers");
-  }
+  void pauseTimers(String name);
 
   /**
    * Ends a {@linkplain #pauseTimers pause}, if any, and fails like it. Overdue timers fire at once.
    */
-  default void resumeTimers(String name) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support resumeTimers");
-  }
+  void resumeTimers(String name);
 
   /**
    * Watches all current and future accessible logs with this name prefix. The caller must close the

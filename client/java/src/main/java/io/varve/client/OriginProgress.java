@@ -12,11 +12,6 @@ package io.varve.client;
  */
 public record OriginProgress(long lastSequence, long head, long lostEvents) {
 
-  /** Progress without lost events. */
-  public OriginProgress(long lastSequence, long head) {
-    this(lastSequence, head, 0);
-  }
-
   /** Returns the next expected sequence number. */
   public long nextSequence() {
     return lastSequence + 1;

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import io.varve.client.internal.append.CausationMetadata;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -42,13 +41,6 @@ public record Reaction(
   /** Creates a reaction that records no cause. */
   public Reaction(UUID group, String log, String source, long version) {
     this(group, log, source, version, "", "");
-  }
-
-  /** Returns a copy with the causation and correlation ids that an event of a log passes on. */
-  public Reaction causedBy(String causeLog, Event cause) {
-    String id = cause.id().isEmpty() ? causeLog + "@" + cause.position() : cause.id();
-    return new Reaction(
-        group, log, source, version, id, CausationMetadata.correlationId(cause).orElse(id));
   }
 
   /**

@@ -56,29 +56,6 @@ public record ReadOptions(
     }
   }
 
-  /** Creates options with {@code tellMissing} and {@code tellErasures} off. */
-  public ReadOptions(
-      Optional<String> source,
-      Optional<Filter> filter,
-      OptionalLong fromPosition,
-      OptionalLong fromVersion,
-      boolean backward,
-      long limit,
-      ReadConsistency consistency,
-      Optional<Duration> deadline) {
-    this(
-        source,
-        filter,
-        fromPosition,
-        fromVersion,
-        backward,
-        limit,
-        consistency,
-        deadline,
-        false,
-        false);
-  }
-
   /** The whole log, oldest first. */
   public static ReadOptions wholeLog() {
     return builder().build();

@@ -17,11 +17,6 @@ public record SourceState(
     Objects.requireNonNull(source, "source");
   }
 
-  /** The state of a source without expired events. */
-  public SourceState(String source, long version, long lastPosition, long head) {
-    this(source, version, lastPosition, head, 0);
-  }
-
   /** Whether the source has any event. */
   public boolean exists() {
     return version > 0;

@@ -35,21 +35,6 @@ public record SubscribeOptions(
     }
   }
 
-  /** Creates options without a name. */
-  public SubscribeOptions(
-      Optional<String> source,
-      Optional<Filter> filter,
-      Start start,
-      boolean tellMissing,
-      boolean tellErasures) {
-    this(source, filter, start, tellMissing, tellErasures, "");
-  }
-
-  /** Creates options with {@code tellMissing} and {@code tellErasures} off. */
-  public SubscribeOptions(Optional<String> source, Optional<Filter> filter, Start start) {
-    this(source, filter, start, false, false);
-  }
-
   /** The whole log from its first event. */
   public static SubscribeOptions wholeLog() {
     return builder().build();

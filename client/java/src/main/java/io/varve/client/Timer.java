@@ -4,8 +4,6 @@ import io.varve.client.internal.text.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
 
 /**
  * Sets or cancels a timer, atomically with the append that it is part of. A timer is identified by
@@ -61,22 +59,6 @@ public record Timer(
   }
 
   /**
-   * Returns this timer as an append takes it.
-   *
-   * @param defaultSource used unless the timer has a source
-   * @param encode encodes an event object for a source; not called for a {@link NewEvent}
-   */
-  public Timer encoded(String defaultSource, BiFunction<String, Object, NewEvent> encode) {
-    String owner = source.isEmpty() ? defaultSource : source;
-    return new Timer(
-        owner,
-        name,
-        at,
-        delay,
-        event.map(one -> one instanceof NewEvent ? one : encode.apply(owner, one)));
-  }
-
-  /**
    * Returns the encoded event; empty for a cancellation.
    *
    * @throws IllegalArgumentException if the event is not a {@link NewEvent}
@@ -93,10 +75,5 @@ public record Timer(
               + one.getClass().getName()
               + ": outside commands and aggregates, pass a NewEvent, such as codec.encode(source, event).build()");
     });
-  }
-
-  /** Returns a copy whose encoded event, if it has one, is changed by a function. */
-  public Timer mapEvent(UnaryOperator<NewEvent> change) {
-    return new Timer(source, name, at, delay, newEvent().map(change));
   }
 }

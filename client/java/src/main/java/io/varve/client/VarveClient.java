@@ -45,9 +45,7 @@ public interface VarveClient extends AutoCloseable {
   }
 
   /** Returns what {@link Builder#tracing} has set. */
-  default Tracing tracing() {
-    return Tracing.none();
-  }
+  Tracing tracing();
 
   // ---- other logs ----
 
@@ -58,27 +56,14 @@ public interface VarveClient extends AutoCloseable {
    * LogNotFoundException} while the log does not exist.
    *
    * @throws IllegalArgumentException if the name is empty
-   * @throws UnsupportedOperationException in the default implementation
    */
-  default VarveClient log(String name) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support multiple logs");
-  }
+  VarveClient log(String name);
 
-  /** Returns the name of this client's log. The default implementation returns "default". */
-  default String logName() {
-    return "default";
-  }
+  /** Returns the name of this client's log. */
+  String logName();
 
-  /**
-   * Returns the API for creating, listing and dropping logs.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default Logs logs() {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support multiple logs");
-  }
+  /** Returns the API for creating, listing and dropping logs. */
+  Logs logs();
 
   /**
    * Returns a client of this log for each {@linkplain Builder#otherCluster cluster}, in the order
@@ -88,62 +73,30 @@ public interface VarveClient extends AutoCloseable {
    * <p>Use them for what spans the logs of a prefix: groups, schemas, watches and projections. A
    * client of several clusters throws {@link IllegalStateException} for those.
    */
-  default List<VarveClient> clusters() {
-    return List.of(this);
-  }
+  List<VarveClient> clusters();
 
   // ---- erasure and retention ----
 
-  /**
-   * Returns the erasure API of this client's log.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default Erasures erasures() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support erasure");
-  }
+  /** Returns the erasure API of this client's log. */
+  Erasures erasures();
 
-  /**
-   * Returns the retention rules of this client's log.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default Rules rules() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support rules");
-  }
+  /** Returns the retention rules of this client's log. */
+  Rules rules();
 
   // ---- schemas ----
 
-  /**
-   * Returns the schemas of this client's log.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default Schemas schemas() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support schemas");
-  }
+  /** Returns the schemas of this client's log. */
+  Schemas schemas();
 
   // ---- field indexes ----
 
-  /**
-   * Returns the field indexes of this client's log.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default Indexes indexes() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
-  }
+  /** Returns the field indexes of this client's log. */
+  Indexes indexes();
 
   // ---- consumer groups ----
 
-  /**
-   * Returns the consumer groups of this client's log.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default Groups groups() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support groups");
-  }
+  /** Returns the consumer groups of this client's log. */
+  Groups groups();
 
   // ---- connecting ----
 
@@ -152,9 +105,7 @@ public interface VarveClient extends AutoCloseable {
    * Completes when a majority has responded and appends can be sent, or fails at the deadline.
    * Calling it is optional.
    */
-  default CompletableFuture<Void> connectAsync() {
-    return headAsync(ReadConsistency.linearizable()).thenAccept(head -> {});
-  }
+  CompletableFuture<Void> connectAsync();
 
   // ---- appending ----
 
@@ -260,12 +211,8 @@ public interface VarveClient extends AutoCloseable {
    * the next page.
    *
    * @throws IllegalArgumentException if the options have no limit, or one above 10,000
-   * @throws UnsupportedOperationException in the default implementation
    */
-  default CompletableFuture<EventsPage> readPageAsync(ReadOptions options) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support readPageAsync");
-  }
+  CompletableFuture<EventsPage> readPageAsync(ReadOptions options);
 
   /**
    * Reads the newest event of each key, sorted by key, omitting keys removed by a tombstone.
@@ -301,32 +248,16 @@ public interface VarveClient extends AutoCloseable {
   /**
    * Lists current shares. Returns immediately; errors are thrown during iteration. The caller must
    * close the result.
-   *
-   * @throws UnsupportedOperationException in the default implementation
    */
-  default Paged<Share> listShares(ListSharesOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
-  }
-
-  /**
-   * Lists one page of shares; continue with {@link SharesPage#next()}.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default CompletableFuture<SharesPage> listSharesPageAsync(ListSharesOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
-  }
+  Paged<Share> listShares(ListSharesOptions options);
 
   /**
    * Asks what a caller's shares allow, whatever its other grants. Linearizable; blocks.
    *
    * @param caller its user, its client, or both
    * @param source a source, or a prefix that stands for all sources under it
-   * @throws UnsupportedOperationException in the default implementation
    */
-  default ShareCheck checkShare(List<Share.Holder> caller, String source) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support shares");
-  }
+  ShareCheck checkShare(List<Share.Holder> caller, String source);
 
   /** Lists all pending timers of the log, as {@link #listTimers(String)} does. */
   default Paged<PendingTimer> listTimers() {
@@ -336,21 +267,8 @@ public interface VarveClient extends AutoCloseable {
   /**
    * Lists a source's pending timers, soonest first. Each page is linearizable. Returns immediately;
    * errors are thrown during iteration. The caller must close the result.
-   *
-   * @throws UnsupportedOperationException in the default implementation
    */
-  default Paged<PendingTimer> listTimers(String source) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support timers");
-  }
-
-  /**
-   * Lists one page of pending timers; continue with {@link TimersPage#next()}.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default CompletableFuture<TimersPage> listTimersPageAsync(ListTimersOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support timers");
-  }
+  Paged<PendingTimer> listTimers(String source);
 
   /** Finds the newest position recorded at or before a time; 0 if there is none. */
   CompletableFuture<Long> positionAtAsync(Instant recorded, ReadConsistency consistency);
@@ -374,18 +292,6 @@ public interface VarveClient extends AutoCloseable {
 
   /** Blocking form of {@link #originProgressAsync}. */
   OriginProgress originProgress(String clientId, String bufferId, ReadConsistency consistency);
-
-  /**
-   * Finds out, with a linearizable read, whether a buffer may resend its events after a restore.
-   *
-   * @param formerLog the log's identity when the buffer sent them
-   * @return empty unless the operator chose the restore point
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default CompletableFuture<Optional<OriginCut>> originCutAsync(
-      String clientId, String bufferId, UUID formerLog) {
-    throw new UnsupportedOperationException("originCutAsync");
-  }
 
   /**
    * Reads the chain hash of one node's replica at a position, once the node has applied it; 0 = its
@@ -426,29 +332,8 @@ public interface VarveClient extends AutoCloseable {
   /** Blocking form of {@link #describeAsync}. */
   ClusterDescription describe();
 
-  /**
-   * Returns the cluster administration API.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default ClusterAdmin admin() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support admin");
-  }
-
-  /**
-   * Reports the responding node's disk usage, clock and release. To query a specific node, build a
-   * client with only that target and {@link Builder#learnAddresses} off.
-   *
-   * @throws UnsupportedOperationException in the default implementation
-   */
-  default CompletableFuture<NodeReport> nodeReportAsync() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support nodeReport");
-  }
-
-  /** Blocking form of {@link #nodeReportAsync}. */
-  default NodeReport nodeReport() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support nodeReport");
-  }
+  /** Returns the cluster administration API. */
+  ClusterAdmin admin();
 
   /**
    * Returns the log identity that was configured or learned from the first response; empty until it

@@ -2,15 +2,15 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.internal.groups.GroupMessages;
 import org.junit.jupiter.api.Test;
 
 class GroupSettingsTest {
   private static final Filter ALL = Filter.anyEvent();
 
   private static boolean covers(Filter wide, Filter narrow) {
-    return GroupSettings.defaults()
-        .withFilter(wide)
-        .filterCovers(GroupSettings.defaults().withFilter(narrow));
+    return GroupMessages.filterCovers(
+        GroupSettings.defaults().withFilter(wide), GroupSettings.defaults().withFilter(narrow));
   }
 
   private static void assertWider(Filter wide, Filter narrow) {

@@ -7,6 +7,7 @@ import io.varve.client.commands.EventType;
 import io.varve.client.commands.Rejection;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Receipts;
 import io.varve.client.groups.Refusal;
 import io.varve.client.intents.Intent;
 import io.varve.client.intents.IntentHandlers;
@@ -74,9 +75,8 @@ final class ScenarioWorker implements AutoCloseable {
         GroupConsumer.builder(client, "g")
             .concurrency(call.path("concurrency").asInt(1))
             .batchEvents(10)
-            .otherwise(this::handle)
-            .onReceipt(receipt ->
-                receipt.confirmed().forEach(number -> reports.add("confirmed " + number)));
+            .otherwise(this::handle);
+    Receipts.onConfirmed(consumer, number -> reports.add("confirmed " + number));
     if (call.has("notices")) {
       consumer
           .onErased((notice, delivered) ->

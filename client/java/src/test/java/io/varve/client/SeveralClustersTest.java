@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.TlsServerCredentials;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
@@ -143,7 +144,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
         client::head,
         () -> client.append(event("s", "a")),
         () -> client.read(ReadOptions.wholeLog()).head(),
-        () -> client.groups().join("group", "consumer", 1),
+        () -> InternalGroups.of(client.groups()).join("group", "consumer", 1),
         () -> client.logs().describe(name),
         () -> client.logs().create(name),
         () -> client.logs().drop(name));
@@ -185,7 +186,7 @@ class SeveralClustersTest extends ScriptedClusterTest {
     client.append(event("s", "b"));
     var _ =
         ClusterServiceGrpc.newBlockingStub(
-                NodeCalls.channel(client.clusters().get(1), second.address()))
+                InternalClient.of(client.clusters().get(1)).channel(second.address()))
             .describe(DescribeRequest.getDefaultInstance());
 
     assertThat(second.received).hasSize(1);
@@ -199,7 +200,9 @@ class SeveralClustersTest extends ScriptedClusterTest {
     assertThat(
             List.<Runnable>of(
                 () -> client.logs().watch("tenant-"),
-                () -> client.groups().ofPrefix("tenant-").join("group", "consumer", 1),
+                () ->
+                    InternalGroups.of(client.groups().ofPrefix("tenant-"))
+                        .join("group", "consumer", 1),
                 () -> client.schemas().ofPrefix("tenant-").list()))
         .allSatisfy(
             call -> assertThatThrownBy(call::run).hasMessageContaining("client.clusters()"));

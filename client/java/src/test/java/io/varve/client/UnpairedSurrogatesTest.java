@@ -3,6 +3,7 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.varve.client.internal.api.ListTimersOptions;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;

@@ -25,7 +25,8 @@ record FilterProperties(
   }
 
   Filter toFilter() {
-    FilterItem item = new FilterItem(source, sourceType, streamType, streamId, types, tags);
+    FilterItem item =
+        new FilterItem(source, sourceType, streamType, streamId, types, tags, List.of());
     List<FilterItem> items = item.equals(FilterItem.builder().build()) ? List.of() : List.of(item);
     return exceptTypes.isEmpty() && sourcePrefixes.isEmpty()
         ? new Filter(items)

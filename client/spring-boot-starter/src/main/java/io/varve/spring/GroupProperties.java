@@ -9,6 +9,7 @@ import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.PermissionDeniedException;
+import io.varve.client.internal.groups.GroupMessages;
 import io.varve.client.internal.json.FilterJson;
 import io.varve.client.serialization.EventTypes;
 import java.time.Duration;
@@ -109,7 +110,7 @@ record GroupProperties(
   }
 
   private void compare(String name, GroupSettings own, GroupSettings existing) {
-    if (filter != null && !existing.filterCovers(own)) {
+    if (filter != null && !GroupMessages.filterCovers(existing, own)) {
       throw new IllegalStateException(
           "varve.groups.%s.filter is %s, but the group exists with %s. Widen it first, with 'varve group update --filter'"
               .formatted(

@@ -42,16 +42,10 @@ public interface ReadModels {
   Applied await(Class<?> readModel, long position);
 
   /** Like {@link #await(Class, long)}, for one of {@linkplain ReadModel#logs several logs}. */
-  default Applied await(Class<?> readModel, String log, long position) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support several logs");
-  }
+  Applied await(Class<?> readModel, String log, long position);
 
   /** Like {@link #runner}, for a read model over {@linkplain ReadModel#logs several logs}. */
-  default LogsRunner<?> logsRunner(Class<?> readModel) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not support several logs");
-  }
+  LogsRunner<?> logsRunner(Class<?> readModel);
 
   /**
    * Returns a read model's runner, for its parked sources and metrics. Do not close or keep it.

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -46,87 +45,6 @@ public record VarveProperties(
     @DefaultValue Health health,
     @DefaultValue List<OtherCluster> otherClusters,
     @DefaultValue("false") boolean causation) {
-
-  @ConstructorBinding
-  public VarveProperties {}
-
-  /** Creates properties without causation. */
-  public VarveProperties(
-      List<String> target,
-      @Nullable String token,
-      @Nullable String log,
-      @Nullable UUID logIdentity,
-      Duration deadline,
-      Duration connectTimeout,
-      boolean learnAddresses,
-      Tls tls,
-      WarmUp warmUp,
-      Health health,
-      List<OtherCluster> otherClusters) {
-    this(
-        target,
-        token,
-        log,
-        logIdentity,
-        deadline,
-        connectTimeout,
-        learnAddresses,
-        tls,
-        warmUp,
-        health,
-        otherClusters,
-        false);
-  }
-
-  /** Creates properties for one cluster. */
-  public VarveProperties(
-      List<String> target,
-      @Nullable String token,
-      @Nullable String log,
-      @Nullable UUID logIdentity,
-      Duration deadline,
-      Duration connectTimeout,
-      boolean learnAddresses,
-      Tls tls,
-      WarmUp warmUp,
-      Health health) {
-    this(
-        target,
-        token,
-        log,
-        logIdentity,
-        deadline,
-        connectTimeout,
-        learnAddresses,
-        tls,
-        warmUp,
-        health,
-        List.of());
-  }
-
-  /** Creates properties for the default log. */
-  public VarveProperties(
-      List<String> target,
-      @Nullable String token,
-      @Nullable UUID logIdentity,
-      Duration deadline,
-      Duration connectTimeout,
-      boolean learnAddresses,
-      Tls tls,
-      WarmUp warmUp,
-      Health health) {
-    this(
-        target,
-        token,
-        null,
-        logIdentity,
-        deadline,
-        connectTimeout,
-        learnAddresses,
-        tls,
-        warmUp,
-        health);
-  }
 
   /**
    * A further cluster. It inherits no credentials from the first.
@@ -183,15 +101,7 @@ public record VarveProperties(
    * @param projections Whether a failed projection of the client makes the status DOWN.
    */
   public record Health(
-      @DefaultValue("2s") Duration timeout, @DefaultValue("true") boolean projections) {
-    @ConstructorBinding
-    public Health {}
-
-    /** Creates settings with {@code projections} enabled. */
-    public Health(Duration timeout) {
-      this(timeout, true);
-    }
-  }
+      @DefaultValue("2s") Duration timeout, @DefaultValue("true") boolean projections) {}
 
   VarveClient.Builder clientBuilder() {
     VarveClient.Builder builder =

@@ -76,7 +76,7 @@ class GroupHandlerTest {
         .withPropertyValues("varve.groups.receipts.create=false")
         .run(context -> {
           HealthCheck health =
-              new HealthCheck(shop, new VarveProperties.Health(Eventually.TIMEOUT), context);
+              new HealthCheck(shop, new VarveProperties.Health(Eventually.TIMEOUT, true), context);
           Eventually.holds(() -> !health.ask().up());
           assertThat(health.ask().details().get("endedConsumers"))
               .asString()
@@ -103,7 +103,7 @@ class GroupHandlerTest {
     receipts(varve, "deferring", "defer-unknown-types=true filter.source-prefixes=eu/")
         .run(context -> {
           HealthCheck health =
-              new HealthCheck(log, new VarveProperties.Health(Eventually.TIMEOUT), context);
+              new HealthCheck(log, new VarveProperties.Health(Eventually.TIMEOUT, true), context);
           Eventually.holds(() -> health.ask().details().containsKey("deferredTypes"));
           assertThat(health.ask().details())
               .containsEntry("deferredTypes", Map.of("receipts", Set.of("OrderPaid")));
@@ -212,7 +212,8 @@ class GroupHandlerTest {
                 .withAttempts(3)
                 .withFilter(
                     Filter.anyOf(
-                        new FilterItem("", "s", "u", "i", List.of("A", "B"), List.of("t")))));
+                        new FilterItem(
+                            "", "s", "u", "i", List.of("A", "B"), List.of("t"), List.of()))));
   }
 
   @Test

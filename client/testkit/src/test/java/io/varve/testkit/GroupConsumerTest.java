@@ -29,6 +29,7 @@ import io.varve.client.groups.Refusal;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
 import io.varve.testing.logging.LogCapture;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,33 @@ class GroupConsumerTest {
 
   private static GroupStatus idle(VarveClient varve) {
     return AwaitGroup.idle(varve.groups(), "g", Eventually.TIMEOUT);
+  }
+
+  private static <T> T wrapped(Class<T> type, T target) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> method.invoke(target, arguments)));
+  }
+
+  @Test
+  void consumesThroughAWrappedClientButNotThroughWrappedGroups(VarveClient varve) {
+    count(varve, 1, 2);
+    List<Long> versions = new CopyOnWriteArrayList<>();
+    GroupConsumer.Builder builder =
+        GroupConsumer.builder(wrapped(VarveClient.class, varve), "g")
+            .createIfMissing(ONE_ATTEMPT)
+            .otherwise(delivered -> versions.add(delivered.event().version()))
+            .untilIdle();
+
+    assertThat(builder.start().done()).succeedsWithin(Eventually.TIMEOUT);
+    assertThat(versions).containsExactly(1L, 2L);
+
+    assertThat(builder.among(wrapped(Groups.class, varve.groups())).start().done())
+        .failsWithin(Eventually.TIMEOUT)
+        .withThrowableThat()
+        .withMessageContaining("only the groups from a client's groups() can be consumed");
   }
 
   @Test

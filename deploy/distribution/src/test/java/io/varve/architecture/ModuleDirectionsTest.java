@@ -166,15 +166,30 @@ class ModuleDirectionsTest {
           .resideInAnyPackage(CORE, NODE, GATEWAY, DEMO, CLI)
           .as("client depends on proto only");
 
+  private static final String[] CLIENT_HELPERS = {
+    "io.varve.client.internal.api",
+    "io.varve.client.internal.files",
+    "io.varve.client.internal.json",
+    "io.varve.client.internal.retry",
+    "io.varve.client.internal.text"
+  };
+
   private static final ArchRule GATEWAY_SEES_ONLY_CLIENT =
       noClasses()
           .that()
           .resideInAPackage(GATEWAY)
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              CORE, NODE, PROTO, DEMO, CLI, "io.varve.client.internal..", "io.varve.testkit..")
-          .as("the gateway sees the client's public packages only");
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      CORE,
+                      NODE,
+                      PROTO,
+                      DEMO,
+                      CLI,
+                      "io.varve.client.internal..",
+                      "io.varve.testkit..")
+                  .and(not(resideInAnyPackage(CLIENT_HELPERS))))
+          .as("the gateway sees only the client's API and shared helpers");
 
   private static final ArchRule CORE_SEES_NO_RATIS =
       noClasses()

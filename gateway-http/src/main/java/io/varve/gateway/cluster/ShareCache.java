@@ -10,6 +10,7 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.gateway.http.Caller;
 import io.varve.gateway.http.HeldShares;
 import io.varve.gateway.http.PrefixSet;
@@ -285,7 +286,7 @@ public final class ShareCache {
     }
 
     private CompletableFuture<HeldShares> load(ListSharesOptions options, List<Share> found) {
-      return client
+      return InternalClient.of(client)
           .listSharesPageAsync(options)
           .thenCompose(page -> {
             page.shares().stream()

@@ -1,6 +1,6 @@
 package io.varve.gateway.endpoints;
 
-import io.varve.client.Answer;
+import io.varve.client.internal.api.Answer;
 import io.varve.gateway.http.ProblemException;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.varve.client.Condition;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.TimerEvents;
 import io.varve.client.internal.json.ResultJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.http.Access;
@@ -222,8 +223,9 @@ final class AppendEndpoint implements Endpoint {
         Optional.empty(),
         body.reaction(),
         body.timers().stream()
-            .map(timer -> timer.mapEvent(event -> attributed(caller, event)))
-            .toList());
+            .map(timer -> TimerEvents.map(timer, event -> attributed(caller, event)))
+            .toList(),
+        List.of());
   }
 
   /**

@@ -1,9 +1,10 @@
 package io.varve.gateway.endpoints;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.Groups;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.client.internal.json.GroupJson;
 import io.varve.client.internal.json.Json;
 import io.varve.gateway.http.Access;
@@ -74,7 +75,8 @@ final class DeliveriesEndpoint {
         groups -> {
           CompletableFuture<List<Delivery>> fetched =
               untilReleased(() ->
-                  groups.fetchAsync(GroupsEndpoint.name(exchange), consumer, limit, batch, wait));
+                  InternalGroups.of(groups)
+                      .fetchAsync(GroupsEndpoint.name(exchange), consumer, limit, batch, wait));
           var unusedCancel =
               exchange.context().whenRequestCancelling().thenRun(() -> fetched.cancel(false));
           return fetched.thenApply(DeliveriesEndpoint::written);
@@ -124,7 +126,7 @@ final class DeliveriesEndpoint {
             call(
                 exchange,
                 groups ->
-                    groups
+                    InternalGroups.of(groups)
                         .answerAsync(GroupsEndpoint.name(exchange), answers)
                         .thenApply(DeliveriesEndpoint::written)));
   }

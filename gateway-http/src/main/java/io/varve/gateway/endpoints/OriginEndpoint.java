@@ -1,8 +1,9 @@
 package io.varve.gateway.endpoints;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.OriginCut;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.http.Endpoint;
 import io.varve.gateway.http.Exchange;
@@ -28,7 +29,9 @@ final class OriginEndpoint implements Endpoint {
                     .originProgressAsync(clientId, bufferId, consistency)
                     .thenCombine(
                         formerLog
-                            .map(former -> client.originCutAsync(clientId, bufferId, former))
+                            .map(former ->
+                                InternalClient.of(client)
+                                    .originCutAsync(clientId, bufferId, former))
                             .orElse(CompletableFuture.completedFuture(Optional.empty())),
                         (progress, cut) ->
                             response(

@@ -153,7 +153,7 @@ record PullQuery(
   /** Returns the subscription options for a long poll after {@code position}. */
   SubscribeOptions follow(long position) {
     return new SubscribeOptions(
-        source, filter, new SubscribeOptions.AfterPosition(position), missing, erasures);
+        source, filter, new SubscribeOptions.AfterPosition(position), missing, erasures, "");
   }
 
   /** Returns a query that continues after {@code position} and must observe {@code atLeast}. */

@@ -5,7 +5,8 @@ import io.varve.client.AppendRequest;
 import io.varve.client.ListSharesOptions;
 import io.varve.client.ReadConsistency;
 import io.varve.client.Share;
-import io.varve.client.SharesPage;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.SharesPage;
 import io.varve.client.internal.json.Json;
 import io.varve.client.internal.json.ShareJson;
 import io.varve.gateway.cluster.ServedLogs;
@@ -85,7 +86,7 @@ final class SharesEndpoint {
     return LogCalls.answer(
         exchange,
         (client, identity) ->
-            client
+            InternalClient.of(client)
                 .listSharesPageAsync(options)
                 .thenApply(page -> HttpResponses.object(identity, out -> writePage(out, page))));
   }

@@ -1,9 +1,10 @@
 package io.varve.gateway.endpoints;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.varve.client.ListTimersOptions;
 import io.varve.client.PendingTimer;
-import io.varve.client.TimersPage;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.ListTimersOptions;
+import io.varve.client.internal.api.TimersPage;
 import io.varve.client.internal.json.TimerJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.http.Access;
@@ -42,7 +43,7 @@ final class TimersEndpoint implements Endpoint {
         .call(
             exchange.expectedIdentity(),
             client ->
-                client
+                InternalClient.of(client)
                     .listTimersPageAsync(options)
                     .thenApply(page -> answer(client.logIdentity().orElseThrow(), page)));
   }

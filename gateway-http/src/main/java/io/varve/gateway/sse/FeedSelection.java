@@ -161,7 +161,8 @@ sealed interface FeedSelection {
           item.streamType(),
           item.streamId(),
           item.types().stream().distinct().sorted().toList(),
-          item.tags().stream().distinct().sorted().toList());
+          item.tags().stream().distinct().sorted().toList(),
+          List.of());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.Share;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ShareCache;
 import io.varve.gateway.http.Access;
@@ -105,7 +106,7 @@ class ShareCacheTest {
         (VarveClient)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {VarveClient.class},
+                new Class<?>[] {InternalClient.class},
                 (proxy, method, arguments) ->
                     arguments != null
                             && arguments[0] instanceof ReadOptions read

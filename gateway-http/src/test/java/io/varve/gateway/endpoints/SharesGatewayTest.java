@@ -10,6 +10,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.TestGateway;
 import io.varve.gateway.http.Caller;
@@ -120,7 +121,7 @@ class SharesGatewayTest {
     return (VarveClient)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {VarveClient.class},
+            new Class<?>[] {InternalClient.class},
             (proxy, method, arguments) ->
                 method.getName().equals("equals")
                     ? (Object) (proxy == arguments[0])

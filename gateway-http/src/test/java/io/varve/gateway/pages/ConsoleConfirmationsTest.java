@@ -2,7 +2,6 @@ package io.varve.gateway.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.Answer;
 import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -13,6 +12,8 @@ import io.varve.client.ReadOptions;
 import io.varve.client.SchemaMode;
 import io.varve.client.Share;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.http.Access;
 import io.varve.gateway.identity.ClientRecord;
@@ -328,10 +329,13 @@ class ConsoleConfirmationsTest {
     append("parked/1", "parked/2", "parked/3");
     Eventually.holds(() -> {
       List<Answer> refusals =
-          client.groups().fetchAsync("mailer", "c", 100, 1, Eventually.TIMEOUT).join().stream()
+          InternalGroups.of(client.groups())
+              .fetchAsync("mailer", "c", 100, 1, Eventually.TIMEOUT)
+              .join()
+              .stream()
               .map(one -> Answer.refuse(one.number(), 0, "no paper"))
               .toList();
-      client.groups().answerAsync("mailer", refusals).join();
+      InternalGroups.of(client.groups()).answerAsync("mailer", refusals).join();
       return parkedSources().count() == 3;
     });
     page.open("/groups?group=mailer", "Group mailer");

@@ -2,7 +2,6 @@ package io.varve.gateway.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.Answer;
 import io.varve.client.AppendRequest;
 import io.varve.client.ErasedFields;
 import io.varve.client.Erasures;
@@ -22,6 +21,8 @@ import io.varve.client.Timer;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
@@ -453,8 +454,14 @@ class ConsolePageTest {
           .update(
               "mailer", GroupUpdate.none().withAttempts(9).withRetryParked(Duration.ofMinutes(5)));
       long next =
-          log.groups().fetchAsync("mailer", "c", 1, 1, Eventually.TIMEOUT).join().get(0).number();
-      log.groups().answerAsync("mailer", List.of(Answer.refuse(next, 0, HOSTILE))).join();
+          InternalGroups.of(log.groups())
+              .fetchAsync("mailer", "c", 1, 1, Eventually.TIMEOUT)
+              .join()
+              .get(0)
+              .number();
+      InternalGroups.of(log.groups())
+          .answerAsync("mailer", List.of(Answer.refuse(next, 0, HOSTILE)))
+          .join();
       there.awaitText(".failing", "<img");
       there.awaitText(".group .badge", "1 failing");
       assertThat(there.text(".group")).contains("every 5");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.GroupSettings;
 import io.varve.client.Groups;
 import io.varve.client.NewEvent;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.Device;
@@ -137,7 +138,12 @@ class TenantsGatewayTest extends WholeGatewayTest {
         .forEach(source -> log.log(shared + "b").append(NewEvent.builder(source, "T").build()));
     Groups groups = log.groups().ofPrefix(shared);
     groups.create("g", GroupSettings.defaults().withTimeToAnswer(Duration.ofHours(1)));
-    long open = groups.fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT).join().get(0).number();
+    long open =
+        InternalGroups.of(groups)
+            .fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT)
+            .join()
+            .get(0)
+            .number();
     Http other = holder(serving, shared + "a", "default");
     String query = "?logPrefix=" + shared + "&log=" + shared + "a";
 

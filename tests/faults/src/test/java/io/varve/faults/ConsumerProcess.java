@@ -6,6 +6,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Receipts;
 import io.varve.testing.GroupChecker;
 import io.varve.testing.GroupChecker.Item;
 import io.varve.testing.processes.QuickJava;
@@ -101,26 +102,24 @@ final class ConsumerProcess implements AutoCloseable {
   /** Consumes until standard input ends. */
   @SuppressWarnings("try") // The consumer works while its block runs.
   public static void main(String[] arguments) throws IOException {
-    try (VarveClient client = VarveClient.builder().target(arguments[0]).build();
-        GroupConsumer _ =
-            GroupConsumer.builder(client, arguments[1])
-                .concurrency(4)
-                .batchEvents(3)
-                .otherwise(delivered -> {
-                  String source = delivered.event().source();
-                  System.out.println("started " + source + " " + System.nanoTime() / 1_000);
-                  try {
-                    react(delivered, client.log(arguments[2]));
-                  } finally {
-                    System.out.println("ended " + source + " " + System.nanoTime() / 1_000);
-                  }
-                })
-                .onReceipt(receipt ->
-                    receipt
-                        .confirmed()
-                        .forEach(number -> System.out.println("confirmed " + number)))
-                .start()) {
-      System.in.transferTo(OutputStream.nullOutputStream());
+    try (VarveClient client = VarveClient.builder().target(arguments[0]).build()) {
+      GroupConsumer.Builder consumer =
+          GroupConsumer.builder(client, arguments[1])
+              .concurrency(4)
+              .batchEvents(3)
+              .otherwise(delivered -> {
+                String source = delivered.event().source();
+                System.out.println("started " + source + " " + System.nanoTime() / 1_000);
+                try {
+                  react(delivered, client.log(arguments[2]));
+                } finally {
+                  System.out.println("ended " + source + " " + System.nanoTime() / 1_000);
+                }
+              });
+      Receipts.onConfirmed(consumer, number -> System.out.println("confirmed " + number));
+      try (GroupConsumer _ = consumer.start()) {
+        System.in.transferTo(OutputStream.nullOutputStream());
+      }
     }
   }
 

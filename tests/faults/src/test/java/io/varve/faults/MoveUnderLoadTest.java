@@ -19,7 +19,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.NoTransaction;
 import io.varve.client.projections.Projection;
@@ -191,8 +191,7 @@ class MoveUnderLoadTest {
 
   private String runDevice(Gateway gateway, String step) throws IOException, InterruptedException {
     String script =
-        Checkout.file("tests/faults/src/test/resources/local-first/offline-device.mjs")
-            .toString();
+        Checkout.file("tests/faults/src/test/resources/local-first/offline-device.mjs").toString();
     ProgramRun run =
         ProgramRun.of(
             directory, Eventually.TIMEOUT, "node", script, gateway.uri().toString(), MOVING, step);
@@ -288,7 +287,9 @@ class MoveUnderLoadTest {
   private static <Q> void assertDenied(
       VarveClient cluster, MethodDescriptor<Q, ?> method, Q request) {
     assertThatThrownBy(
-            NodeCalls.call(cluster, method, request)::join, "%s", method.getFullMethodName())
+            InternalClient.of(cluster).call(method, request)::join,
+            "%s",
+            method.getFullMethodName())
         .hasCauseInstanceOf(PermissionDeniedException.class)
         .hasMessageContaining("administer");
   }

@@ -9,6 +9,7 @@ import io.varve.client.commands.Rejection;
 import io.varve.client.internal.aggregates.EventFold;
 import io.varve.client.internal.aggregates.MutationGuard;
 import io.varve.client.internal.aggregates.StateLoader;
+import io.varve.client.internal.api.TimerEvents;
 import io.varve.client.internal.text.WarningPerClass;
 import io.varve.client.serialization.EventCodec;
 import java.time.Instant;
@@ -162,7 +163,7 @@ final class UpdateDecider<S> {
   }
 
   private Timer encodeTimer(String source, S state, Timer timer) {
-    Timer encoded = timer.encoded(source, this::encode);
+    Timer encoded = TimerEvents.encode(timer, source, this::encode);
     encoded
         .newEvent()
         .filter(event -> event.source().equals(source))

@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import io.varve.client.NewEvent;
 import io.varve.client.Share;
 import io.varve.client.Timer;
+import io.varve.client.internal.api.TimerEvents;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventWith;
 import java.util.ArrayList;
@@ -63,7 +64,8 @@ record Contribution(
       sources.add(name);
       if (item.event() instanceof Timer timer) {
         timers.add(
-            timer.encoded(name, (owner, event) -> encode(model, codec, owner, event, streamId)));
+            TimerEvents.encode(
+                timer, name, (owner, event) -> encode(model, codec, owner, event, streamId)));
       } else {
         events.add(encode(model, codec, name, item.event(), streamId));
       }

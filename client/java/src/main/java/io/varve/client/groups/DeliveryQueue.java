@@ -1,9 +1,9 @@
 package io.varve.client.groups;
 
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
-import io.varve.client.DeliveryStream;
 import io.varve.client.Event;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.DeliveryStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,7 @@
 package io.varve.client.groups;
 
-import io.varve.client.Answer;
 import io.varve.client.ClientClosedException;
 import io.varve.client.DeadlineExceededException;
-import io.varve.client.DeliveryStream;
 import io.varve.client.ErasureNotice;
 import io.varve.client.FieldErasureNotice;
 import io.varve.client.Filter;
@@ -17,6 +15,10 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.FilterCheck;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.DeliveryStream;
+import io.varve.client.internal.api.InternalGroups;
+import io.varve.client.internal.groups.GroupMessages;
 import io.varve.client.internal.json.FilterJson;
 import io.varve.client.internal.projections.definition.HandlerTable;
 import io.varve.client.internal.retry.Backoff;
@@ -248,7 +250,8 @@ public final class GroupConsumer implements AutoCloseable {
   /** Joins the group and consumes until the stream ends. */
   private void attend() throws InterruptedException {
     try {
-      try (DeliveryStream stream = groups.joinResumable(group, name, batchEvents, inbox.claims())) {
+      try (DeliveryStream stream =
+          InternalGroups.of(groups).joinResumable(group, name, batchEvents, inbox.claims())) {
         read(stream);
       } catch (GroupNotFoundException e) {
         create(toCreate.orElseThrow(() -> declared.isEmpty() ? withRemedy(e) : e));
@@ -322,7 +325,7 @@ public final class GroupConsumer implements AutoCloseable {
   }
 
   private void warnIfNarrower(GroupSettings stored, GroupSettings own) {
-    if (!stored.filterCovers(own)) {
+    if (!GroupMessages.filterCovers(stored, own)) {
       Warnings.warn(
           LOG,
           "group {} exists with the filter {}, which omits events that this consumer asks for: {}. Change it with 'varve group update'",
@@ -552,8 +555,8 @@ public final class GroupConsumer implements AutoCloseable {
       return this;
     }
 
-    /** Registers a callback for confirmed and late answers. It must be fast and must not throw. */
-    public Builder onReceipt(Consumer<Answer.Receipt> listener) {
+    /** For tests: observes confirmed and late answers. It must be fast and must not throw. */
+    Builder onReceipt(Consumer<Answer.Receipt> listener) {
       this.onReceipt = Objects.requireNonNull(listener, "listener");
       return this;
     }

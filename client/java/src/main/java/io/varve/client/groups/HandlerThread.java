@@ -1,9 +1,9 @@
 package io.varve.client.groups;
 
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.Event;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.Answer;
 import io.varve.client.internal.text.Warnings;
 import java.util.Optional;
 import java.util.function.BiConsumer;

@@ -1,7 +1,7 @@
 package io.varve.client.groups;
 
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
+import io.varve.client.internal.api.Answer;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;

@@ -7,6 +7,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Reaction;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Rejection;
+import io.varve.client.internal.append.CausationMetadata;
 import io.varve.client.internal.json.Json;
 import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.serialization.JsonEventSerializer;
@@ -51,8 +52,10 @@ final class Verdicts {
 
   /** The reaction that deduplicates the verdict. */
   Reaction reaction() {
-    return new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version())
-        .causedBy(log.logName(), intent);
+    return CausationMetadata.withCause(
+        new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version()),
+        log.logName(),
+        intent);
   }
 
   /** Appends a refusal without conditions. */

@@ -1,14 +1,15 @@
 package io.varve.client.internal;
 
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
-import io.varve.client.DeliveryStream;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
 import io.varve.client.GroupUpdate;
 import io.varve.client.Groups;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.DeliveryStream;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.client.internal.groups.ConsumeCall;
 import io.varve.client.internal.groups.GroupMessages;
 import io.varve.client.internal.text.Names;
@@ -39,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Implements {@link Groups} with the group service's RPCs. */
-final class DefaultGroups implements Groups {
+final class DefaultGroups implements InternalGroups {
   /** A long wait is split into short polls, so that a lost node or caller is noticed soon. */
   private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
 
@@ -183,11 +184,6 @@ final class DefaultGroups implements Groups {
 
   private long resume(ResumeSourcesRequest.Builder request) {
     return calls.call(GroupServiceGrpc.getResumeSourcesMethod(), request.build()).getResumed();
-  }
-
-  @Override
-  public boolean skip(String name, String source, long upToVersion) {
-    return skipUpTo(name, source, upToVersion).isPresent();
   }
 
   @Override

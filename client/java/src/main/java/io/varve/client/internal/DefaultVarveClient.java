@@ -24,10 +24,7 @@ import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.ListSharesOptions;
 import io.varve.client.ListSourcesOptions;
-import io.varve.client.ListTimersOptions;
 import io.varve.client.Logs;
-import io.varve.client.NodeReport;
-import io.varve.client.OriginCut;
 import io.varve.client.OriginProgress;
 import io.varve.client.Paged;
 import io.varve.client.PendingTimer;
@@ -37,7 +34,6 @@ import io.varve.client.Rules;
 import io.varve.client.Schemas;
 import io.varve.client.Share;
 import io.varve.client.ShareCheck;
-import io.varve.client.SharesPage;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.SubscribeOptions;
@@ -45,10 +41,15 @@ import io.varve.client.Subscription;
 import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.SubscriptionStream;
-import io.varve.client.TimersPage;
 import io.varve.client.Tracing;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.api.InternalClient;
+import io.varve.client.internal.api.ListTimersOptions;
+import io.varve.client.internal.api.NodeReport;
+import io.varve.client.internal.api.OriginCut;
+import io.varve.client.internal.api.SharesPage;
+import io.varve.client.internal.api.TimersPage;
 import io.varve.client.internal.append.AppendFrame;
 import io.varve.client.internal.append.AppendOp;
 import io.varve.client.internal.append.Appender;
@@ -60,7 +61,6 @@ import io.varve.client.internal.read.ListenerSubscription;
 import io.varve.client.internal.read.Pages;
 import io.varve.client.internal.read.PointCalls;
 import io.varve.client.internal.read.Reads;
-import io.varve.client.internal.read.ReadsAtLeader;
 import io.varve.client.internal.read.ScopeScanCache;
 import io.varve.client.internal.read.Subscriptions;
 import io.varve.client.internal.transport.Address;
@@ -88,7 +88,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Wires up a client's components and delegates each call to one of them. */
-public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
+public final class DefaultVarveClient implements InternalClient {
 
   /** A trade-off: more adds load on the nodes, fewer makes callers queue longer. */
   private static final int HEAD_READS_AT_A_TIME = 2;
@@ -149,7 +149,7 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
         new Subscriptions(settings, transport, route, log, shared.open, headReads::read);
   }
 
-  /** Whether this client was built by the application, and {@code other} derived from it. */
+  @Override
   public boolean owns(VarveClient other) {
     return ownsShared
         && other instanceof DefaultVarveClient derived
@@ -257,13 +257,14 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
     return connected;
   }
 
-  /** Opens a channel to one node with this client's settings; it closes with the client. */
-  <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
+  @Override
+  public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
     return shared.unary.call(
         method, () -> request, response -> response, true, shared.settings.deadline());
   }
 
-  Channel channel(String address) {
+  @Override
+  public Channel channel(String address) {
     return transport.networkChannel(Address.parse(address));
   }
 
@@ -538,13 +539,8 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
   }
 
   @Override
-  public CompletableFuture<NodeReport> nodeReportAsync() {
-    return calls.nodeReport(shared.nodes);
-  }
-
-  @Override
   public NodeReport nodeReport() {
-    return await(this::nodeReportAsync);
+    return await(() -> calls.nodeReport(shared.nodes));
   }
 
   @Override
@@ -560,7 +556,7 @@ public final class DefaultVarveClient implements VarveClient, ReadsAtLeader {
 
   // ---- waiting and closing ----
 
-  /** The default deadline of a call. */
+  @Override
   public Duration deadline() {
     return settings.deadline();
   }

@@ -74,7 +74,8 @@ final class FieldMatcher {
             item.streamType(),
             item.streamId(),
             item.types(),
-            item.tags());
+            item.tags(),
+            List.of());
     return new Filter(List.of(labels), filter.exceptTypes(), filter.sourcePrefixes());
   }
 }

@@ -23,7 +23,7 @@ public record LocalProblem(
   }
 
   /** Creates a problem that is not a schema violation. */
-  public LocalProblem(String code, String detail) {
+  LocalProblem(String code, String detail) {
     this(code, detail, Optional.empty(), Optional.empty());
   }
 }

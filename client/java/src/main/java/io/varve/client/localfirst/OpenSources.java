@@ -242,7 +242,7 @@ final class OpenSources {
     // Verdicts and withheld events are dropped as for a whole erasure.
     ErasureNotice whole =
         new ErasureNotice(
-            notice.event(), notice.versions(), notice.positions(), notice.reason(), notice.by());
+            notice.event(), notice.versions(), notice.positions(), notice.reason(), notice.by(), 0);
     intents.erased(whole);
     withheld.erased(whole);
     withheld.eraseFields(source.name(), eraser);

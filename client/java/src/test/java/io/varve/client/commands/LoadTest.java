@@ -23,7 +23,7 @@ import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
 import io.varve.client.aggregates.TypedAggregate;
-import io.varve.client.internal.read.ReadsAtLeader;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.client.serialization.DeclaredTag;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
@@ -170,7 +170,7 @@ class LoadTest extends CommandTest {
         (VarveClient)
             Proxy.newProxyInstance(
                 VarveClient.class.getClassLoader(),
-                new Class<?>[] {VarveClient.class, ReadsAtLeader.class},
+                new Class<?>[] {InternalClient.class},
                 (proxy, method, arguments) -> {
                   if (arguments != null && arguments[0] instanceof ReadOptions read) {
                     reads.add(read.consistency());
@@ -196,7 +196,7 @@ class LoadTest extends CommandTest {
         (VarveClient)
             Proxy.newProxyInstance(
                 VarveClient.class.getClassLoader(),
-                new Class<?>[] {VarveClient.class, ReadsAtLeader.class},
+                new Class<?>[] {InternalClient.class},
                 (proxy, method, arguments) -> {
                   if (method.getName().equals("readAtLeader")) {
                     throw new EventsGoneException("only in the stale history");

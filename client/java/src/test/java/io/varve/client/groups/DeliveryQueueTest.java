@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
-import io.varve.client.DeliveryStream;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
+import io.varve.client.internal.api.Answer;
+import io.varve.client.internal.api.DeliveryStream;
 import io.varve.client.internal.groups.GroupMessages;
 import io.varve.proto.v1.RecordedEvent;
 import java.time.Duration;
@@ -78,7 +78,8 @@ class DeliveryQueueTest {
                 Optional.empty(),
                 deliveries,
                 new Answer.Receipt(List.of(confirmed), List.of()),
-                false))
+                false,
+                List.of()))
         .confirmed();
   }
 

@@ -21,6 +21,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.client.internal.projections.failures.Causes;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
@@ -366,7 +367,8 @@ class FieldErasureTest extends ProjectionTestBase {
     write("Named");
     eraseNames();
 
-    var deliveries = client.groups().fetchAsync(name, "test", 1, 1, TIMEOUT).join();
+    var deliveries =
+        InternalGroups.of(client.groups()).fetchAsync(name, "test", 1, 1, TIMEOUT).join();
 
     assertThat(FieldErasureNotice.of(deliveries.get(0).events().get(0))).isPresent();
   }

@@ -157,7 +157,7 @@ class LagTest extends ProjectionTestBase {
             VarveClient.class,
             (method, arguments) ->
                 restored.get() && method.getName().equals("head")
-                    ? new Head(1, Optional.empty(), UUID.randomUUID())
+                    ? new Head(1, Optional.empty(), UUID.randomUUID(), 0)
                     : method.invoke(client, arguments));
     var runner = ProjectionRunner.start(restoring, projection().build());
     try (runner) {
@@ -172,10 +172,10 @@ class LagTest extends ProjectionTestBase {
   @Test
   void restoredLogOfAPrefixLagsByAllOfItsEvents() {
     LogScheduler scheduler = new LogScheduler("runner", Clock.SYSTEM);
-    scheduler.watched(new LogDescription("a", UUID.randomUUID(), 9, 0, Optional.empty()));
+    scheduler.watched(logAt(9));
     scheduler.progressed("a", new LocalProgress.Local(9, List.of(), Optional.empty(), 0));
 
-    scheduler.watched(new LogDescription("a", UUID.randomUUID(), 4, 0, Optional.empty()));
+    scheduler.watched(logAt(4));
 
     assertThat(scheduler.metrics(new Counters(Optional.empty())).lag()).isEqualTo(4);
   }
@@ -183,15 +183,19 @@ class LagTest extends ProjectionTestBase {
   @Test
   void deferringLogGetsATurnOnceItIsRestored() throws InterruptedException {
     LogScheduler scheduler = new LogScheduler("runner", Clock.SYSTEM);
-    scheduler.watched(new LogDescription("a", UUID.randomUUID(), 9, 0, Optional.empty()));
+    scheduler.watched(logAt(9));
     assertThat(scheduler.take()).isPresent();
     Event unknown = NewEvent.builder("s", "Unknown").build().recordedAt(9, 1, Instant.EPOCH);
     scheduler.failed("a", NewerEventException.ofUnhandledType(unknown));
     scheduler.endTurn("a");
 
-    scheduler.watched(new LogDescription("a", UUID.randomUUID(), 4, 0, Optional.empty()));
+    scheduler.watched(logAt(4));
 
     assertThat(scheduler.othersWait()).isTrue();
     assertThat(scheduler.take().orElseThrow().deferredAt()).isZero();
+  }
+
+  private static LogDescription logAt(long head) {
+    return new LogDescription("a", UUID.randomUUID(), head, 0, Optional.empty(), Optional.empty());
   }
 }

@@ -33,11 +33,11 @@ final class SimulatedLog {
   }
 
   Head head() {
-    return new Head(position(), Optional.empty(), identity);
+    return new Head(position(), Optional.empty(), identity, 0);
   }
 
   LogDescription describe() {
-    return new LogDescription(name, identity, position(), 0, Optional.empty());
+    return new LogDescription(name, identity, position(), 0, Optional.empty(), Optional.empty());
   }
 
   long version(String source) {

@@ -154,7 +154,15 @@ final class SimulatedProcess {
     }
     log.append(bug.mutate(event));
     return new AppendResult.Appended(
-        log.position(), log.position(), Map.of(source, log.version(source)), Instant.EPOCH, false);
+        log.position(),
+        log.position(),
+        Map.of(source, log.version(source)),
+        Instant.EPOCH,
+        false,
+        List.of(),
+        false,
+        false,
+        false);
   }
 
   private record Read(List<Event> events, long head) implements EventStream {

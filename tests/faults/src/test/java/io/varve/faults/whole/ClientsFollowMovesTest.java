@@ -20,6 +20,7 @@ import io.varve.client.SubscriptionStream;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.projections.LogsRunner;
 import io.varve.client.projections.MemoryCheckpointStore;
@@ -166,8 +167,7 @@ class ClientsFollowMovesTest {
             stale -> assertThat(stale.groups().list()).hasSize(1),
             stale ->
                 assertThat(
-                        stale
-                            .groups()
+                        InternalGroups.of(stale.groups())
                             .fetchAsync("group", "consumer", 1, 1, Eventually.TIMEOUT)
                             .join())
                     .hasSize(1),

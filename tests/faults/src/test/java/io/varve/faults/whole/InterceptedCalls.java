@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.varve.cli.moves.LogMover;
 import io.varve.cli.moves.MoveSide;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.NodeCalls;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.node.moves.ImageReader;
 import io.varve.proto.v1.ImageChunk;
 import io.varve.proto.v1.ReadLogImageResponse;
@@ -67,7 +67,9 @@ record InterceptedCalls(VarveClient client, Interceptor interceptor) implements 
   public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
     try {
       return CompletableFuture.completedFuture(
-          (R) interceptor.around(request, () -> NodeCalls.call(client, method, request).join()));
+          (R)
+              interceptor.around(
+                  request, () -> InternalClient.of(client).call(method, request).join()));
     } catch (CompletionException e) {
       return CompletableFuture.failedFuture(e);
     }

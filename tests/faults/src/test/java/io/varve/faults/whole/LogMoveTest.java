@@ -26,6 +26,7 @@ import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
+import io.varve.client.internal.api.InternalGroups;
 import io.varve.proto.v1.AdvanceMoveRequest;
 import io.varve.proto.v1.MoveStep;
 import io.varve.statemachine.ByteReader;
@@ -228,15 +229,16 @@ class LogMoveTest {
     Groups tenants = source.client.groups().ofPrefix("tenant-");
     tenants.create("billing", GroupSettings.defaults().withFilter(Filter.types("Ordered")));
     source.client(log).append(NewEvent.builder("order", "Ordered").build()).orThrow();
-    Delivery before = tenants.fetchAsync("billing", "", 1, 1, Duration.ofSeconds(30)).join().get(0);
+    Delivery before =
+        InternalGroups.of(tenants)
+            .fetchAsync("billing", "", 1, 1, Duration.ofSeconds(30))
+            .join()
+            .get(0);
 
     assertThat(move("--yes").out()).contains("billing of tenant-* needs a consumer at the target");
 
     Delivery after =
-        target
-            .client
-            .groups()
-            .ofPrefix("tenant-")
+        InternalGroups.of(target.client.groups().ofPrefix("tenant-"))
             .fetchAsync("billing", "", 1, 1, Duration.ofSeconds(30))
             .join()
             .get(0);

@@ -305,7 +305,9 @@ class RemovalAndRestoreTest {
               .recorded();
     }
     Erasures.Selection selection = new Erasures.Selection.Matching(Filter.types("Selected"));
-    Erasures.Report expected = new Erasures.Report(36_003, 0, 1, List.of("a"));
+    Erasures.Report expected =
+        new Erasures.Report(
+            36_003, 0, 1, List.of("a"), Erasures.Expired.NONE, List.of(), List.of(), 0);
 
     assertThat(tenant().erasures().preview(selection)).isEqualTo(expected);
     assertThat(tenant().erasures().erase(selection, "asked")).isEqualTo(expected);

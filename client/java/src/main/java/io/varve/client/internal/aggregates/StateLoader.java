@@ -11,7 +11,7 @@ import io.varve.client.aggregates.AggregateState;
 import io.varve.client.aggregates.JdbcSnapshotStore;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
-import io.varve.client.internal.read.ReadsAtLeader;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.client.internal.text.Printable;
 import io.varve.client.internal.text.WarningPerClass;
 import io.varve.client.internal.text.Warnings;
@@ -227,7 +227,7 @@ public final class StateLoader<S> {
   private EventStream read(String source, long fromVersion, Freshness freshness) {
     ReadOptions.Builder options =
         ReadOptions.builder().source(source).fromVersion(fromVersion).tellMissing();
-    if (freshness == Freshness.OWN_WRITES && client instanceof ReadsAtLeader reads) {
+    if (freshness == Freshness.OWN_WRITES && client instanceof InternalClient reads) {
       ReadConsistency ownWrites = ReadConsistency.atLeast(client.knownHead().orElse(0));
       return reads.readAtLeader(options.consistency(ownWrites).build());
     }
@@ -245,7 +245,7 @@ public final class StateLoader<S> {
   /** What suffices for a state that an append will prove. */
   public Freshness provable() {
     // A snapshot of a stale state could bring erased data back.
-    return snapshots.isEmpty() && client instanceof ReadsAtLeader
+    return snapshots.isEmpty() && client instanceof InternalClient
         ? Freshness.OWN_WRITES
         : Freshness.LINEARIZABLE;
   }

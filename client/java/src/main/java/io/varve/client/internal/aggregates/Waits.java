@@ -2,7 +2,7 @@ package io.varve.client.internal.aggregates;
 
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
-import io.varve.client.internal.DefaultVarveClient;
+import io.varve.client.internal.api.InternalClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +19,7 @@ final class Waits {
   /** The longest wait: the deadline of the client's calls. */
   static long maxNanos(VarveClient client) {
     return TimeUnit.NANOSECONDS.convert(
-        client instanceof DefaultVarveClient own ? own.deadline() : DEFAULT_DEADLINE);
+        client instanceof InternalClient own ? own.deadline() : DEFAULT_DEADLINE);
   }
 
   /** Returns a future that completes with another, or after a timeout. */

@@ -22,8 +22,20 @@ public final class CausationMetadata {
 
   private CausationMetadata() {}
 
+  /** Returns a reaction with the causation and correlation ids that an event of a log passes on. */
+  public static Reaction withCause(Reaction reaction, String causeLog, Event cause) {
+    String id = cause.id().isEmpty() ? causeLog + "@" + cause.position() : cause.id();
+    return new Reaction(
+        reaction.group(),
+        reaction.log(),
+        reaction.source(),
+        reaction.version(),
+        id,
+        correlationId(cause).orElse(id));
+  }
+
   /** Returns an event's correlation id, if an index could list it. A device may have written it. */
-  public static Optional<String> correlationId(Event event) {
+  private static Optional<String> correlationId(Event event) {
     return Optional.of(EventMetadata.read(event.metadata(), CORRELATION))
         .filter(id ->
             !id.isEmpty()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
+import io.varve.client.internal.api.TimerEvents;
 import io.varve.client.internal.json.Json;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ final class EventMetadata {
         request.deadline(),
         request.recorded(),
         request.reaction(),
-        request.timers().stream().map(timer -> timer.mapEvent(changed)).toList(),
+        request.timers().stream().map(timer -> TimerEvents.map(timer, changed)).toList(),
         request.shares());
   }
 

@@ -1,19 +1,21 @@
 package io.varve.client.internal.groups;
 
-import io.varve.client.Answer;
 import io.varve.client.Delivery;
 import io.varve.client.Event;
+import io.varve.client.Filter;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
 import io.varve.client.GroupUpdate;
+import io.varve.client.internal.api.Answer;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.DescribeGroupResponse;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.Verdict;
+import io.varve.sources.GroupFilters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,5 +177,12 @@ public final class GroupMessages {
         .forEach(event ->
             claim.addVersions(event.source().isEmpty() ? event.position() : event.version()));
     return claim.build();
+  }
+
+  /** Returns whether a group with one filter receives every event that the other selects. */
+  public static boolean filterCovers(GroupSettings group, GroupSettings other) {
+    return GroupFilters.covers(
+        Convert.filter(group.filter().orElseGet(Filter::anyEvent)),
+        Convert.filter(other.filter().orElseGet(Filter::anyEvent)));
   }
 }

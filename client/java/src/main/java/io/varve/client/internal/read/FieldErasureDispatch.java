@@ -109,6 +109,7 @@ public record FieldErasureDispatch(
                     item.streamType(),
                     item.streamId(),
                     item.types().contains(SystemType.NOTICE.type()) ? List.of() : item.types(),
+                    List.of(),
                     List.of()))
             .toList();
     return new Filter(items, filter.exceptTypes(), filter.sourcePrefixes());

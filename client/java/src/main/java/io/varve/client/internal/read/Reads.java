@@ -73,7 +73,7 @@ public final class Reads {
     return merged;
   }
 
-  /** See {@link ReadsAtLeader}. */
+  /** See {@link io.varve.client.internal.api.InternalClient#readAtLeader}. */
   public EventStream streamAtLeader(ReadOptions options) {
     open.requireClientOpen();
     return read(options, ReadCall.NONE, true);

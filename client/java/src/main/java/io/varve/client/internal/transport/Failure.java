@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.protobuf.StatusProto;
 import io.varve.client.AppendIdReusedException;
 import io.varve.client.DeadlineExceededException;
@@ -150,6 +151,11 @@ public record Failure(
           new Failure(
               new UnavailableException(node + ": " + message, cause), true, false, Duration.ZERO);
     };
+  }
+
+  /** Converts the error of a direct gRPC call to the matching client exception. */
+  public static VarveException exceptionOf(StatusException error) {
+    return of(error.getStatus(), error.getTrailers(), "the node").exception();
   }
 
   private static Failure refused(VarveException exception) {

@@ -4,7 +4,7 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.ListSharesOptions;
 import io.varve.client.Share;
 import io.varve.client.ShareCheck;
-import io.varve.client.SharesPage;
+import io.varve.client.internal.api.SharesPage;
 import io.varve.proto.v1.CheckRevocationRequest;
 import io.varve.proto.v1.CheckShareRequest;
 import io.varve.proto.v1.CheckShareResponse;

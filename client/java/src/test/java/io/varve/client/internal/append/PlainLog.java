@@ -153,9 +153,7 @@ final class PlainLog {
         }
       }
     }
-    return failed.isEmpty()
-        ? new AppendResult.Appended(0, 0, Map.of(), Instant.EPOCH, false)
-        : new AppendResult.Conflict(failed);
+    return failed.isEmpty() ? appended(0, 0, false) : new AppendResult.Conflict(failed);
   }
 
   private Optional<ConflictingEvent> newest(ConcurrencyScope scope) {
@@ -231,15 +229,16 @@ final class PlainLog {
     append
         .getEventsList()
         .forEach(event -> add(event.getSource(), event.getType(), event.getTagsList()));
-    AppendResult.Appended appended =
-        new AppendResult.Appended(first, head(), Map.of(), Instant.EPOCH, false);
+    AppendResult.Appended appended = appended(first, head(), false);
     if (op.appendId != null) {
       committed.put(
-          op.appendId.id(),
-          new Committed(
-              append.getEventsList(),
-              new AppendResult.Appended(first, head(), Map.of(), Instant.EPOCH, true)));
+          op.appendId.id(), new Committed(append.getEventsList(), appended(first, head(), true)));
     }
     return appended;
+  }
+
+  private static AppendResult.Appended appended(long first, long last, boolean replayed) {
+    return new AppendResult.Appended(
+        first, last, Map.of(), Instant.EPOCH, replayed, List.of(), false, false, false);
   }
 }

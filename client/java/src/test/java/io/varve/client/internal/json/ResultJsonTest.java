@@ -26,7 +26,16 @@ class ResultJsonTest {
 
     assertThat(
             ResultJson.write(
-                new Appended(7, 9, versions, Instant.parse("2026-11-21T10:00:00Z"), true)))
+                new Appended(
+                    7,
+                    9,
+                    versions,
+                    Instant.parse("2026-11-21T10:00:00Z"),
+                    true,
+                    List.of(),
+                    false,
+                    false,
+                    false)))
         .isEqualTo(
             "{\"outcome\":\"appended\",\"firstPosition\":7,\"lastPosition\":9,"
                 + "\"versions\":{\"z\":3,\"a\":1},\"recorded\":\"2026-11-21T10:00:00.000000Z\","

@@ -27,7 +27,7 @@ class HeadReadsTest {
   }
 
   private static Head head(long position) {
-    return new Head(position, Optional.empty(), new UUID(0, 1));
+    return new Head(position, Optional.empty(), new UUID(0, 1), 0);
   }
 
   @Test

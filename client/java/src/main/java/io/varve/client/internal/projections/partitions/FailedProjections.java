@@ -1,7 +1,7 @@
 package io.varve.client.internal.projections.partitions;
 
 import io.varve.client.VarveClient;
-import io.varve.client.internal.DefaultVarveClient;
+import io.varve.client.internal.api.InternalClient;
 import io.varve.client.internal.projections.definition.ProjectionDefinition;
 import io.varve.client.internal.projections.time.Clock;
 import io.varve.client.projections.CheckpointStore;
@@ -164,7 +164,7 @@ public final class FailedProjections {
     FAILURES.forEach((other, failures) -> {
       if (other == client
           || client.clusters().contains(other)
-          || (client instanceof DefaultVarveClient owner && owner.owns(other))) {
+          || (client instanceof InternalClient owner && owner.owns(other))) {
         all.addAll(failures.values());
       }
     });

@@ -70,7 +70,8 @@ public final class ParkedEvents {
                 item.streamType(),
                 item.streamId(),
                 item.types(),
-                item.tags()))
+                item.tags(),
+                List.of()))
         .toList();
   }
 }

@@ -1,13 +1,19 @@
-package io.varve.client;
+package io.varve.client.internal.api;
 
+import io.varve.client.ClientClosedException;
+import io.varve.client.Delivery;
+import io.varve.client.Group;
+import io.varve.client.OverloadedException;
+import io.varve.client.UnavailableException;
+import io.varve.client.VarveException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A streaming call on which a consumer receives deliveries. When the call ends, so do its open
- * deliveries, unless it is {@linkplain Groups#joinResumable resumable}. It does not fail over to
- * another node; most programs use {@code GroupConsumer}, which does. Thread-safe.
+ * deliveries, unless it is {@linkplain InternalGroups#joinResumable resumable}. It does not fail
+ * over to another node; most programs use {@code GroupConsumer}, which does. Thread-safe.
  */
 public interface DeliveryStream extends AutoCloseable {
   /**
@@ -24,14 +30,7 @@ public interface DeliveryStream extends AutoCloseable {
       List<Delivery> deliveries,
       Answer.Receipt receipt,
       boolean idle,
-      List<Long> cancelled) {
-
-    /** Creates a message that cancels nothing. */
-    public News(
-        Optional<Group> joined, List<Delivery> deliveries, Answer.Receipt receipt, boolean idle) {
-      this(joined, deliveries, receipt, idle, List.of());
-    }
-  }
+      List<Long> cancelled) {}
 
   /**
    * Waits for the next message; returns empty on timeout.

@@ -1,4 +1,4 @@
-package io.varve.client;
+package io.varve.client.internal.api;
 
 import java.util.List;
 

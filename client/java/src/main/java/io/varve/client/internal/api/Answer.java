@@ -1,5 +1,6 @@
-package io.varve.client;
+package io.varve.client.internal.api;
 
+import io.varve.client.Delivery;
 import java.util.List;
 
 /**

@@ -1,5 +1,7 @@
-package io.varve.client;
+package io.varve.client.internal.api;
 
+import io.varve.client.Logs;
+import io.varve.client.PendingTimer;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,10 +16,5 @@ public record TimersPage(
     List<PendingTimer> timers, long head, Optional<ListTimersOptions> next, boolean paused) {
   public TimersPage {
     timers = List.copyOf(timers);
-  }
-
-  /** Creates a page of timers that are not paused. */
-  public TimersPage(List<PendingTimer> timers, long head, Optional<ListTimersOptions> next) {
-    this(timers, head, next, false);
   }
 }

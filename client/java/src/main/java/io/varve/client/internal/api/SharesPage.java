@@ -1,5 +1,7 @@
-package io.varve.client;
+package io.varve.client.internal.api;
 
+import io.varve.client.ListSharesOptions;
+import io.varve.client.Share;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
-package io.varve.client;
+package io.varve.client.internal.api;
 
 /** Validates page sizes. */
-final class PageSizes {
+public final class PageSizes {
 
   private PageSizes() {}
 
-  static void require(int pageSize, int max) {
+  public static void require(int pageSize, int max) {
     if (pageSize < 1 || pageSize > max) {
       throw new IllegalArgumentException("page size must be 1 to " + max + ": " + pageSize);
     }
