@@ -46,11 +46,14 @@ import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
+import io.varve.proto.v1.ListMovesRequest;
+import io.varve.proto.v1.ListMovesResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
+import io.varve.proto.v1.MoveServiceGrpc;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadLatestRequest;
@@ -252,6 +255,7 @@ final class FakeNode implements AutoCloseable {
               .intercept(new NameLeader())
               .addService(new Log())
               .addService(new Cluster())
+              .addService(new Moves())
               .addServices(services)
               .build()
               .start();
@@ -363,6 +367,14 @@ final class FakeNode implements AutoCloseable {
               .setTerm(7)
               .addAllMembers(members)
               .build());
+      to.onCompleted();
+    }
+  }
+
+  private static final class Moves extends MoveServiceGrpc.MoveServiceImplBase {
+    @Override
+    public void listMoves(ListMovesRequest request, StreamObserver<ListMovesResponse> to) {
+      to.onNext(ListMovesResponse.getDefaultInstance());
       to.onCompleted();
     }
   }
