@@ -14,7 +14,6 @@ import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.DeclaredTag;
-import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventTypes;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -27,7 +26,6 @@ import java.util.stream.IntStream;
  * Runs a command that decides on an order and on a product's stock. Answers each line "LOAD COUNT
  * CALLERS SEED" of standard input with the rate and the heap after a full collection, as JSON.
  */
-@SuppressWarnings("deprecation") // It measures the older calls too.
 public final class VarveAggregates {
   /** A short history grows from 90 to 110 events, and is then replaced. */
   private static final int SHORT_EVENTS = 90;
@@ -70,16 +68,14 @@ public final class VarveAggregates {
   }
 
   private double measure(String load, int count, int callers) throws InterruptedException {
-    boolean cached = load.startsWith("load");
     return switch (load) {
       // Comes first, and gives each caller one product.
       case "fill_long" -> fill(callers, count, callers);
-      case "load_long", "fold_long" ->
-          reserve(0, callers, Math.max(1, count / callers), callers, cached);
-      case "load_short", "fold_short" -> {
+      case "load_long" -> reserve(0, callers, Math.max(1, count / callers), callers);
+      case "load_short" -> {
         int products = Math.max(1, count / SHORT_COMMANDS);
         fill(products, SHORT_EVENTS, callers);
-        yield reserve(nextSku - products, products, SHORT_COMMANDS, callers, cached);
+        yield reserve(nextSku - products, products, SHORT_COMMANDS, callers);
       }
       case "new_sources" -> {
         fill(count, 1, callers);
@@ -110,17 +106,15 @@ public final class VarveAggregates {
   }
 
   /** Only one caller at a time uses a product, so that no command conflicts. */
-  private double reserve(int first, int products, int commandsEach, int callers, boolean cached)
+  private double reserve(int first, int products, int commandsEach, int callers)
       throws InterruptedException {
-    if (cached) {
-      CommandDriver.run(
-          callers,
-          IntStream.range(first, first + products),
-          (thread, sku) -> {
-            commands.load(ORDER, order(sku));
-            commands.load(STOCK, SKU.filter(sku));
-          });
-    }
+    CommandDriver.run(
+        callers,
+        IntStream.range(first, first + products),
+        (thread, sku) -> {
+          commands.load(ORDER, order(sku));
+          commands.load(STOCK, SKU.filter(sku));
+        });
     FOLDED.reset();
     double productsPerSecond =
         CommandDriver.run(
@@ -128,12 +122,12 @@ public final class VarveAggregates {
             IntStream.range(first, first + products),
             (thread, sku) -> {
               for (int i = 0; i < commandsEach; i++) {
-                commands.run(new Reserve(order(sku), sku, cached));
+                commands.run(new Reserve(order(sku), sku));
               }
             });
     // Both states check the new event before its append, and the filter's folds it once it is read.
     require(
-        !cached || FOLDED.sum() <= 3L * products * commandsEach,
+        FOLDED.sum() <= 3L * products * commandsEach,
         "states were not cached: " + products + " products may be too many, so lower --operations");
     return productsPerSecond * commandsEach;
   }
@@ -160,24 +154,14 @@ public final class VarveAggregates {
     return sum + event.quantity();
   }
 
-  private static long addDecoded(long sum, DecodedEvent event) {
-    return add(sum, event.as(Reserved.class).orElseThrow());
-  }
-
   @EventType("Reserved")
   record Reserved(@EventTag int sku, int quantity) {}
 
   @Command
-  record Reserve(EventSourceId order, int sku, boolean cached) {
+  record Reserve(EventSourceId order, int sku) {
     Effect handle(Decision decision) {
-      long ordered =
-          cached
-              ? decision.load(ORDER, order)
-              : decision.fold(order, 0L, VarveAggregates::addDecoded);
-      long reserved =
-          cached
-              ? decision.load(STOCK, SKU.filter(sku))
-              : decision.fold(SKU.filter(sku), 0L, VarveAggregates::addDecoded);
+      long ordered = decision.load(ORDER, order);
+      long reserved = decision.load(STOCK, SKU.filter(sku));
       require(ordered == reserved && reserved >= SHORT_EVENTS, "wrong state");
       return Effect.append(order, new Reserved(sku, 1));
     }

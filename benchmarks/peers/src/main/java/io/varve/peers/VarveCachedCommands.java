@@ -13,7 +13,7 @@ import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 
-/** Adds commands that load an aggregate, which the client of a baseline may lack. */
+/** Adds commands that decide on cached states. */
 public final class VarveCachedCommands extends VarveCommands {
   private static final Aggregate<Integer> PAYMENTS =
       Aggregate.of(Received.class, () -> 0, (count, event) -> count + 1);

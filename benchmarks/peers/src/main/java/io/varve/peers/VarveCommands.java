@@ -15,6 +15,7 @@ import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -22,11 +23,13 @@ import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventSourceType;
 import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -35,7 +38,6 @@ import java.util.stream.IntStream;
  * Varve under a {@link CommandDriver}, with one client for all threads. It is compiled against the
  * client of each measured build, so it may use only released API.
  */
-@SuppressWarnings("deprecation") // It measures the older calls too.
 public class VarveCommands implements CommandDriver.Store {
   private static final int FILL_IN_FLIGHT = 8;
   private static final String LONG_SOURCE = "account-long";
@@ -46,7 +48,6 @@ public class VarveCommands implements CommandDriver.Store {
   private final boolean throughCommands;
   private final Deque<CompletableFuture<AppendResult>> pending = new ArrayDeque<>();
   private final VarveTenantLoads tenant;
-  private final VarveUpdates updates;
   private volatile boolean hasGaps;
   private long beforeLongSource;
   private long longSourceEvents;
@@ -57,10 +58,13 @@ public class VarveCommands implements CommandDriver.Store {
             .targets(List.of(targets.split(",", -1)))
             .deadline(Duration.ofMinutes(5))
             .build();
-    this.commands = Commands.of(client).withRetry(RetryPolicy.none());
+    EventTypes types =
+        EventTypes.builder()
+            .readOthers(Unparsed.class, event -> Optional.of(new Unparsed()))
+            .build();
+    this.commands = Commands.builder(client).eventTypes(types).retry(RetryPolicy.none()).build();
     this.throughCommands = throughCommands;
     this.tenant = new VarveTenantLoads(client);
-    this.updates = new VarveUpdates(client);
   }
 
   /** Arguments: the nodes' addresses, the number of sources, and "client" or "commands". */
@@ -137,7 +141,6 @@ public class VarveCommands implements CommandDriver.Store {
     return switch (load) {
       case "tenant" -> tenant.measureWhileWriting(count);
       case "idle_tenant" -> tenant.measure(count);
-      case "update", "read_first" -> updates.measure(count, load.equals("read_first"));
       default -> measureLongSource(load, count);
     };
   }
@@ -227,12 +230,19 @@ public class VarveCommands implements CommandDriver.Store {
   @EventType(Payment.TYPE)
   record Paid(Payment payment) {}
 
-  /** No event type is registered, so payloads are not parsed, as with PostgreSQL. */
+  /** No stored event has this generation, so payloads are not parsed, as with PostgreSQL. */
+  @EventType(value = Payment.TYPE, generation = 2)
+  record Unparsed() {}
+
   @Command
   @EventSourceType(Payment.SOURCE_TYPE)
   record Pay(EventSourceId account, String tag) {
+    /** Mutable, so that every command reads the whole history. */
+    private static final Aggregate<Integer> PAYMENTS =
+        Aggregate.of(Unparsed.class, () -> 0, (count, event) -> count + 1).mutable();
+
     EventWith handle(Decision decision) {
-      CommandDriver.requireHistory(decision.events(account).size());
+      CommandDriver.requireHistory(decision.load(PAYMENTS, account));
       return EventWith.of(new Paid(Payment.random())).tags(tag);
     }
   }

@@ -21,9 +21,10 @@ import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.RejectedException;
+import io.varve.client.commands.Rejection;
 import io.varve.client.internal.read.ReportsRemovals;
 import io.varve.client.serialization.DeclaredTag;
-import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
 import java.lang.reflect.InvocationHandler;
@@ -31,6 +32,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +54,6 @@ import org.jspecify.annotations.Nullable;
  * from the log. Its events and rejections contain the states that it saw. Purchases are also
  * nested, run in a rush, and rejected while both states change.
  */
-@SuppressWarnings("deprecation") // Released calls keep working.
 final class ShopModel {
   enum Bug {
     NONE,
@@ -100,6 +102,8 @@ final class ShopModel {
       Aggregate.of(Stocked.class, () -> Total.ZERO, (total, event) -> total.plus(event.amount()))
           .onMissing(Total::missing);
 
+  private static final EventCodec CODEC =
+      EventCodec.json(EventTypes.of(Booked.class, Stocked.class));
   private static final String STRICT = "account/0";
   private static final int RUSH = 40;
   private static final RetryPolicy EAGER =
@@ -109,55 +113,48 @@ final class ShopModel {
    * One purchase. A source by itself keeps its cached state after an expiry, so only stock expires.
    */
   private record Purchase(EventSourceId account, String sku, long amount, EventSourceId shelf) {
-    Effect decide(Decision decision, boolean cached) {
-      return decide(decision, cached, () -> {});
+    Effect decide(Decision decision) {
+      return decide(decision, () -> {});
     }
 
-    Effect decide(Decision decision, boolean cached, Runnable betweenLoads) {
-      boolean strict = account.value().equals(STRICT);
-      Filter tag = SKU.filter(sku);
-      Total money =
-          cached
-              ? decision.load(strict ? STRICT_ACCOUNT : ACCOUNT, account)
-              : (strict ? decision : decision.includingGone())
-                  .fold(account, Total.ZERO, ShopModel::step);
+    Effect decide(Decision decision, Runnable betweenLoads) {
+      Total money = decision.load(isStrict() ? STRICT_ACCOUNT : ACCOUNT, account);
       betweenLoads.run();
-      Total stock =
-          cached
-              ? decision.load(STOCK, tag)
-              : decision.includingGone().fold(tag, Total.ZERO, ShopModel::step);
+      Total stock = decision.load(STOCK, SKU.filter(sku));
       String seen = money + " " + stock;
-      return money.sum() < amount || stock.sum() < 1
-          ? Effect.reject(seen)
-          : Effect.append(account, new Booked(-amount, seen))
-              .and(Effect.append(shelf, new Stocked(sku, -1)));
+      return isPossible(money, stock)
+          ? Effect.append(account, new Booked(-amount, seen))
+              .and(Effect.append(shelf, new Stocked(sku, -1)))
+          : Effect.reject(seen);
+    }
+
+    boolean isStrict() {
+      return account.value().equals(STRICT);
+    }
+
+    boolean isPossible(Total money, Total stock) {
+      return money.sum() >= amount && stock.sum() >= 1;
     }
   }
 
-  private static Total step(Total total, DecodedEvent event) {
-    if (event.event().isErased()) {
+  private static Total step(Total total, Event event) {
+    if (event.isErased()) {
       return total.erased();
     }
-    return event.event().isMissing()
-        ? total.missing()
-        : total.plus(
-            event.as(Booked.class).map(Booked::amount).orElse(0L)
-                + event.as(Stocked.class).map(Stocked::amount).orElse(0L));
+    if (event.isMissing()) {
+      return total.missing();
+    }
+    return switch (CODEC.value(event).orElse(null)) {
+      case Booked booked -> total.plus(booked.amount());
+      case Stocked stocked -> total.plus(stocked.amount());
+      case null, default -> total;
+    };
   }
 
   @Command
   record Decide(BiFunction<Decision, Commands, Effect> decide) {
     Effect handle(Decision decision, Commands commands) {
       return decide.apply(decision, commands);
-    }
-  }
-
-  /** Ends a decision without an append. The message has its events. */
-  private static final class DryRun extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    DryRun(String events) {
-      super(events);
     }
   }
 
@@ -174,8 +171,7 @@ final class ShopModel {
     this.random = new Random(seed);
     this.bug = bug;
     this.log = clients.get(0);
-    this.uncached =
-        Commands.builder(log).eventTypes(EventTypes.of(Booked.class, Stocked.class)).build();
+    this.uncached = Commands.of(log);
     this.instances =
         clients.stream()
             .map(client ->
@@ -308,8 +304,8 @@ final class ShopModel {
                 .join();
     Commands instance = pick(instances);
     String actual =
-        outcome(() ->
-            instance.run(new Decide((decision, nested) -> purchase.decide(decision, true, rival))));
+        outcome(
+            () -> instance.run(new Decide((decision, nested) -> purchase.decide(decision, rival))));
     outcomes.add("torn");
     assertThat(actual)
         .as("rests on states that never held together after %s", history)
@@ -356,19 +352,40 @@ final class ShopModel {
     return CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
   }
 
+  /** The expected outcome, from plain reads of the log. */
   private String byFolding(List<Purchase> purchases) {
-    return outcome(() ->
-        uncached.run(
-            new Decide((decision, commands) -> {
-              purchases.forEach(
-                  one -> commands.run(new Decide((inner, _) -> one.decide(inner, false))));
-              List<Event> pending =
-                  decision.includingGone().events(Filter.types("Booked", "Stocked")).stream()
-                      .map(DecodedEvent::event)
-                      .filter(event -> event.position() == 0)
-                      .toList();
-              throw new DryRun(describe(pending));
-            })));
+    List<Event> pending = new ArrayList<>();
+    for (Purchase one : purchases) {
+      String account = one.account.value();
+      List<Event> bookings = read(ReadOptions.builder().source(account).tellMissing().build());
+      Total money =
+          fold(bookings, pending.stream().filter(event -> event.source().equals(account)));
+      if (one.isStrict() && money.gone() > 0) {
+        return "gone";
+      }
+      Filter tag = SKU.filter(one.sku);
+      List<Event> deliveries = read(ReadOptions.builder().filter(tag).tellMissing().build());
+      Total stock = fold(deliveries, pending.stream().filter(tag::matches));
+      String seen = money + " " + stock;
+      if (!one.isPossible(money, stock)) {
+        return "rejected " + Rejection.because(seen);
+      }
+      pending.add(pending(one.account, new Booked(-one.amount, seen)));
+      pending.add(pending(one.shelf, new Stocked(one.sku, -1)));
+    }
+    return "appended " + describe(pending);
+  }
+
+  private static Total fold(List<Event> committed, Stream<Event> pending) {
+    Total total = Total.ZERO;
+    for (Event event : Stream.concat(committed.stream(), pending).toList()) {
+      total = step(total, event);
+    }
+    return total;
+  }
+
+  private static Event pending(EventSourceId source, Object event) {
+    return CODEC.encode(source.value(), event).build().recordedAt(0, 0, Instant.EPOCH);
   }
 
   private String byLoading(Commands instance, List<Purchase> purchases) {
@@ -380,9 +397,9 @@ final class ShopModel {
           }
           try {
             for (Purchase nested : purchases.subList(0, purchases.size() - 1)) {
-              commands.run(new Decide((inner, _) -> nested.decide(inner, true)));
+              commands.run(new Decide((inner, _) -> nested.decide(inner)));
             }
-            Effect last = purchases.get(purchases.size() - 1).decide(decision, true);
+            Effect last = purchases.get(purchases.size() - 1).decide(decision);
             if (bug == Bug.KEEPS_FIRST_REJECTION) {
               commands.run(new Decide((inner, _) -> last));
               return Effect.none();
@@ -404,8 +421,6 @@ final class ShopModel {
   private static String outcome(Supplier<?> command) {
     try {
       return "appended " + command.get();
-    } catch (DryRun decided) {
-      return "appended " + decided.getMessage();
     } catch (RejectedException rejected) {
       return "rejected " + rejected.rejection();
     } catch (EventsGoneException gone) {

@@ -19,11 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Checks the tables that {@link SnapshotFixture} has written with a released client. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 final class ReleasedSnapshots {
   private ReleasedSnapshots() {}
 
@@ -66,12 +64,13 @@ final class ReleasedSnapshots {
   /** The deposits are 1, 2 and 4. The release's snapshot is after the second. */
   private static void assertLoadStartsAtSnapshot(
       VarveClient log, DataSource database, SnapshotStore<Account> store) throws Exception {
-    List<Object> folded = new ArrayList<>();
+    List<Deposited> folded = new ArrayList<>();
     Aggregates<Account> accounts = SnapshotFixture.accounts(log, database, folded::add);
     assertThat(accounts.load(KEPT).state()).isEqualTo(new Account(7));
-    assertThat(folded).map(event -> ((Deposited) event).amount()).containsExactly(4);
+    assertThat(folded).map(Deposited::amount).containsExactly(4);
 
-    accounts.update(KEPT, account -> List.of(new Deposited(8, Optional.empty())));
+    SnapshotFixture.deposit(log, KEPT, 8);
+    accounts.load(KEPT);
     assertThat(store.load(KEPT)).map(Snapshot::state).contains(new Account(15));
   }
 }

@@ -9,6 +9,7 @@ import io.varve.client.aggregates.JdbcSnapshotStore;
 import io.varve.client.commands.EventType;
 import io.varve.client.projections.JdbcCheckpointStore;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.sql.Connection;
 import java.time.Duration;
@@ -24,7 +25,6 @@ import org.h2.tools.Script;
  * ReleasedSnapshots}. {@code tests/released/store} runs this source file with the jars of a
  * release, so it can use no other test class.
  */
-@SuppressWarnings("deprecation") // Released calls keep working.
 public final class SnapshotFixture {
   static final String LOG = "accounts";
   static final String KEPT = "kept";
@@ -56,7 +56,8 @@ public final class SnapshotFixture {
               FIELDS_ERASED,
               FIELDS_ERASED_AFTER_CHECKPOINT)) {
         for (int amount : List.of(1, 2, 4)) {
-          accounts.update(source, account -> List.of(new Deposited(amount, Optional.of("Ada"))));
+          deposit(log, source, amount);
+          accounts.load(source);
         }
       }
       log.erasures().erase(new Erasures.Selection.Source(ERASED), "request-3");
@@ -66,6 +67,11 @@ public final class SnapshotFixture {
       log.erasures().erase(new Erasures.Selection.Source(ERASED_AFTER_CHECKPOINT), "request-4");
       Script.process(connection, arguments[1], "NOPASSWORDS NOSETTINGS", "");
     }
+  }
+
+  static void deposit(VarveClient log, String source, int amount) {
+    Deposited event = new Deposited(amount, Optional.of("Ada"));
+    log.append(EventCodec.json(EventTypes.none()).encode(source, event).build()).orThrow();
   }
 
   private static void eraseDepositors(VarveClient log, String source) {
@@ -79,13 +85,14 @@ public final class SnapshotFixture {
 
   /** Saves a snapshot after every second event, and reports each event that it folds. */
   static Aggregates<Account> accounts(
-      VarveClient log, DataSource database, Consumer<Object> folded) {
+      VarveClient log, DataSource database, Consumer<Deposited> folded) {
     Aggregate<Account> fold =
         Aggregate.of(
-            new Account(0),
+            Deposited.class,
+            () -> new Account(0),
             (account, event) -> {
               folded.accept(event);
-              return new Account(account.balance() + ((Deposited) event).amount());
+              return new Account(account.balance() + event.amount());
             });
     return Aggregates.builder(log, EventTypes.of(Deposited.class), fold)
         .snapshots(store(database), 2)

@@ -9,7 +9,7 @@ import java.util.Objects;
  * newest one counts. Needs format level 7 and, with access tokens, the right {@code share}.
  * Immutable.
  *
- * <p>Return it from a command or an aggregate's update, or add it to an {@link AppendRequest}.
+ * <p>Return it from a command, or add it to an {@link AppendRequest}.
  *
  * @param holder who gets or loses the access
  * @param prefix 1 to 512 bytes, matched literally, so end it with a separator. Gateways ignore it

@@ -9,10 +9,10 @@ import java.util.Optional;
  * Sets or cancels a timer, atomically with the append that it is part of. A timer is identified by
  * its log, source and name, and fires once, by appending its event. Needs format level 6.
  *
- * <p>Return it from a command or an aggregate's update, which supply the source and encode the
- * event. In an {@link AppendRequest}, the event must be a {@link NewEvent}.
+ * <p>Return it from a command, which supplies the source and encodes the event. In an {@link
+ * AppendRequest}, the event must be a {@link NewEvent}.
  *
- * @param source up to 498 bytes; empty = that of the command or aggregate
+ * @param source up to 498 bytes; empty = that of the command
  * @param name 1 to 512 bytes. Setting a pending timer again replaces it
  * @param at the due time, from 1970 on; a past one fires at once
  * @param delay instead of {@code at}: 0 to 100 years after the append's recorded time

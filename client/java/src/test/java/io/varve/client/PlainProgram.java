@@ -1,32 +1,30 @@
 package io.varve.client;
 
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
-import io.varve.client.commands.EventTag;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Key;
-import io.varve.client.commands.Rejection;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The program of {@link PlainProgramTest}. Its arguments are the target and a scenario. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 final class PlainProgram {
   @EventType
   record Moved(long version) {}
 
-  @EventType
-  record Declined() implements Rejection {}
+  private static final Aggregate<Integer> MOVES =
+      Aggregate.of(Moved.class, () -> 0, (count, event) -> count + 1);
 
   @Command
   record WithoutKey(String account) {
@@ -73,34 +71,6 @@ final class PlainProgram {
   }
 
   @Command
-  record WithoutRegistration(EventSourceId account) {
-    Moved handle(Decision decision) {
-      return new Moved(decision.events(account).size());
-    }
-  }
-
-  @Command
-  record WithoutUnwrapping(EventSourceId account) {
-    Moved handle(Decision decision) {
-      return new Moved(decision.fold(account, 0, WithoutUnwrapping::apply));
-    }
-
-    static int apply(int count, Object event) {
-      return event instanceof Moved ? count + 1 : count;
-    }
-  }
-
-  @Command
-  record WithSoundFolds(EventSourceId account) {
-    Moved handle(Decision decision) {
-      int all = decision.fold(account, 0, (count, event) -> count + 1);
-      int texts = decision.fold(account, 0, (n, event) -> event.as(String.class).isEmpty() ? n : 1);
-      int erased = decision.fold(account, 0, (n, event) -> event.event().isErased() ? 1 : n);
-      return new Moved(all - texts - erased);
-    }
-  }
-
-  @Command
   record OrderingStock(EventSourceId order, String sku) {
     Moved handle(Decision decision) {
       return new WithoutKey(sku).handle(decision);
@@ -113,29 +83,12 @@ final class PlainProgram {
   record RenamedV1(String name) implements PersonEvent {}
 
   @EventType(value = "Renamed", generation = 2)
-  record Renamed(@EventTag String name) implements PersonEvent {}
-
-  @Command
-  record WithOldGeneration(EventSourceId person) {
-    RenamedV1 handle(Decision decision) {
-      decision.events(person).forEach(event -> event.as(RenamedV1.class));
-      decision.events(person).forEach(event -> event.as(PersonEvent.class));
-      decision.events(Filter.tags("name:ann"));
-      return new RenamedV1("ann");
-    }
-  }
+  record Renamed(String name) implements PersonEvent {}
 
   @Command
   record InAnotherLog(EventSourceId account, Commands root) {
     Moved handle() {
-      return new Moved(root.load(Aggregate.of(Moved.class, () -> 0, (n, event) -> n + 1), account));
-    }
-  }
-
-  @Command
-  record PastItsDecision(EventSourceId account) {
-    Moved handle(Aggregates<Integer> counts) {
-      return new Moved(counts.load(account.value()).state());
+      return new Moved(root.load(MOVES, account));
     }
   }
 
@@ -147,20 +100,11 @@ final class PlainProgram {
   }
 
   @Command
-  record WithSharedState(EventSourceId room) {
-    static final AtomicLong EMPTY = new AtomicLong();
-
-    Moved handle(Decision decision) {
-      return new Moved(decision.fold(room, EMPTY, (state, event) -> state).incrementAndGet());
-    }
-  }
-
-  @Command
   record WithWrongFilters() {
     Moved handle(Decision decision) {
       return new Moved(
-          decision.events(Filter.types("Mvoed")).size()
-              + decision.events(Filter.tags("guest:ann")).size());
+          decision.load(MOVES, Filter.types("Mvoed"))
+              + decision.load(MOVES, Filter.tags("guest:ann")));
     }
   }
 
@@ -197,33 +141,23 @@ final class PlainProgram {
               new Overtaken("a", client),
               new WithoutPrefix("7"),
               new OrderingStock(EventSourceId.of("order/1"), "stock/pie"),
-              new WithIgnoredKey("room", EventSourceId.of("guest")),
-              new WithSharedState(EventSourceId.random()),
-              new WithSharedState(EventSourceId.random()),
-              new WithoutRegistration(EventSourceId.of("a")))) {
+              new WithIgnoredKey("room", EventSourceId.of("guest")))) {
         var _ = Commands.of(client).execute(command);
       }
-      Commands decoding = Commands.builder(client).eventTypes(EventTypes.of(Moved.class)).build();
-      decoding.execute(new WithSoundFolds(EventSourceId.of("b"))).orThrow();
-      decoding.execute(new WithoutUnwrapping(EventSourceId.of("b"))).orThrow();
-      Aggregates.of(
-              client, EventTypes.of(Declined.class), Aggregate.of(0, (count, event) -> count + 1))
-          .update("declined", count -> List.of(new Declined()));
-      Commands.builder(client)
-          .collaborators(
-              Aggregates.of(
-                  client, EventTypes.of(Moved.class), Aggregate.of(0, (n, event) -> n + 1)))
-          .build()
-          .run(new PastItsDecision(EventSourceId.of("b")));
       client.logs().create("tenant");
-      Commands.of(client).forLog("tenant").run(new InAnotherLog(EventSourceId.of("b"), decoding));
+      Commands.of(client)
+          .forLog("tenant")
+          .run(new InAnotherLog(EventSourceId.of("b"), Commands.of(client)));
       EventTypes generations =
           EventTypes.builder()
               .upcast(RenamedV1.class, Renamed.class, old -> new Renamed(old.name()))
               .build();
-      Commands upcasting = Commands.builder(client).eventTypes(generations).build();
-      upcasting.run(new WithOldGeneration(EventSourceId.of("c")));
-      upcasting.run(new WithOldGeneration(EventSourceId.of("c")));
+      EventCodec codec = EventCodec.json(generations);
+      NewEvent old = codec.encode("person", new RenamedV1("ann")).build();
+      DecodedEvent upcast = codec.decodeOrThrow(old.recordedAt(1, 1, Instant.EPOCH));
+      var _ = upcast.as(RenamedV1.class);
+      var _ = upcast.as(PersonEvent.class);
+      client.append(NewEvent.builder("declined", "Declined").build()).orThrow();
       var failing =
           Projection.builder("failing", store)
               .filter(Filter.types("Declined"))

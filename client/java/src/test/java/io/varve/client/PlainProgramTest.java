@@ -99,19 +99,11 @@ class PlainProgramTest {
             line -> assertThat(line).contains("Overtaken has conflicted", "orThrow()"),
             line -> assertThat(line).contains("WithoutPrefix has read the source 'account/7'"),
             line -> assertThat(line).contains("WithIgnoredKey ignores the @Key on 'room'"),
-            line -> assertThat(line).contains("WithSharedState", "an object that has changed"),
-            line -> assertThat(line).contains("WithoutRegistration", "unregistered type 'Moved'"),
-            line -> assertThat(line).contains("WithoutUnwrapping ignores its events", "event.as"),
-            line -> assertThat(line).contains("Declined is a Rejection and also an event type"),
-            line -> assertThat(line).contains("PastItsDecision calls Aggregates.load"),
             line -> assertThat(line).contains("InAnotherLog goes to the log 'tenant'", "'default'"),
-            line -> assertThat(line).contains("WithOldGeneration may miss", "RenamedV1 does not"),
-            line -> assertThat(line).contains("WithOldGeneration reads by tag"),
             line -> assertThat(line).contains("RenamedV1) misses", "they are upcast"),
             line -> assertThat(line).contains("PersonEvent) never returns", "RenamedV1"),
             line -> assertThat(line).contains("parked source 'declined'", "no table"),
             line -> assertThat(line).contains("source 'declined' stays parked", "no table"));
-    assertThat(NODE.client().version("declined")).isEqualTo(2);
   }
 
   @Test

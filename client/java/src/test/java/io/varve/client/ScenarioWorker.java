@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** The group and intent handlers that {@code client/scenarios/README.md} specifies. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 final class ScenarioWorker implements AutoCloseable {
   private static final EventSourceId SEAT = EventSourceId.of("seat");
 
@@ -169,7 +168,7 @@ final class ScenarioWorker implements AutoCloseable {
     Object handle(Decision decision) {
       return switch (action) {
         case "take" -> {
-          int version = decision.events(seat).size();
+          long version = decision.version(seat);
           yield version > 0
               ? new Occupied(version)
               : EventWith.of(new Taken(intent.client())).tags("own");

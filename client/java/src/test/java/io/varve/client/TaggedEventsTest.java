@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Boundary;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * types. The node has a low step limit for scopes, so few events exceed it.
  */
 @Tag("integration")
-@SuppressWarnings("deprecation") // Released calls keep working.
 class TaggedEventsTest {
 
   private static final long STEPS = 1_000;
@@ -148,11 +148,14 @@ class TaggedEventsTest {
   @EventType("Booked")
   record Booked(EventSourceId hotel) {}
 
+  @EventType("Taken")
+  record Taken() {}
+
   /** Books if no room is taken. The rival runs between the read and the append. */
   @Command
   record BookAll(EventSourceId hotel, Filter rooms, Runnable rival) {
     Object handle(Decision decision) {
-      if (!decision.events(rooms).isEmpty()) {
+      if (decision.load(Aggregate.of(Taken.class, () -> false, (before, event) -> true), rooms)) {
         return Rejection.because("taken");
       }
       rival.run();
@@ -167,10 +170,12 @@ class TaggedEventsTest {
     EventSourceId hotel = EventSourceId.of("hotel");
     NewEvent taken = NewEvent.builder("rival", "Taken").tags(room + 35).build();
 
-    CommandResult quiet = commands.execute(new BookAll(hotel, rooms, () -> {}));
+    Commands once = commands.withRetry(RetryPolicy.none());
+
+    CommandResult quiet = once.execute(new BookAll(hotel, rooms, () -> {}));
     CommandResult raced =
-        commands.execute(new BookAll(hotel, rooms, () -> client.append(taken).orThrow()));
-    CommandResult late = commands.execute(new BookAll(hotel, rooms, () -> {}));
+        once.execute(new BookAll(hotel, rooms, () -> client.append(taken).orThrow()));
+    CommandResult late = once.execute(new BookAll(hotel, rooms, () -> {}));
 
     assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
     CommandResult.ConcurrencyViolation violation = (CommandResult.ConcurrencyViolation) raced;
@@ -258,8 +263,7 @@ class TaggedEventsTest {
     assertThatThrownBy(() -> new ConcurrencyScope(filter, 0))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("exceptTypes");
-    assertThatThrownBy(
-            () -> commands.execute(new BookAll(EventSourceId.of("hotel"), filter, () -> {})))
+    assertThatThrownBy(() -> once.execute(new BookAll(EventSourceId.of("hotel"), filter, () -> {})))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("exceptTypes");
     assertThatThrownBy(() -> new Filter(List.of()).except("Busy"))

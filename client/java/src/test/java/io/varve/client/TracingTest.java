@@ -49,7 +49,6 @@ import tools.jackson.databind.ObjectMapper;
 
 /** The client with OpenTelemetry's SDK, and without OpenTelemetry. */
 @Tag("integration")
-@SuppressWarnings("deprecation") // Released calls keep working.
 class TracingTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 
@@ -76,7 +75,7 @@ class TracingTest {
   @Command
   record Act(@Key String source, Runnable meanwhile) {
     Happened handle(Decision decision) {
-      var _ = decision.events(EventSourceId.of(source));
+      var _ = decision.version(EventSourceId.of(source));
       meanwhile.run();
       return new Happened();
     }

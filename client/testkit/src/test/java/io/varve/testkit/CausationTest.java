@@ -13,8 +13,6 @@ import io.varve.client.Reaction;
 import io.varve.client.ReadOptions;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventSourceId;
@@ -33,7 +31,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 @VarveTest
-@SuppressWarnings("deprecation") // Released calls keep working.
 class CausationTest {
   @EventType
   record Asked() {}
@@ -136,11 +133,9 @@ class CausationTest {
   }
 
   @Test
-  void aggregateUpdateRecordsItsCause() {
-    Aggregates<Integer> counts =
-        Aggregates.of(varve, TYPES, Aggregate.<Integer>of(0, (count, event) -> count + 1));
+  void causeIsEscapedAsJson() {
     varve.append(asked("in").id("\"é").metadata("{\"correlationId\":\"c\\\\\"}").build());
-    drain(varve, it -> it.update(counts, "out", count -> List.of(new Done())));
+    drain(varve, it -> it.execute(Commands.of(varve), new Finish(EventSourceId.of("out"))));
 
     assertThat(metadata("out")).containsExactly(ids("\\\"é", "c\\\\"));
   }

@@ -57,30 +57,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** How the Java client's readers handle erased and expired events, against a real node. */
 @VarveTest(freshLogPerTest = true)
 @Timeout(120)
-@SuppressWarnings("deprecation") // Released calls keep working.
 class ErasedAndExpiredEventsTest {
 
   @EventType("Moved")
   public record Moved(String address) {}
 
-  /** Counts a source's events. */
+  private static final Aggregate<String> STRICT =
+      Aggregate.of(Moved.class, () -> "", (state, moved) -> state + moved.address());
+  private static final Aggregate<String> TOLERANT =
+      STRICT.onErased(state -> state + "?").onMissing(state -> state + "?");
+
   @Command
-  public record Count(EventSourceId source, boolean includingGone) {
+  public record Repeat(EventSourceId source, Aggregate<String> addresses) {
     public Moved handle(Decision decision) {
-      return new Moved(
-          "" + (includingGone ? decision.includingGone() : decision).events(source).size());
-    }
-  }
-
-  private static class Addresses implements Aggregate<String> {
-    @Override
-    public String initial() {
-      return "";
-    }
-
-    @Override
-    public String apply(String state, Object event) {
-      return state + ((Moved) event).address();
+      return new Moved(decision.load(addresses, source));
     }
   }
 
@@ -260,17 +250,8 @@ class ErasedAndExpiredEventsTest {
   @Test
   void erasureInvalidatesCachedAggregate(VarveClient client) {
     EventTypes types = EventTypes.of(Moved.class);
-    Aggregates<String> strict = Aggregates.of(client, types, new Addresses());
-    Aggregates<String> willing =
-        Aggregates.of(
-            client,
-            types,
-            new Addresses() {
-              @Override
-              public String applyGone(String state, Event gone) {
-                return state + "?";
-              }
-            });
+    Aggregates<String> strict = Aggregates.of(client, types, STRICT);
+    Aggregates<String> willing = Aggregates.of(client, types, TOLERANT);
     long first = move(client, "ada", "a");
     move(client, "ada", "b");
     assertThat(Stream.of(strict, willing))
@@ -278,7 +259,7 @@ class ErasedAndExpiredEventsTest {
     erase(client, first);
     assertThatThrownBy(() -> strict.load("ada"))
         .isInstanceOf(EventsGoneException.class)
-        .hasMessageContaining("applyGone");
+        .hasMessageContaining("onErased");
     assertThat(willing.load("ada").state()).isEqualTo("?b");
   }
 
@@ -289,9 +270,9 @@ class ErasedAndExpiredEventsTest {
     move(client, "bob", "b");
     client.rules().trim("bob", 1);
     for (String source : List.of("ada", "bob")) {
-      assertThatThrownBy(() -> commands.execute(new Count(EventSourceId.of(source), false)))
+      assertThatThrownBy(() -> commands.execute(new Repeat(EventSourceId.of(source), STRICT)))
           .isInstanceOf(EventsGoneException.class);
-      assertThat(commands.execute(new Count(EventSourceId.of(source), true)))
+      assertThat(commands.execute(new Repeat(EventSourceId.of(source), TOLERANT)))
           .isInstanceOf(CommandResult.Appended.class);
     }
   }
@@ -324,9 +305,8 @@ class ErasedAndExpiredEventsTest {
   @ParameterizedTest
   @EnumSource(SnapshotAge.class)
   void loadDeletesSnapshotOfErasedSource(SnapshotAge age, VarveClient client) {
-    Addresses aggregate = new Addresses();
     Snapshots snapshots = new Snapshots();
-    int fold = aggregate.foldVersion() + (age == SnapshotAge.OF_ANOTHER_FOLD ? 1 : 0);
+    int fold = age == SnapshotAge.OF_ANOTHER_FOLD ? 2 : 1;
     snapshots.save(
         "ada", new Snapshot<>("a", 1, move(client, "ada", "a"), client.head().logIdentity(), fold));
     if (age == SnapshotAge.BEHIND) {
@@ -335,7 +315,7 @@ class ErasedAndExpiredEventsTest {
     client.erasures().erase(new Erasures.Selection.Source("ada"), "asked");
 
     var aggregates =
-        Aggregates.builder(client, EventTypes.of(Moved.class), aggregate)
+        Aggregates.builder(client, EventTypes.of(Moved.class), STRICT)
             .snapshots(snapshots, 1)
             .build();
     assertThatThrownBy(() -> aggregates.load("ada")).isInstanceOf(EventsGoneException.class);
@@ -369,10 +349,8 @@ class ErasedAndExpiredEventsTest {
     public Moved handle(Decision decision) {
       FilterItem.Builder item = FilterItem.builder().tags(List.of("mail:ada"));
       return new Moved(
-          ""
-              + decision
-                  .events(Filter.anyOf((narrow ? item.types(List.of("SignedUp")) : item).build()))
-                  .size());
+          decision.load(
+              STRICT, Filter.anyOf((narrow ? item.types(List.of("SignedUp")) : item).build())));
     }
   }
 

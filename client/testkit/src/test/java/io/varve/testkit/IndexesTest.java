@@ -21,9 +21,11 @@ import io.varve.client.Indexes;
 import io.varve.client.NewEvent;
 import io.varve.client.PendingTimer;
 import io.varve.client.ReadOptions;
+import io.varve.client.RetryPolicy;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Timer;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -49,7 +51,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @VarveTest(freshLogPerTest = true)
-@SuppressWarnings("deprecation") // Released calls keep working.
 class IndexesTest {
   @EventType(value = "Used", formerly = "Redeemed")
   record Used(String coupon) {}
@@ -58,13 +59,15 @@ class IndexesTest {
   @Command
   record Use(EventSourceId order, String coupon, Runnable meanwhile) {
     Object handle(Decision decision) {
-      boolean used = !decision.events(Filter.field("coupon", coupon)).isEmpty();
+      boolean used = decision.load(USED, Filter.field("coupon", coupon));
       meanwhile.run();
       return used ? Rejection.because("used") : new Used(coupon);
     }
   }
 
   private static final EventTypes TYPES = EventTypes.of(Used.class);
+  private static final Aggregate<Boolean> USED =
+      Aggregate.of(Used.class, () -> false, (before, event) -> true);
   private static final Index COUPON = Index.data("coupon", "/coupon").ignoringCase();
   private static final Filter A = Filter.field("coupon", "a");
   private static final Erasures.Selection ALL_A = new Erasures.Selection.Matching(A);
@@ -75,7 +78,7 @@ class IndexesTest {
   @BeforeEach
   void connect(VarveClient client) {
     varve = client;
-    commands = Commands.builder(varve).eventTypes(TYPES).build();
+    commands = Commands.builder(varve).eventTypes(TYPES).retry(RetryPolicy.none()).build();
   }
 
   private static NewEvent.Builder used(String coupon) {

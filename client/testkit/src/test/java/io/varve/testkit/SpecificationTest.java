@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandDeclarationException;
 import io.varve.client.commands.CommandResult;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.opentest4j.AssertionFailedError;
 
 @VarveTest
-@SuppressWarnings("deprecation") // Released calls keep working.
 class SpecificationTest {
 
   record AccountId(String value) implements EventSourceId {}
@@ -33,11 +33,23 @@ class SpecificationTest {
   private static final AccountId ACCOUNT = new AccountId("account-17");
   private static final AccountId OTHER = new AccountId("account-18");
 
+  sealed interface Booking {}
+
   @EventType("Deposited")
-  record Deposited(AccountId account, long amount) {}
+  record Deposited(AccountId account, long amount) implements Booking {}
 
   @EventType("Withdrawn")
-  record Withdrawn(AccountId account, long amount) {}
+  record Withdrawn(AccountId account, long amount) implements Booking {}
+
+  private static final Aggregate<Long> BALANCE =
+      Aggregate.of(
+          Booking.class,
+          () -> 0L,
+          (sum, event) ->
+              switch (event) {
+                case Deposited in -> sum + in.amount();
+                case Withdrawn out -> sum - out.amount();
+              });
 
   @EventType("Transferred")
   record Transferred(AccountId from, AccountId to, long amount) {}
@@ -61,14 +73,7 @@ class SpecificationTest {
   @Command
   record Withdraw(AccountId account, long amount) {
     Object handle(Decision decision) {
-      long balance =
-          decision.fold(
-              account,
-              0L,
-              (sum, event) ->
-                  sum
-                      + event.as(Deposited.class).map(Deposited::amount).orElse(0L)
-                      - event.as(Withdrawn.class).map(Withdrawn::amount).orElse(0L));
+      long balance = decision.load(BALANCE, account);
       return balance < amount ? new NotEnough(balance) : new Withdrawn(account, amount);
     }
   }

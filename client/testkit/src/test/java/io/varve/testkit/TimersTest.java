@@ -22,13 +22,14 @@ import io.varve.client.Timer;
 import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.Command;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventForEventSourceId;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.groups.GroupConsumer;
-import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.testing.Eventually;
 import java.time.Clock;
@@ -37,6 +38,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +49,6 @@ import org.junit.jupiter.api.Test;
  * Timers through the Java client. The tests share a node whose clock they advance, each in its own
  * log.
  */
-@SuppressWarnings("deprecation") // Released calls keep working.
 class TimersTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static EmbeddedVarve node;
@@ -291,15 +292,25 @@ class TimersTest {
     assertThat(log.head().position()).isZero();
   }
 
+  @Command
+  record Count(EventSourceId source, IntFunction<List<Object>> decide) {
+    static final Aggregate<Integer> REMINDERS =
+        Aggregate.of(Reminded.class, () -> 0, (n, event) -> n + 1);
+
+    Effect handle(Decision decision) {
+      return Effect.append(source, decide.apply(decision.load(REMINDERS, source)).toArray());
+    }
+  }
+
   @Test
-  void aggregateSeesFiredEventAfterTimerOnlyUpdate() {
-    Aggregates<Integer> counts =
-        Aggregates.of(log, EventTypes.of(Reminded.class), Aggregate.of(0, (n, event) -> n + 1));
-    counts.update("a", n -> List.of(Timer.after(HOUR, "t", new Reminded("first"))));
-    assertThat(counts.load("a").state()).isZero();
+  void cachedStateSeesFiredEventAfterTimerOnlyCommand() {
+    Commands commands = Commands.of(log);
+    EventSourceId source = EventSourceId.of("a");
+    commands.run(new Count(source, n -> List.of(Timer.after(HOUR, "t", new Reminded("first")))));
+    assertThat(commands.load(Count.REMINDERS, source)).isZero();
     node.advanceClock(HOUR);
 
-    counts.update("a", n -> List.of(Timer.cancel("t"), new Reminded("saw " + n)));
+    commands.run(new Count(source, n -> List.of(Timer.cancel("t"), new Reminded("saw " + n))));
 
     assertThat(read(ReadOptions.builder().source("a")))
         .map(event -> event.data().toUtf8())

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the scripts of benchmarks at a tiny size. Leaves out etcd, Kafka, and the part "disk",
- * which needs an idle machine.
+ * Runs the scripts of benchmarks at a tiny size. Leaves out etcd, Kafka, and the part "disk", which
+ * needs an idle machine.
  */
 @Tag("system")
 @Timeout(value = 11, unit = TimeUnit.MINUTES)
@@ -79,13 +79,11 @@ class BenchmarkScriptsIT {
         "project 1 logs: Varve ÷ plain (Varve)",
         "project 1 logs: Spring ÷ Varve",
         "decision.load: long history ÷ short history",
-        "decision.fold: long history ÷ short history",
         "client's heap after 10,000 sources, MiB",
         "1 node, 1 caller, a command on an aggregate: Varve ÷ baseline",
         "3 nodes, 32 callers, a command on an aggregate: Varve ÷ PostgreSQL with a cache",
         "3 nodes, 1 caller, a local load: Varve ÷ PostgreSQL",
         "a load in a tenant's busy log ÷ in an idle default: Varve",
-        "update from four instances ÷ reading first: baseline",
         "Commands on three nodes: Varve ÷ PostgreSQL",
         "per command: Varve, apply",
         "per command: PostgreSQL, follower");

@@ -1,5 +1,6 @@
 package io.varve.faults;
 
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventForEventSourceId;
@@ -14,19 +15,22 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The bank workload: transfers between accounts must preserve the total balance. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 final class Bank {
 
-  static final EventCodec CODEC =
-      EventCodec.json(EventTypes.of(AccountOpened.class, MoneySent.class, MoneyReceived.class));
+  static final EventCodec CODEC = EventCodec.json(EventTypes.of(AccountEvent.class));
+
+  private static final Aggregate<Long> BALANCE =
+      Aggregate.of(AccountEvent.class, () -> 0L, (sum, event) -> sum + change(event));
 
   /** Counts transfer decisions, including those repeated after a conflict. */
   static final AtomicLong DECISIONS = new AtomicLong();
 
   private Bank() {}
 
+  sealed interface AccountEvent {}
+
   @EventType("AccountOpened")
-  record AccountOpened(long amount) {}
+  record AccountOpened(long amount) implements AccountEvent {}
 
   /**
    * Money left an account.
@@ -34,7 +38,7 @@ final class Bank {
    * @param transfer the transfer's id
    */
   @EventType("MoneySent")
-  record MoneySent(String transfer, String to, long amount) {}
+  record MoneySent(String transfer, String to, long amount) implements AccountEvent {}
 
   /**
    * Money arrived at an account.
@@ -42,7 +46,7 @@ final class Bank {
    * @param transfer the transfer's id
    */
   @EventType("MoneyReceived")
-  record MoneyReceived(String transfer, String from, long amount) {}
+  record MoneyReceived(String transfer, String from, long amount) implements AccountEvent {}
 
   /** Opens an account with some money. */
   @Command
@@ -59,7 +63,7 @@ final class Bank {
   record Transfer(String id, @Key EventSourceId from, EventSourceId to, long amount) {
     Object handle(Decision decision) {
       DECISIONS.incrementAndGet();
-      long balance = decision.fold(from, 0L, (sum, event) -> sum + change(event));
+      long balance = decision.load(BALANCE, from);
       if (balance < amount) {
         return Rejection.because(from.value() + " has " + balance);
       }
@@ -71,15 +75,17 @@ final class Bank {
 
   /** Returns an event's effect on its account's balance. */
   static long change(DecodedEvent event) {
-    if (!(event instanceof DecodedEvent.Known known)) {
-      throw new AssertionError("no event of a bank: " + event.event());
-    }
-    if (known.value() instanceof AccountOpened opened) {
-      return opened.amount();
-    }
-    if (known.value() instanceof MoneySent sent) {
-      return -sent.amount();
-    }
-    return ((MoneyReceived) known.value()).amount();
+    return change(
+        event
+            .as(AccountEvent.class)
+            .orElseThrow(() -> new AssertionError("no event of a bank: " + event.event())));
+  }
+
+  private static long change(AccountEvent event) {
+    return switch (event) {
+      case AccountOpened opened -> opened.amount();
+      case MoneySent sent -> -sent.amount();
+      case MoneyReceived received -> received.amount();
+    };
   }
 }

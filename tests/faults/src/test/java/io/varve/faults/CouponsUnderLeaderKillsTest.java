@@ -11,6 +11,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Commands race for coupons through an index that was created after some were used. */
 @Tag("faults")
-@SuppressWarnings("deprecation") // Released calls keep working.
 class CouponsUnderLeaderKillsTest {
   private static final Duration LIMIT = TestScale.TIMEOUT;
   private static final Index INDEX = Index.data("coupon", "/coupon");
@@ -56,10 +56,13 @@ class CouponsUnderLeaderKillsTest {
 
   @Command
   record UseCoupon(@Key String order, int coupon) {
+    static final Aggregate<Boolean> USED =
+        Aggregate.of(CouponUsed.class, () -> false, (before, event) -> true);
+
     Object handle(Decision decision) {
-      return decision.events(Filter.field("coupon", coupon)).isEmpty()
-          ? new CouponUsed(coupon)
-          : new AlreadyUsed();
+      return decision.load(USED, Filter.field("coupon", coupon))
+          ? new AlreadyUsed()
+          : new CouponUsed(coupon);
     }
   }
 

@@ -8,6 +8,7 @@ import io.varve.client.EventStream;
 import io.varve.client.Filter;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
@@ -17,7 +18,6 @@ import io.varve.client.commands.Rejection;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.intents.IntentHandlers;
 import io.varve.client.localfirst.LocalBuffer;
-import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import io.varve.faults.VerdictChecker.Move;
@@ -32,7 +32,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,6 @@ import tools.jackson.databind.ObjectMapper;
 /**
  * Visitors in Java and JavaScript compete for a few seats by intents, which two services decide.
  */
-@SuppressWarnings("deprecation") // Released calls keep working.
 final class SeatBookingLoad implements AutoCloseable {
   static final String SOURCE = "seats";
   static final int SEATS = 4;
@@ -58,6 +59,20 @@ final class SeatBookingLoad implements AutoCloseable {
   @EventType("Moved")
   record Moved(String client) {}
 
+  private static final Aggregate<Set<String>> TAKEN =
+      Aggregate.withEvents(
+          Moved.class,
+          Set::of,
+          (before, moved, event) -> {
+            Set<String> seats = new HashSet<>(before);
+            if (event.tombstone()) {
+              seats.remove(event.key());
+            } else {
+              seats.add(event.key());
+            }
+            return Set.copyOf(seats);
+          });
+
   /**
    * Takes a free seat. Returns need no such check: they depend on the request's intent, and the
    * checker detects an invalid one.
@@ -65,12 +80,7 @@ final class SeatBookingLoad implements AutoCloseable {
   @Command
   record Take(@Key String source, String seat, String client) {
     Object handle(Decision decision) {
-      boolean taken =
-          decision.fold(
-              EventSourceId.of(source),
-              false,
-              (Boolean so, DecodedEvent one) ->
-                  one.event().key().equals(seat) ? !one.event().tombstone() : so);
+      boolean taken = decision.load(TAKEN, EventSourceId.of(source)).contains(seat);
       return taken ? Rejection.because("taken") : EventWith.of(new Moved(client)).key(seat);
     }
   }

@@ -1,7 +1,6 @@
 package io.varve.testing;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -13,8 +12,7 @@ import com.tngtech.archunit.lang.ArchRule;
 public final class PackageCycles {
   /**
    * Allows only the cycles fixed by the client's public API: its classes create their
-   * implementations, events and commands use annotations from each other's packages, and commands
-   * load aggregates, whose updates can be rejected.
+   * implementations, and events and commands use annotations from each other's packages.
    */
   public static final ArchRule NONE =
       slices()
@@ -31,7 +29,7 @@ public final class PackageCycles {
               resideInAPackage("io.varve.client.commands"))
           .ignoreDependency(
               resideInAPackage("io.varve.client.aggregates"),
-              resideInAnyPackage("io.varve.client.internal.aggregates", "io.varve.client.commands"))
+              resideInAPackage("io.varve.client.internal.aggregates"))
           .as("no cycle goes through several packages");
 
   private PackageCycles() {}

@@ -10,6 +10,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -17,6 +18,7 @@ import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventSourceType;
 import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventSerializationException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -116,7 +118,7 @@ public final class CommandBench {
         meter.conflict();
       }
       slot.done();
-    } catch (VarveException e) {
+    } catch (VarveException | EventSerializationException e) {
       meter.error();
       slot.failed(slot::done);
     }
@@ -133,10 +135,15 @@ public final class CommandBench {
   @Command
   @EventSourceType(SOURCE_TYPE)
   record Measure(EventSourceId source, Meter meter) {
-    @SuppressWarnings("deprecation") // It measures reads of the whole history, which a load caches.
+    /** Mutable, so that no load is cached. A retention rule may expire a part of the history. */
+    private static final Aggregate<Long> COUNT =
+        Aggregate.of(Measured.class, () -> 0L, (count, event) -> count + 1)
+            .onErased(count -> count + 1)
+            .onMissing(count -> count + 1)
+            .mutable();
+
     Measured handle(Decision decision) {
-      // A retention rule may have expired a part of the history.
-      meter.events(decision.includingGone().fold(source, 0L, (count, event) -> count + 1));
+      meter.events(decision.load(COUNT, source));
       return Measured.random();
     }
   }

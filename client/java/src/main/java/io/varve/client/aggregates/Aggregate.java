@@ -2,109 +2,35 @@ package io.varve.client.aggregates;
 
 import io.varve.client.Event;
 import io.varve.client.EventsGoneException;
+import io.varve.client.internal.aggregates.Definition;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
- * Folds the events of a source or filter into a state. Define one with {@link #of(Class, Supplier,
- * BiFunction)}. Implementations must be deterministic and thread-safe, and change nothing but the
- * state.
+ * Folds the events of a source or filter into a state. Its functions must be deterministic and
+ * thread-safe, and change nothing but the state. Immutable and thread-safe: each setting returns a
+ * copy.
  *
- * @param <S> the state type; immutable, because callers share cached instances, unless {@link
- *     #mutatesState}
+ * @param <S> the state type; immutable, because callers share cached instances, unless it is
+ *     declared {@link #mutable}
  */
-public interface Aggregate<S> {
-
-  /** The state of a source without events. */
-  S initial();
-
+public final class Aggregate<S> extends Definition.Holder<S> {
   /**
-   * Returns the state after an event.
+   * A fold that also gets each event as it is stored.
    *
-   * @param event an instance of a registered event type, in its newest generation
+   * @param <S> the state type
+   * @param <E> the events' type
    */
-  S apply(S state, Object event);
-
-  /**
-   * Returns the state after an event that has no registered class. The default leaves the state
-   * unchanged.
-   *
-   * <p>If overridden, this also receives undecodable events of known types, such as those of an
-   * unknown generation. Otherwise {@link Aggregates} throws {@link
-   * io.varve.client.serialization.EventSerializationException} for them, because skipping them
-   * would give a wrong state.
-   */
-  default S applyUnknown(S state, Event event) {
-    return state;
+  @FunctionalInterface
+  public interface EventStep<S, E> {
+    /** Returns the state after an event; never null. */
+    S apply(S state, E data, Event event);
   }
 
-  /**
-   * Returns the state after an {@linkplain Event#isErased erased event} or a {@linkplain
-   * Event#isMissing gap marker}. By default such a source cannot be loaded, because its state would
-   * be wrong.
-   *
-   * @throws EventsGoneException unless overridden
-   */
-  default S applyGone(S state, Event gone) {
-    throw new EventsGoneException(
-        gone,
-        "to handle erased or expired events, define a typed aggregate with onErased or onMissing, or override the aggregate's applyGone");
-  }
-
-  /** The source type that new events are labelled with; empty = none. */
-  default String sourceType() {
-    return "";
-  }
-
-  /**
-   * The version of the fold logic. Increase it whenever the same events would give a different
-   * state; snapshots of other versions are ignored.
-   */
-  default int foldVersion() {
-    return 1;
-  }
-
-  /**
-   * Whether the fold changes its state in place. Every load and update then folds a state of its
-   * own, without the cache, and {@link #initial} must return a new object each time.
-   *
-   * <p>Most folds that do so without declaring it are detected, logged and treated alike. If
-   * sources share the changed initial object, loads and updates throw {@link
-   * IllegalStateException}.
-   */
-  default boolean mutatesState() {
-    return false;
-  }
-
-  /**
-   * Creates an aggregate whose fold {@linkplain #mutatesState changes its state in place}.
-   *
-   * @param initial creates a new state at each call
-   * @param apply returns the state after an event, usually its argument
-   * @deprecated Use {@link #of(Class, Supplier, BiFunction)} with {@link TypedAggregate#mutable()}.
-   */
-  @Deprecated(since = "0.9")
-  static <S> Aggregate<S> mutable(
-      Supplier<S> initial, BiFunction<? super S, Object, ? extends S> apply) {
-    Objects.requireNonNull(initial, "initial");
-    Objects.requireNonNull(apply, "apply");
-    return new Aggregate<>() {
-      @Override
-      public S initial() {
-        return initial.get();
-      }
-
-      @Override
-      public S apply(S state, Object event) {
-        return apply.apply(state, event);
-      }
-
-      @Override
-      public boolean mutatesState() {
-        return true;
-      }
-    };
+  private Aggregate(Definition<S> definition) {
+    super(definition);
   }
 
   /**
@@ -125,41 +51,63 @@ public interface Aggregate<S> {
    * @param initial creates the state without events
    * @param apply returns the state after an event; never null
    */
-  static <S, E> TypedAggregate<S> of(
+  public static <S, E> Aggregate<S> of(
       Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> apply) {
-    return TypedAggregate.ofData(events, initial, apply);
+    return create(
+        initial, new Definition.OfData<S, E>(events, Objects.requireNonNull(apply, "apply")));
   }
 
   /**
-   * Like {@link #of(Class, Supplier, BiFunction)}, for a fold that also needs an event's source,
-   * key, tags or time. An event that the same append is about to add has position 0, the current
-   * time and, in a load by filter, version 0. A command therefore reads its source's own last
-   * events again, instead of taking the state from the cache alone.
+   * Like {@link #of}, for a fold that also needs an event's source, key, tags or time. An event
+   * that the same append is about to add has position 0, the current time and, in a load by filter,
+   * version 0. A command therefore reads its source's own last events again, instead of taking the
+   * state from the cache alone.
    */
-  static <S, E> TypedAggregate<S> withEvents(
-      Class<E> events, Supplier<S> initial, TypedAggregate.EventStep<S, ? super E> apply) {
-    return TypedAggregate.ofEvent(events, initial, apply);
+  public static <S, E> Aggregate<S> withEvents(
+      Class<E> events, Supplier<S> initial, EventStep<S, ? super E> apply) {
+    return create(
+        initial, new Definition.OfEvent<S, E>(events, Objects.requireNonNull(apply, "apply")));
   }
 
-  /**
-   * Creates an aggregate from an immutable initial state, and a fold that returns new states.
-   *
-   * @deprecated Use {@link #of(Class, Supplier, BiFunction)}, which does not skip unknown events.
-   */
-  @Deprecated(since = "0.9")
-  static <S> Aggregate<S> of(S initial, BiFunction<? super S, Object, ? extends S> apply) {
+  private static <S> Aggregate<S> create(Supplier<S> initial, Definition.Step<S, ?> step) {
+    Objects.requireNonNull(step.events(), "events");
     Objects.requireNonNull(initial, "initial");
-    Objects.requireNonNull(apply, "apply");
-    return new Aggregate<>() {
-      @Override
-      public S initial() {
-        return initial;
-      }
+    return new Aggregate<>(new Definition<>(initial, step, null, null, 1, false));
+  }
 
-      @Override
-      public S apply(S state, Object event) {
-        return apply.apply(state, event);
-      }
-    };
+  /**
+   * Folds each {@linkplain Event#isErased erased event} with this function. Without it, a load that
+   * reaches one throws {@link EventsGoneException}. An erased event has no type, so the function
+   * must be right for any event of the source. Filters by type, tag or field match no erased event.
+   */
+  public Aggregate<S> onErased(UnaryOperator<S> erased) {
+    return new Aggregate<>(definition.withErased(Objects.requireNonNull(erased, "erased")));
+  }
+
+  /**
+   * Folds each {@linkplain Event#isMissing gap of expired events} with this function. Without it, a
+   * load that reaches one throws {@link EventsGoneException}.
+   */
+  public Aggregate<S> onMissing(UnaryOperator<S> missing) {
+    return new Aggregate<>(definition.withMissing(Objects.requireNonNull(missing, "missing")));
+  }
+
+  /**
+   * Sets the version of the fold. Raise it whenever the same events would give a different state,
+   * so that older snapshots are ignored. Default 1.
+   */
+  public Aggregate<S> withFoldVersion(int version) {
+    return new Aggregate<>(definition.withFoldVersion(version));
+  }
+
+  /**
+   * Declares that the state changes in place. Every load then folds a state of its own, without the
+   * cache, so the initial state must be a new object each time.
+   *
+   * <p>Most folds that change their state without declaring it are detected, logged and treated
+   * alike. If sources share the changed initial object, loads throw {@link IllegalStateException}.
+   */
+  public Aggregate<S> mutable() {
+    return new Aggregate<>(definition.asMutable());
   }
 }

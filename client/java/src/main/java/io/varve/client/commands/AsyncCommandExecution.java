@@ -40,19 +40,16 @@ final class AsyncCommandExecution {
   }
 
   /** Fails with the exceptions of {@link CommandExecution#execute}, unwrapped. */
-  CompletableFuture<CommandResult> execute(
-      CommandModel model, Object command, Optional<AppendId> appendId) {
-    Optional<CommandResult> joined = decisions.join(model, command, appendId.isPresent());
+  CompletableFuture<CommandResult> execute(Invocation call) {
+    Optional<CommandResult> joined = decisions.join(call);
     if (joined.isPresent()) {
       return CompletableFuture.completedFuture(joined.get());
     }
-    Execution execution =
-        new Execution(
-            client.tracing().capture(), model, command, appendId, decisions.newAttempts());
-    if (appendId.isEmpty()) {
+    Execution execution = new Execution(client.tracing().capture(), call, decisions.newAttempts());
+    if (call.appendId().isEmpty()) {
       return unwrapped(run(execution));
     }
-    AppendId id = appendId.get();
+    AppendId id = call.appendId().get();
     return unwrapped(committedOr(id, () -> runOnce(execution, id)));
   }
 
@@ -66,12 +63,7 @@ final class AsyncCommandExecution {
         .thenCompose(doubtful -> doubtful ? committedOr(appendId, () -> outcome) : outcome);
   }
 
-  private record Execution(
-      Tracing.Captured context,
-      CommandModel model,
-      Object command,
-      Optional<AppendId> appendId,
-      Attempts attempts) {}
+  private record Execution(Tracing.Captured context, Invocation call, Attempts attempts) {}
 
   private CompletableFuture<CommandResult> run(Execution it) {
     return attempt(it).whenComplete((result, failure) -> it.attempts.close());
@@ -79,7 +71,7 @@ final class AsyncCommandExecution {
 
   private CompletableFuture<CommandResult> attempt(Execution it) {
     return boundary
-        .getAsync(it.model, it.attempts.isRepeated())
+        .getAsync(it.call.model(), it.attempts.isRepeated())
         .thenCompose(position -> threads.submit(() -> it.context.call(() -> decide(it, position))))
         .thenCompose(run ->
             run instanceof Run.Append<CommandResult> append
@@ -88,7 +80,7 @@ final class AsyncCommandExecution {
   }
 
   private Run<CommandResult> decide(Execution it, OptionalLong position) {
-    return decisions.decide(it.model, it.command, it.appendId, position, it.attempts);
+    return decisions.decide(it.call, position, it.attempts);
   }
 
   private CompletableFuture<CommandResult> appendOrRepeat(

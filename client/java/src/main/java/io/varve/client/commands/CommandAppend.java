@@ -1,6 +1,5 @@
 package io.varve.client.commands;
 
-import io.varve.client.AppendId;
 import io.varve.client.AppendLookup;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
@@ -10,7 +9,6 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.OutcomeUnknownException;
 import io.varve.client.OverloadedException;
-import io.varve.client.Reaction;
 import io.varve.client.UnavailableException;
 import io.varve.client.commands.DecisionMaker.Decided;
 import io.varve.client.internal.aggregates.Run;
@@ -30,17 +28,13 @@ final class CommandAppend {
    *
    * @throws CommandFailedException if the decision has too many conditions
    */
-  static Run<CommandResult> of(
-      CommandModel model,
-      Decided decided,
-      Optional<AppendId> appendId,
-      Optional<Reaction> reaction) {
+  static Run<CommandResult> of(Invocation call, Decided decided) {
     String log = decided.unit().client().logName();
     Optional<CommandResult> settled = settled(decided, log);
     if (settled.isPresent()) {
       return new Run.Settled<>(settled.get());
     }
-    AppendRequest request = request(model, decided, appendId, reaction);
+    AppendRequest request = request(call, decided);
     return new Run.Append<>(
         request, (response, attempt) -> result(decided, request, response, attempt, log));
   }
@@ -64,31 +58,28 @@ final class CommandAppend {
         : Optional.empty();
   }
 
-  private static AppendRequest request(
-      CommandModel model,
-      Decided decided,
-      Optional<AppendId> appendId,
-      Optional<Reaction> reaction) {
+  private static AppendRequest request(Invocation call, Decided decided) {
     UnitOfWork unit = decided.unit();
     List<Condition> conditions = unit.checks().conditions();
     if (conditions.size() > ConditionSet.MAX) {
-      throw model.failed(
-          "it makes "
-              + conditions.size()
-              + " checks; the log allows at most "
-              + ConditionSet.MAX
-              + ": read by fewer filters, or split the command",
-          null);
+      throw call.model()
+          .failed(
+              "it makes "
+                  + conditions.size()
+                  + " checks; the log allows at most "
+                  + ConditionSet.MAX
+                  + ": read by fewer filters, or split the command",
+              null);
     }
     return new AppendRequest(
         unit.events(),
         conditions,
-        appendId
+        call.appendId()
             .<AppendRequest.Identity>map(AppendRequest.Explicit::new)
             .orElse(AppendRequest.Automatic.INSTANCE),
         Optional.empty(),
         Optional.empty(),
-        reaction,
+        call.reaction(),
         unit.timers(),
         unit.shares());
   }

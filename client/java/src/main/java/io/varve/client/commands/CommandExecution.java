@@ -21,21 +21,20 @@ final class CommandExecution {
     this.decisions = decisions;
   }
 
-  CommandResult execute(CommandModel model, Object command, Optional<AppendId> appendId) {
-    Optional<CommandResult> joined = decisions.join(model, command, appendId.isPresent());
+  CommandResult execute(Invocation call) {
+    Optional<CommandResult> joined = decisions.join(call);
     if (joined.isPresent()) {
       return joined.get();
     }
-    if (appendId.isEmpty()) {
-      return run(model, command, appendId);
-    }
-    return committed(appendId.get()).orElseGet(() -> runOnce(model, command, appendId.get()));
+    return call.appendId()
+        .map(id -> committed(id).orElseGet(() -> runOnce(call, id)))
+        .orElseGet(() -> run(call));
   }
 
-  private CommandResult runOnce(CommandModel model, Object command, AppendId appendId) {
+  private CommandResult runOnce(Invocation call, AppendId appendId) {
     CommandResult result;
     try {
-      result = run(model, command, Optional.of(appendId));
+      result = run(call);
     } catch (RuntimeException failure) {
       if (!CommandAppend.mayHideCommit(failure)) {
         throw failure;
@@ -45,11 +44,10 @@ final class CommandExecution {
     return CommandAppend.mayHideCommit(result) ? committed(appendId).orElse(result) : result;
   }
 
-  private CommandResult run(CommandModel model, Object command, Optional<AppendId> appendId) {
+  private CommandResult run(Invocation call) {
     try (Attempts attempts = decisions.newAttempts()) {
       return attempts.execute(() ->
-          decisions.decide(
-              model, command, appendId, boundary.get(model, attempts.isRepeated()), attempts));
+          decisions.decide(call, boundary.get(call.model(), attempts.isRepeated()), attempts));
     }
   }
 

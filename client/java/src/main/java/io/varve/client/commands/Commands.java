@@ -3,16 +3,13 @@ package io.varve.client.commands;
 import io.varve.client.AppendId;
 import io.varve.client.Filter;
 import io.varve.client.OverloadedException;
-import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.Tracing;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.internal.aggregates.ActiveDecision;
-import io.varve.client.internal.aggregates.FilterLoader;
 import io.varve.client.internal.aggregates.Loaders;
-import io.varve.client.internal.aggregates.StateLoader;
 import io.varve.client.internal.aggregates.Turns;
 import io.varve.client.internal.text.WarningPerClass;
 import io.varve.client.serialization.EventCodec;
@@ -80,8 +77,6 @@ public final class Commands {
   /** Empty unless the application has chosen one. */
   private final Optional<RetryPolicy> retry;
 
-  private final Optional<Reaction> reaction;
-  private final Optional<Conclusion> conclusion;
   private final CommandExecution blocking;
   private final AsyncCommandExecution async;
 
@@ -112,22 +107,13 @@ public final class Commands {
     }
   }
 
-  private Commands(
-      Core core,
-      VarveClient client,
-      Boundary boundary,
-      Optional<RetryPolicy> retry,
-      Optional<Reaction> reaction,
-      Optional<Conclusion> conclusion) {
-    this.conclusion = conclusion;
-    this.reaction = reaction;
+  private Commands(Core core, VarveClient client, Boundary boundary, Optional<RetryPolicy> retry) {
     this.core = core;
     this.client = client;
     this.boundary = boundary;
     this.retry = retry;
     BoundaryPosition position = new BoundaryPosition(client, boundary, core.threads);
-    DecisionMaker decisions =
-        new DecisionMaker(this, core.settings, position, retry, reaction, conclusion);
+    DecisionMaker decisions = new DecisionMaker(this, core.settings, position, retry);
     this.blocking = new CommandExecution(client, position, decisions);
     this.async = new AsyncCommandExecution(client, position, decisions, core.threads);
   }
@@ -159,13 +145,12 @@ public final class Commands {
               + client.logName()
               + ": call withBoundary after forLog");
     }
-    return new Commands(core, client.log(log), boundary, retry, reaction, conclusion);
+    return new Commands(core, client.log(log), boundary, retry);
   }
 
   /** Returns a copy with this boundary. */
   public Commands withBoundary(Boundary boundary) {
-    return new Commands(
-        core, client, Objects.requireNonNull(boundary, "boundary"), retry, reaction, conclusion);
+    return new Commands(core, client, Objects.requireNonNull(boundary, "boundary"), retry);
   }
 
   /**
@@ -175,24 +160,7 @@ public final class Commands {
    * @param retry the retry policy, capped at 1,000 attempts
    */
   public Commands withRetry(RetryPolicy retry) {
-    return new Commands(core, client, boundary, Optional.of(retry), reaction, conclusion);
-  }
-
-  /**
-   * Returns a copy for one command that reacts to a delivered event and must commit once. If a
-   * reaction has already committed, the result is {@link CommandResult.Appended#replayed} and has
-   * no positions.
-   */
-  public Commands reactingTo(Reaction to) {
-    return new Commands(core, client, boundary, retry, Optional.of(to), conclusion);
-  }
-
-  /**
-   * Returns a copy that passes every decision, including rejections, to a conclusion and appends
-   * what it returns. The result is therefore never {@link CommandResult.Rejected}.
-   */
-  public Commands concluding(Conclusion last) {
-    return new Commands(core, client, boundary, retry, reaction, Optional.of(last));
+    return new Commands(core, client, boundary, Optional.of(retry));
   }
 
   /** The client of the log that commands are appended to. */
@@ -220,12 +188,12 @@ public final class Commands {
    * @throws io.varve.client.ConflictException if every attempt conflicted
    */
   public CommandResult run(Object command) {
-    return result(command, Optional.empty()).orThrow();
+    return result(invocation(command, Optional.empty())).orThrow();
   }
 
   /** Like {@link #run(Object)}, but idempotent; see {@link #execute(Object, AppendId)}. */
   public CommandResult run(Object command, AppendId appendId) {
-    return result(command, Optional.of(appendId)).orThrow();
+    return result(invocation(command, Optional.of(appendId))).orThrow();
   }
 
   /**
@@ -234,21 +202,13 @@ public final class Commands {
    * also lists the errors.
    */
   public <S> S load(Aggregate<S> aggregate, EventSourceId source) {
-    StateLoader<S> states = core.settings.loaders().of(aggregate, client);
     String name = Objects.requireNonNull(source.value(), "source.value()");
-    return ActiveDecision.toJoin(client)
-        .map(decision -> decision.join(states, name))
-        .orElseGet(() -> states.caughtUp(name).state())
-        .state();
+    return ActiveDecision.load(core.settings.loaders().of(aggregate, client), name).state();
   }
 
   /** Like {@link #load(Aggregate, EventSourceId)}, for all events that match a filter. */
   public <S> S load(Aggregate<S> aggregate, Filter filter) {
-    StateLoader<S> states = core.settings.loaders().of(aggregate, client);
-    Optional<ActiveDecision> decision = ActiveDecision.toJoin(client);
-    return decision.isPresent()
-        ? decision.get().join(states, filter)
-        : new FilterLoader<>(states, filter).caughtUp().state();
+    return ActiveDecision.load(core.settings.loaders().of(aggregate, client), filter);
   }
 
   /** Like {@link #run(Object)}, but returns a rejection or conflict as the result. */
@@ -268,23 +228,23 @@ public final class Commands {
   }
 
   private CommandResult execute(Object command, Optional<AppendId> appendId) {
-    CommandResult result = result(command, appendId);
-    warnOfConflict(model(command), result);
+    Invocation call = invocation(command, appendId);
+    CommandResult result = result(call);
+    warnOfConflict(call, result);
     return result;
   }
 
-  private CommandResult result(Object command, Optional<AppendId> appendId) {
-    CommandModel model = model(command);
-    return span(model).call(() -> blocking.execute(model, command, appendId));
+  private CommandResult result(Invocation call) {
+    return span(call).call(() -> blocking.execute(call));
   }
 
   /** A reaction's conflict is thrown, and so cannot be overlooked. */
-  private void warnOfConflict(CommandModel model, CommandResult result) {
+  private void warnOfConflict(Invocation call, CommandResult result) {
     if (result instanceof CommandResult.ConcurrencyViolation violation
         && violation.attempts() == 1
         && retry.isEmpty()
-        && reaction.isEmpty()) {
-      NOT_RETRIED.warn(model.type());
+        && call.reaction().isEmpty()) {
+      NOT_RETRIED.warn(call.model().type());
     }
   }
 
@@ -305,22 +265,21 @@ public final class Commands {
   private CompletableFuture<CommandResult> executeAsync(
       Object command, Optional<AppendId> appendId) {
     try {
-      CommandModel model = model(command);
-      CompletableFuture<CommandResult> future =
-          span(model).callAsync(() -> async.execute(model, command, appendId));
-      var _ = future.thenAccept(result -> warnOfConflict(model, result));
+      Invocation call = invocation(command, appendId);
+      CompletableFuture<CommandResult> future = span(call).callAsync(() -> async.execute(call));
+      var _ = future.thenAccept(result -> warnOfConflict(call, result));
       return future;
     } catch (Throwable failure) {
       return CompletableFuture.failedFuture(failure);
     }
   }
 
-  private Tracing.Span span(CommandModel model) {
-    return client.tracing().command(model.type());
+  private Tracing.Span span(Invocation call) {
+    return client.tracing().command(call.model().type());
   }
 
-  private CommandModel model(Object command) {
-    return core.models.get(command.getClass());
+  private Invocation invocation(Object command, Optional<AppendId> appendId) {
+    return Invocation.of(command, appendId, core.models);
   }
 
   /** Configures {@link Commands}. Not thread-safe. */
@@ -387,8 +346,8 @@ public final class Commands {
     /**
      * Loads the aggregates of these instances through them, with their caches, snapshots and
      * codecs. Any other aggregate gets a cache of 1,000 states for all logs, and no snapshots.
-     * {@link #build} throws {@link IllegalArgumentException} unless the instance of a typed
-     * aggregate has all of this builder's event types.
+     * {@link #build} throws {@link IllegalArgumentException} unless each instance has all of this
+     * builder's event types.
      */
     public Builder aggregates(Aggregates<?>... instances) {
       aggregates.addAll(List.of(instances));
@@ -437,8 +396,7 @@ public final class Commands {
 
     /** Builds the instance. */
     public Commands build() {
-      return new Commands(
-          new Core(this), client, boundary, retry, Optional.empty(), Optional.empty());
+      return new Commands(new Core(this), client, boundary, retry);
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.varve.client.commands;
 
-import io.varve.client.AppendId;
 import io.varve.client.NewEvent;
-import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.aggregates.Attempts;
@@ -10,6 +8,7 @@ import io.varve.client.internal.aggregates.Loaders;
 import io.varve.client.internal.aggregates.Run;
 import io.varve.client.internal.aggregates.SameLog;
 import io.varve.client.internal.aggregates.Turns;
+import io.varve.client.internal.commands.Conclusion;
 import io.varve.client.serialization.EventCodec;
 import java.util.List;
 import java.util.Optional;
@@ -45,49 +44,40 @@ final class DecisionMaker {
   private final EventCodec codec;
   private final BoundaryPosition boundary;
   private final Optional<RetryPolicy> retry;
-  private final Optional<Reaction> reaction;
-  private final Optional<Conclusion> conclusion;
 
   DecisionMaker(
       Commands commands,
       Settings settings,
       BoundaryPosition boundary,
-      Optional<RetryPolicy> retry,
-      Optional<Reaction> reaction,
-      Optional<Conclusion> conclusion) {
+      Optional<RetryPolicy> retry) {
     this.retry = retry;
-    this.reaction = reaction;
     this.commands = commands;
     this.client = commands.client();
     this.settings = settings;
     this.codec = settings.codec;
     this.boundary = boundary;
-    this.conclusion = conclusion;
   }
 
   Attempts newAttempts() {
-    return Attempts.ofCommand(client, settings.turns, retry);
+    return new Attempts(client, settings.turns, retry);
   }
 
   /** Runs a top-level command on this thread, as often as {@link Attempts#decide} requires. */
-  Run<CommandResult> decide(
-      CommandModel model,
-      Object command,
-      Optional<AppendId> appendId,
-      OptionalLong position,
-      Attempts attempts) {
+  Run<CommandResult> decide(Invocation call, OptionalLong position, Attempts attempts) {
     return attempts.decide(states -> {
-      UnitOfWork unit = new UnitOfWork(client, position, model, attempts, states, settings.loaders);
-      return CommandAppend.of(model, run(unit, model, command, position), appendId, reaction);
+      UnitOfWork unit =
+          new UnitOfWork(client, position, call.model(), attempts, states, settings.loaders);
+      return CommandAppend.of(call, run(unit, call, position));
     });
   }
 
-  private Decided run(UnitOfWork unit, CommandModel model, Object command, OptionalLong position) {
+  private Decided run(UnitOfWork unit, Invocation call, OptionalLong position) {
     Optional<UUID> identity = client.logIdentity();
-    Optional<Rejection> rejection = contribute(unit, model, command, unit.checks(), position);
+    Optional<Rejection> rejection =
+        contribute(unit, call.model(), call.command(), unit.checks(), position);
     SameLog.require(client, identity);
-    if (conclusion.isPresent()) {
-      conclude(unit, conclusion.get(), rejection);
+    if (call.conclusion().isPresent()) {
+      conclude(unit, call.conclusion().get(), rejection);
     } else if (rejection.isPresent()) {
       return new Decided(unit, rejection);
     }
@@ -100,12 +90,12 @@ final class DecisionMaker {
 
   private static void conclude(
       UnitOfWork unit, Conclusion conclusion, Optional<Rejection> rejection) {
-    List<NewEvent> events =
-        conclusion.events(
-            rejection.isPresent() ? List.of() : List.copyOf(unit.events()), rejection);
+    List<NewEvent> events;
     if (rejection.isPresent()) {
+      events = conclusion.rejected(rejection.get());
       unit.truncate(0, 0, 0);
     } else {
+      events = conclusion.accepted(List.copyOf(unit.events()));
       unit.truncate(0, unit.timers().size(), unit.shares().size());
     }
     unit.add(events, events.stream().findFirst().map(first -> EventSourceId.of(first.source())));
@@ -114,12 +104,10 @@ final class DecisionMaker {
   /**
    * Runs a command nested in the {@code handle()} that this thread is executing; returns empty if
    * there is none.
-   *
-   * @param ownAppendId whether the caller supplied an append id, which a nested command may not
-   *     have
    */
   @SuppressWarnings("ReferenceEquality")
-  Optional<CommandResult> join(CommandModel model, Object command, boolean ownAppendId) {
+  Optional<CommandResult> join(Invocation call) {
+    CommandModel model = call.model();
     Optional<UnitOfWork> outer = LogDecision.activeUnit();
     if (outer.isPresent() && outer.get().client() != client) {
       throw model.failed(
@@ -127,13 +115,13 @@ final class DecisionMaker {
               + " its append: execute it outside of handle()",
           null);
     }
-    if (outer.isPresent() && ownAppendId) {
+    if (outer.isPresent() && call.appendId().isPresent()) {
       throw model.failed(
           "it joins another command's append and cannot have an append id of its own: give it to"
               + " the outer command",
           null);
     }
-    return outer.map(unit -> join(unit, model, command));
+    return outer.map(unit -> join(unit, model, call.command()));
   }
 
   private CommandResult join(UnitOfWork unit, CommandModel model, Object command) {
@@ -180,7 +168,7 @@ final class DecisionMaker {
     Optional<EventSourceId> source = model.source(command);
     LogDecision decision =
         new LogDecision(
-            model, unit, codec, checks, settings.committedOnly ? List.of() : unit.events());
+            model.type(), unit, checks, settings.committedOnly ? List.of() : unit.events());
     ReturnedEvents returned = handle(unit, model, command, decision);
     if (returned.rejection().isPresent()) {
       model.addScope(

@@ -3,12 +3,12 @@ package io.varve.client.commands;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.client.internal.aggregates.EventFold;
 import io.varve.client.internal.text.Printable;
 import io.varve.client.internal.text.WarningPerClass;
 import io.varve.client.serialization.EventTypes;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /** Warns of a command whose reads will not find the events that it appends. Thread-safe. */
@@ -55,12 +55,8 @@ final class ReadChecks {
         && !Character.isLetterOrDigit(longer.charAt(longer.length() - name.length() - 1));
   }
 
-  /**
-   * A filter that has matched nothing.
-   *
-   * @param isFolded whether its reader looks at the events of a type
-   */
-  record Unmatched(Filter filter, EventTypes types, Predicate<String> isFolded) {}
+  /** A filter that has matched nothing, and the fold that was loaded by it. */
+  record Unmatched(Filter filter, EventFold<?> fold) {}
 
   static void checkUnmatched(CommandModel model, Unmatched read, List<NewEvent> appended) {
     read.filter.anyOf().forEach(item -> checkItem(model, item, read, appended));
@@ -68,7 +64,7 @@ final class ReadChecks {
 
   private static void checkItem(
       CommandModel model, FilterItem item, Unmatched read, List<NewEvent> appended) {
-    EventTypes types = read.types;
+    EventTypes types = read.fold.codec().types();
     List<String> appendedTypes = appended.stream().map(NewEvent::type).toList();
     for (String type : item.types()) {
       if (!appendedTypes.contains(type) && !types.names().contains(type) && !types.ignores(type)) {
@@ -77,7 +73,7 @@ final class ReadChecks {
     }
     if (!item.tags().isEmpty() && appended.stream().allMatch(event -> event.tags().isEmpty())) {
       appendedTypes.stream()
-          .filter(read.isFolded)
+          .filter(read.fold::folds)
           .filter(type -> item.types().isEmpty() || item.types().contains(type))
           .forEach(type -> MISSING_TAG.warn(model.type(), type));
     }

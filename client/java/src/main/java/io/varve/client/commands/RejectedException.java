@@ -3,8 +3,8 @@ package io.varve.client.commands;
 import java.util.Objects;
 
 /**
- * A decision returned a {@link Rejection}, and nothing was appended. Thrown by {@link
- * Commands#run}, an aggregate's update and {@link CommandResult#orThrow()}.
+ * A decision returned a {@link Rejection}, and nothing was appended. Thrown by {@link Commands#run}
+ * and {@link CommandResult#orThrow()}.
  */
 public final class RejectedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

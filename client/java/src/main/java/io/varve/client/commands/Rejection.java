@@ -12,8 +12,7 @@ import java.util.Objects;
  * return Effect.reject(new NotEnoughMoney(amount - balance));
  * }</pre>
  *
- * <p>A rejection returned together with events rejects them all. An aggregate's update can return
- * one too, and then throws {@link RejectedException}.
+ * <p>A rejection returned together with events rejects them all.
  */
 public interface Rejection {
 

@@ -8,9 +8,9 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.Reaction;
 import io.varve.client.VarveClient;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
+import io.varve.client.internal.commands.ReactingCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A delivered event and its context, passed to a handler. Not thread-safe, and valid only until the
@@ -138,7 +137,8 @@ public final class Delivered {
   public CommandResult execute(Commands commands, Object command) {
     VarveClient log = commands.client();
     checkTargetLog.accept(log);
-    CommandResult result = commands.reactingTo(firstReactionIn(log)).execute(command);
+    CommandResult result =
+        commands.execute(new ReactingCommand(command, firstReactionIn(log), Optional.empty()));
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));
     }
@@ -154,44 +154,6 @@ public final class Delivered {
       reactedIn.add(log.logIdentity());
     }
     return result;
-  }
-
-  /**
-   * Updates the aggregate of the event's own source, in the event's log, also in a group of a
-   * prefix. Otherwise like {@link #update(Aggregates, String, Function)}.
-   *
-   * @deprecated Use a command that loads the aggregate, with {@link #execute}.
-   */
-  @Deprecated(since = "0.9")
-  public <S> Optional<AppendResult.Appended> update(
-      Aggregates<S> aggregates, Function<? super S, ? extends Iterable<?>> decide) {
-    return update(aggregates.forLog(client.logName()), event.source(), decide);
-  }
-
-  /**
-   * Updates an aggregate in reaction to the event. The update commits once, even if the event is
-   * redelivered. It goes to the log of {@code aggregates}: in a group of a prefix, pass {@code
-   * aggregates.forLog(log())}.
-   *
-   * @param decide as for {@link Aggregates#update(String, Function)}. It gets the current state,
-   *     which may include later events
-   * @return as for {@link Aggregates#react}
-   * @throws ConflictException if every attempt conflicted; unless it is caught, the event is
-   *     redelivered
-   * @throws IllegalStateException if the handler has already reacted in that log
-   * @deprecated Use a command that loads the aggregate, with {@link #execute}.
-   */
-  @Deprecated(since = "0.9")
-  public <S> Optional<AppendResult.Appended> update(
-      Aggregates<S> aggregates, String source, Function<? super S, ? extends Iterable<?>> decide) {
-    VarveClient log = aggregates.client();
-    checkTargetLog.accept(log);
-    Optional<AppendResult.Appended> appended =
-        aggregates.react(firstReactionIn(log), source, decide);
-    if (appended.isPresent()) {
-      reactedIn.add(log.logIdentity());
-    }
-    return appended;
   }
 
   private Reaction firstReactionIn(VarveClient log) {

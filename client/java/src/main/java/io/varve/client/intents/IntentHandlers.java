@@ -14,6 +14,7 @@ import io.varve.client.commands.Rejection;
 import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
+import io.varve.client.internal.commands.ReactingCommand;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventSerializationException;
 import io.varve.client.serialization.EventTypes;
@@ -122,12 +123,11 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
             .map(value -> handlers.get(value.getClass()))
             .orElseThrow(
                 () -> new Refusal("no handler takes intents of the type " + intent.event().type()));
+    Object command = handler.apply(request.get(), intent);
     CommandResult result =
         commands
             .computeIfAbsent(log, commandsOf)
-            .reactingTo(verdicts.reaction())
-            .concluding(verdicts::conclude)
-            .execute(handler.apply(request.get(), intent));
+            .execute(new ReactingCommand(command, verdicts.reaction(), Optional.of(verdicts)));
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));
     }

@@ -8,6 +8,7 @@ import io.varve.client.Reaction;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.Rejection;
 import io.varve.client.internal.append.CausationMetadata;
+import io.varve.client.internal.commands.Conclusion;
 import io.varve.client.internal.json.Json;
 import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.serialization.JsonEventSerializer;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /** Looks up a client's verdicts and creates the verdict for one intent. */
-final class Verdicts {
+final class Verdicts implements Conclusion {
   private final VarveClient log;
   private final Event intent;
   private final String key;
@@ -62,12 +63,22 @@ final class Verdicts {
   void refuse(String reason) {
     var _ =
         log.append(
-            AppendRequest.of(conclude(List.of(), Optional.of(Rejection.because(reason))), List.of())
+            AppendRequest.of(rejected(Rejection.because(reason)), List.of())
                 .reactingTo(reaction()));
   }
 
+  @Override
+  public List<NewEvent> accepted(List<NewEvent> decided) {
+    return conclude(decided, Optional.empty());
+  }
+
+  @Override
+  public List<NewEvent> rejected(Object rejection) {
+    return conclude(List.of(), Optional.of(rejection));
+  }
+
   /** Returns the decided events, each tagged with the intent, followed by the verdict. */
-  List<NewEvent> conclude(List<NewEvent> decided, Optional<Rejection> rejection) {
+  private List<NewEvent> conclude(List<NewEvent> decided, Optional<Object> rejection) {
     List<NewEvent> events = new ArrayList<>();
     decided.forEach(event -> events.add(event.toBuilder().tags(Intents.TAG + intent.id()).build()));
     String data =
@@ -91,7 +102,7 @@ final class Verdicts {
     return events;
   }
 
-  private static void writeReason(JsonGenerator out, Rejection rejection) {
+  private static void writeReason(JsonGenerator out, Object rejection) {
     if (rejection instanceof Rejection.Because because) {
       out.writeStringProperty("reason", because.reason());
     } else {
@@ -101,7 +112,7 @@ final class Verdicts {
     }
   }
 
-  private static String fields(Rejection rejection) {
+  private static String fields(Object rejection) {
     try {
       return JsonEventSerializer.standard().serialize(rejection).toUtf8();
     } catch (Exception e) {

@@ -1,7 +1,6 @@
 package io.varve.client.serialization;
 
 import io.varve.client.Event;
-import io.varve.client.internal.text.AccessProbe;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -40,19 +39,6 @@ public sealed interface DecodedEvent {
       Objects.requireNonNull(event, "event");
       Objects.requireNonNull(value, "value");
     }
-
-    @Override
-    public Event event() {
-      AccessProbe.onAccess();
-      return event;
-    }
-
-    /** The object, in the newest registered generation. */
-    @Override
-    public Object value() {
-      AccessProbe.onAccess();
-      return value;
-    }
   }
 
   /**
@@ -74,8 +60,8 @@ public sealed interface DecodedEvent {
     TYPE_NOT_REGISTERED,
     /**
      * The event type is registered but its generation is not: it is newer than this program, or
-     * older than every upcaster. {@link EventCodec#decodeOrThrow}, and therefore decisions, typed
-     * handlers and aggregates, throw for such an event unless the application opts in.
+     * older than every upcaster. {@link EventCodec#decodeOrThrow}, and therefore typed handlers and
+     * aggregates, throw for such an event unless the application opts in.
      */
     GENERATION_NOT_REGISTERED,
     /** No serializer reads its content type. */

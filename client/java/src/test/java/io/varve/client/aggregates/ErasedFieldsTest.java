@@ -55,14 +55,6 @@ class ErasedFieldsTest {
     }
   }
 
-  @Command
-  record Count(EventSourceId account) {
-    @SuppressWarnings("deprecation") // Released commands still fold like this.
-    Effect handle(Decision decision) {
-      return Effect.append(account, new Paid(decision.fold(account, 0, (n, any) -> n + 1), ""));
-    }
-  }
-
   private final VarveClient client = NODE.client();
   private final String source = RealNode.unique("account");
   private final EventSourceId id = EventSourceId.of(source);
@@ -110,15 +102,6 @@ class ErasedFieldsTest {
     commands.run(new Repeat(id));
 
     assertThat(commands.load(Account.FOLD, id).payees).doesNotContain("Ada");
-  }
-
-  @Test
-  void decisionsFoldSkipsTheNotice() {
-    erasePayees();
-
-    commands.run(new Count(id));
-
-    assertThat(commands.load(Account.FOLD, id).cents).isEqualTo(12 + 2);
   }
 
   @Test

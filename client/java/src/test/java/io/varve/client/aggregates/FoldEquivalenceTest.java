@@ -2,9 +2,9 @@ package io.varve.client.aggregates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.Event;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
+import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import io.varve.testing.seeds.Seeds;
@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.h2.jdbcx.JdbcDataSource;
@@ -24,8 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every style of fold equals a plain one, through conflicts, snapshots and concurrent updates. */
-@SuppressWarnings("deprecation") // Released calls keep working.
+/** Every style of fold equals a plain one, through conflicts, snapshots and concurrent commands. */
 class FoldEquivalenceTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 
@@ -38,48 +38,38 @@ class FoldEquivalenceTest {
   record Counted(int seen) {}
 
   record History(List<Integer> seen) {
-    History add(Object event) {
-      seen.add(((Counted) event).seen());
+    History add(Counted event) {
+      seen.add(event.seen());
       return this;
     }
   }
 
-  enum Style implements Aggregate<History> {
-    IMMUTABLE {
-      @Override
-      public History apply(History state, Object event) {
-        return new History(new ArrayList<>(state.seen)).add(event);
-      }
-    },
+  enum Style {
+    IMMUTABLE,
     DECLARED,
     UNDECLARED,
     APPLIED_BY_THE_DECISION,
-    SHALLOW_COPY {
-      @Override
-      public History apply(History state, Object event) {
-        return new History(state.add(event).seen);
-      }
-    },
-    WITH_RAW_EVENTS {
-      @Override
-      public History applyUnknown(History state, Event event) {
-        throw new AssertionError(event);
-      }
-    };
+    SHALLOW_COPY,
+    WITH_EVENTS;
 
-    @Override
-    public History initial() {
+    Aggregate<History> aggregate() {
+      return switch (this) {
+        case IMMUTABLE -> of((state, event) -> new History(new ArrayList<>(state.seen)).add(event));
+        case DECLARED -> of(History::add).mutable();
+        case UNDECLARED, APPLIED_BY_THE_DECISION -> of(History::add);
+        case SHALLOW_COPY -> of((state, event) -> new History(state.add(event).seen));
+        case WITH_EVENTS ->
+            Aggregate.withEvents(
+                Counted.class, Style::empty, (state, data, event) -> state.add(data));
+      };
+    }
+
+    private static Aggregate<History> of(BiFunction<History, Counted, History> fold) {
+      return Aggregate.of(Counted.class, Style::empty, fold);
+    }
+
+    private static History empty() {
       return new History(new ArrayList<>());
-    }
-
-    @Override
-    public History apply(History state, Object event) {
-      return state.add(event);
-    }
-
-    @Override
-    public boolean mutatesState() {
-      return this == DECLARED;
     }
 
     List<Counted> decide(History state) {
@@ -105,6 +95,17 @@ class FoldEquivalenceTest {
     }
   }
 
+  private record Instance(Aggregates<History> states, Commands commands) {
+    Instance(Aggregates<History> states) {
+      this(
+          states,
+          Commands.builder(NODE.client())
+              .aggregates(states)
+              .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(10), 2.0, 1_000))
+              .build());
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   void statesEqualAPlainFold(Style style) {
@@ -122,13 +123,14 @@ class FoldEquivalenceTest {
     JdbcDataSource database = new JdbcDataSource();
     database.setURL("jdbc:h2:mem:folds;DB_CLOSE_DELAY=-1");
     var table = JdbcSnapshotStore.of(database, "history", History.class).createTable();
+    Aggregate<History> fold = style.aggregate();
     Supplier<Aggregates<History>> newInstance =
         () ->
-            Aggregates.builder(NODE.client(), EventTypes.of(Counted.class), style)
-                .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(10), 2.0, 1_000))
+            Aggregates.builder(NODE.client(), EventTypes.of(Counted.class), fold)
                 .snapshots(seed % 2 == 0 ? table : new SharedObjects(), 3)
                 .build();
-    List<Aggregates<History>> instances = List.of(newInstance.get(), newInstance.get());
+    List<Instance> instances =
+        List.of(new Instance(newInstance.get()), new Instance(newInstance.get()));
     List<String> sources = List.of(RealNode.unique("a"), RealNode.unique("b"));
 
     List<CompletableFuture<List<AggregateState<History>>>> threads =
@@ -136,7 +138,7 @@ class FoldEquivalenceTest {
             .longs(3)
             .mapToObj(own ->
                 CompletableFuture.supplyAsync(
-                    () -> work(style, instances, sources, new Random(own))))
+                    () -> work(style, fold, instances, sources, new Random(own))))
             .toList();
 
     // Checked at the end, because no later call may change a state that was returned.
@@ -153,19 +155,20 @@ class FoldEquivalenceTest {
   }
 
   private static List<AggregateState<History>> work(
-      Style style, List<Aggregates<History>> instances, List<String> sources, Random random) {
+      Style style,
+      Aggregate<History> fold,
+      List<Instance> instances,
+      List<String> sources,
+      Random random) {
     List<AggregateState<History>> states = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       String source = sources.get(random.nextInt(2));
-      Aggregates<History> reader = instances.get(random.nextInt(2));
-      var updated =
-          (UpdateResult.Updated<History>)
-              instances.get(random.nextInt(2)).update(source, style::decide);
-      states.add(updated.after());
+      Aggregates<History> reader = instances.get(random.nextInt(2)).states;
+      Instance writer = instances.get(random.nextInt(2));
+      long position = writer.commands.run(new Decide<>(fold, source, style::decide)).position();
+      states.add(writer.states.load(source));
       states.add(
-          random.nextBoolean()
-              ? reader.load(source)
-              : reader.loadAsOf(source, updated.after().position() - 1));
+          random.nextBoolean() ? reader.load(source) : reader.loadAsOf(source, position - 1));
     }
     return states;
   }

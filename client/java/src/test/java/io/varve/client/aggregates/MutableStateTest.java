@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.VarveClient;
+import io.varve.client.commands.Commands;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventTypes;
 import java.util.ArrayList;
@@ -14,12 +15,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@SuppressWarnings("deprecation") // Released calls keep working.
 class MutableStateTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 
@@ -29,8 +32,8 @@ class MutableStateTest {
   static final class Account {
     long balance;
 
-    Account apply(Object event) {
-      balance += ((Moved) event).amount();
+    Account apply(Moved event) {
+      balance += event.amount();
       return this;
     }
   }
@@ -61,86 +64,109 @@ class MutableStateTest {
   private final VarveClient client = NODE.client();
   private final String source = RealNode.unique("account");
 
-  private <S> Aggregates<S> of(Aggregate<S> aggregate) {
-    return Aggregates.of(client, EventTypes.of(Moved.class), aggregate);
+  /** An aggregate with its own cache, for commands and queries. */
+  private final class Service<S> {
+    private final Aggregate<S> aggregate;
+    private final Aggregates<S> states;
+    private final Commands commands;
+
+    Service(Aggregate<S> aggregate) {
+      this.aggregate = aggregate;
+      this.states = Aggregates.of(client, EventTypes.none(), aggregate);
+      this.commands = Commands.builder(client).aggregates(states).build();
+    }
+
+    void decide(String name, Function<S, List<?>> events) {
+      commands.run(new Decide<>(aggregate, name, events));
+    }
+
+    AggregateState<S> load(String name) {
+      return states.load(name);
+    }
   }
 
-  private void assertRefused(Aggregates<?> accounts, String change) {
+  /** All sources start from the same object. */
+  private <S> Service<S> sharing(S initial, BiFunction<S, Moved, S> fold) {
+    return new Service<>(Aggregate.of(Moved.class, () -> initial, fold));
+  }
+
+  private <S> Service<S> mutable(Supplier<S> initial, BiFunction<S, Moved, S> fold) {
+    return new Service<>(Aggregate.of(Moved.class, initial, fold).mutable());
+  }
+
+  private void assertRefusedBeforeAppend(Service<?> accounts, String change) {
     assertThatThrownBy(
-            () -> accounts.update(source, any -> List.of(new Moved(100), new Moved(-100))))
+            () -> accounts.decide(source, any -> List.of(new Moved(100), new Moved(-100))))
+        .hasMessageContaining(change);
+    assertThat(client.version(source)).isZero();
+    assertLoadsAreRefused(accounts, change);
+  }
+
+  private void assertLoadsAreRefused(Service<?> accounts, String change) {
+    assertThatThrownBy(() -> accounts.load(source))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContainingAll(change, "a supplier and mutable()");
     assertThatThrownBy(() -> accounts.load("other")).hasMessageContaining(change);
-    assertThatThrownBy(() -> accounts.loadAsOf("other", 1)).hasMessageContaining(change);
-    assertThat(client.version(source)).isZero();
+    assertThatThrownBy(() -> accounts.states.loadAsOf("other", 1)).hasMessageContaining(change);
   }
 
   @Test
   void sharedInitialObjectIsRefusedBeforeAnyAppend() {
-    assertRefused(of(Aggregate.of(new Account(), Account::apply)), "Account.balance");
+    assertRefusedBeforeAppend(sharing(new Account(), Account::apply), "Account.balance");
   }
 
   @Test
   void sharedInitialStateIsRejectedEvenIfDeclaredMutable() {
     Account shared = new Account();
-    assertRefused(of(Aggregate.mutable(() -> shared, Account::apply)), "Account.balance");
+    var accounts = mutable(() -> shared, Account::apply);
+    accounts.decide(source, any -> List.of(new Moved(100), new Moved(-100)));
+
+    assertLoadsAreRefused(accounts, "Account.balance");
   }
 
   @Test
   void sharedPartOfNewInitialObjectsIsRefused() {
     List<Moved> shared = new ArrayList<>();
-    assertRefused(
-        of(
-            Aggregate.mutable(
-                () -> new Ledger(shared),
-                (ledger, event) -> {
-                  ledger.moves.add((Moved) event);
-                  return ledger;
-                })),
-        "its ArrayList");
+    var ledgers =
+        mutable(
+            () -> new Ledger(shared),
+            (ledger, event) -> {
+              ledger.moves.add(event);
+              return ledger;
+            });
+    ledgers.decide(source, any -> List.of(new Moved(100)));
+
+    assertLoadsAreRefused(ledgers, "its ArrayList");
   }
 
   @Test
   void mutationAfterManyNoOpEventsIsDetected() {
-    var accounts = of(Aggregate.of(new Account(), Account::apply));
-    accounts.update(
+    var accounts = sharing(new Account(), Account::apply);
+    accounts.decide(
         RealNode.unique("idle"), any -> Stream.generate(() -> new Moved(0)).limit(200).toList());
 
-    assertRefused(accounts, "Account.balance");
+    assertRefusedBeforeAppend(accounts, "Account.balance");
   }
 
   @Test
   void stateThatTheFirstEventCreatesMayChangeInPlace() {
     Account none = new Account();
     var accounts =
-        of(
-            Aggregate.of(
-                none,
-                (account, event) -> (account == none ? new Account() : account).apply(event)));
+        sharing(none, (account, event) -> (account == none ? new Account() : account).apply(event));
 
-    accounts.update(source, any -> List.of(new Moved(100)));
+    accounts.decide(source, any -> List.of(new Moved(100)));
     client.append(NewEvent.builder(source, "Moved").data("{\"amount\":1}").build()).orThrow();
-    accounts.update(source, any -> List.of(new Moved(10)));
+    accounts.decide(source, any -> List.of(new Moved(10)));
 
     assertThat(accounts.load(source).state().balance).isEqualTo(111);
   }
 
   @Test
-  void unregisteredEventThatChangesTheStateInPlaceIsRefused() {
-    var accounts =
-        Aggregates.of(client, EventTypes.none(), Aggregate.mutable(Account::new, Account::apply));
-
-    assertThatThrownBy(() -> accounts.update(source, any -> List.of(new Moved(1))))
-        .hasMessageContaining("is not registered");
-  }
-
-  @Test
   void immutableStateWithALazyFieldAndIgnoredEventsStaysCached() {
-    var ledgers =
-        of(Aggregate.of(new Ledger(List.of()), (ledger, event) -> ledger.with((Moved) event)));
+    var ledgers = sharing(new Ledger(List.of()), Ledger::with);
 
     for (int i = 0; i < 3; i++) {
-      ledgers.update(source, ledger -> List.of(new Moved(0), new Moved(ledger.balance() + 1)));
+      ledgers.decide(source, ledger -> List.of(new Moved(0), new Moved(ledger.balance() + 1)));
     }
 
     assertThat(ledgers.load(source).state()).isSameAs(ledgers.load(source).state());
@@ -149,23 +175,22 @@ class MutableStateTest {
 
   @Test
   void lazyFieldOfSharedInitialObjectIsNotRefusedBeforeFirstCopy() {
-    var ledgers =
-        of(Aggregate.of(new Ledger(List.of()), (ledger, event) -> ledger.with((Moved) event)));
+    var ledgers = sharing(new Ledger(List.of()), Ledger::with);
 
-    ledgers.update(source, ledger -> List.of(new Moved(0))).orThrow();
-    ledgers.update(source, ledger -> List.of(new Moved(ledger.balance()))).orThrow();
-    ledgers.update(source, ledger -> List.of(new Moved(ledger.balance() + 30))).orThrow();
+    ledgers.decide(source, ledger -> List.of(new Moved(0)));
+    ledgers.decide(source, ledger -> List.of(new Moved(ledger.balance())));
+    ledgers.decide(source, ledger -> List.of(new Moved(ledger.balance() + 30)));
 
     assertThat(ledgers.load(source).state().balance()).isEqualTo(30);
     assertThat(ledgers.load(RealNode.unique("other")).state().balance()).isZero();
   }
 
   @Test
-  void sharedInitialObjectThatTheUpdateChangesIsRefused() {
-    var accounts = of(Aggregate.of(new Account(), (account, event) -> account));
+  void sharedInitialObjectThatTheCommandChangesIsRefused() {
+    var accounts = sharing(new Account(), (account, event) -> account);
 
     assertThatThrownBy(() ->
-            accounts.update(source, one -> List.of(new Moved(one.apply(new Moved(1)).balance))))
+            accounts.decide(source, one -> List.of(new Moved(one.apply(new Moved(1)).balance))))
         .hasMessageContaining("all sources share that object");
     assertThat(client.version(source)).isZero();
   }
@@ -176,14 +201,13 @@ class MutableStateTest {
   void stateOfImmutableCollectionsIsCachedBeforeItsFirstCopy() {
     AtomicInteger folds = new AtomicInteger();
     var prices =
-        of(
-            Aggregate.of(
-                new Prices(Map.of()),
-                (same, event) -> {
-                  folds.incrementAndGet();
-                  return same;
-                }));
-    prices.update(source, any -> List.of(new Moved(1)));
+        sharing(
+            new Prices(Map.of()),
+            (same, event) -> {
+              folds.incrementAndGet();
+              return same;
+            });
+    prices.decide(source, any -> List.of(new Moved(1)));
     folds.set(0);
 
     assertThat(prices.load(source).version()).isOne();
@@ -193,70 +217,56 @@ class MutableStateTest {
   @Test
   void concurrentMapAsACacheIsNotRefused() {
     var prices =
-        of(
-            Aggregate.of(
-                new Prices(new ConcurrentHashMap<>()),
-                (before, event) -> {
-                  before.byAmount.put(((Moved) event).amount(), 1L);
-                  return new Prices(before.byAmount);
-                }));
+        sharing(
+            new Prices(new ConcurrentHashMap<>()),
+            (before, event) -> {
+              before.byAmount.put(event.amount(), 1L);
+              return new Prices(before.byAmount);
+            });
 
-    assertThat(prices.update(source, any -> List.of(new Moved(1))).orThrow().version()).isOne();
-  }
+    prices.decide(source, any -> List.of(new Moved(1)));
 
-  @Test
-  void updateWithoutEventsReturnsTheCommittedState() {
-    var result =
-        of(Aggregate.mutable(Account::new, Account::apply))
-            .update(
-                source,
-                account -> {
-                  account.balance = 5;
-                  return List.of();
-                });
-
-    assertThat(result.orThrow().state().balance).isZero();
+    assertThat(prices.load(source).version()).isOne();
   }
 
   record WithService(long balance, Account service) {
-    WithService apply(Object event) {
+    WithService apply(Moved event) {
       service.apply(event);
-      return new WithService(balance + ((Moved) event).amount(), service);
+      return new WithService(balance + event.amount(), service);
     }
   }
 
   @Test
   void stateThatRefersToAChangingServiceIsNotRefused() {
     Account service = new Account();
-    for (var aggregate :
+    for (var accounts :
         List.of(
-            Aggregate.of(new WithService(0, service), WithService::apply),
-            Aggregate.mutable(() -> new WithService(0, service), WithService::apply))) {
-      var result = of(aggregate).update(RealNode.unique("account"), any -> List.of(new Moved(5)));
+            sharing(new WithService(0, service), WithService::apply),
+            mutable(() -> new WithService(0, service), WithService::apply))) {
+      String account = RealNode.unique("account");
+      accounts.decide(account, any -> List.of(new Moved(5)));
 
-      assertThat(result.orThrow().state().balance).isEqualTo(5);
+      assertThat(accounts.load(account).state().balance).isEqualTo(5);
     }
   }
 
   @Test
   void declaredMutableStateDoesNotApplyEventTwice() {
     var sums =
-        of(
-            Aggregate.mutable(
-                () -> new LongAccumulator(Long::sum, 0),
-                (sum, event) -> {
-                  sum.accumulate(1);
-                  return sum;
-                }));
-
-    var result =
-        sums.update(
-            source,
-            sum -> {
+        mutable(
+            () -> new LongAccumulator(Long::sum, 0),
+            (sum, event) -> {
               sum.accumulate(1);
-              return List.of(new Moved(1));
+              return sum;
             });
 
-    assertThat(result.orThrow().state().get()).isOne();
+    sums.decide(
+        source,
+        sum -> {
+          sum.accumulate(1);
+          return List.of(new Moved(1));
+        });
+
+    assertThat(sums.load(source).state().get()).isOne();
   }
 }

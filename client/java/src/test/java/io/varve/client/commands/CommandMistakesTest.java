@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.ConflictException;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@SuppressWarnings("deprecation") // Released calls keep working.
 class CommandMistakesTest {
   @RegisterExtension static final RealNode NODE = new RealNode();
 
@@ -37,38 +34,5 @@ class CommandMistakesTest {
     assertThatThrownBy(commands.execute(open)::orThrow)
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("taken");
-  }
-
-  @Command
-  record Count(EventSourceId account, List<Object> initial) {
-    Opened handle(Decision decision) {
-      for (int i = 0; i < 2; i++) {
-        decision.fold(
-            account,
-            initial,
-            (seen, event) -> {
-              seen.add(event);
-              return seen;
-            });
-      }
-      return new Opened();
-    }
-  }
-
-  @Test
-  void foldRejectsInitialStateMutatedByEarlierDecision() {
-    Commands commands = Commands.of(NODE.client());
-    EventSourceId account = EventSourceId.of(RealNode.unique("account"));
-    List<Object> shared = new ArrayList<>();
-    for (List<Object> initial : List.of(new ArrayList<>(), new ArrayList<>(), shared)) {
-      commands.execute(new Count(account, initial)).orThrow();
-    }
-
-    assertThatThrownBy(() -> commands.execute(new Count(account, shared)))
-        .isInstanceOf(CommandFailedException.class)
-        .hasMessageContaining("create the initial state inside handle()");
-
-    shared.clear();
-    commands.execute(new Count(account, shared)).orThrow();
   }
 }

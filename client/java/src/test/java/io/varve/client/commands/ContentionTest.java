@@ -9,8 +9,6 @@ import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
-import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Eventually;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands and loads of one process that meet at a state. */
 @Tag("integration")
-@SuppressWarnings("deprecation") // Released calls keep working.
 class ContentionTest extends CommandTest {
   private static final int CALLERS = 60;
 
@@ -89,9 +86,8 @@ class ContentionTest extends CommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"blocking", "async", "filter", "overlap", "update", "two states"})
+  @ValueSource(strings = {"blocking", "async", "filter", "overlap", "two states"})
   void rushOnOneStateCommitsWithAboutTwoRunsEach(String way) {
-    Aggregates<Long> counters = Aggregates.of(client, EventTypes.of(Counted.class), count);
     EventSourceId other = id("counter");
     var _ =
         all(i ->
@@ -104,7 +100,6 @@ class ContentionTest extends CommandTest {
                 Filter either = Filter.anyOf(byTag.anyOf().get(0), own);
                 yield onOwnThread(() -> commands.run(increment(it -> it.load(count, either))));
               }
-              case "update" -> onOwnThread(() -> update(counters));
               case "two states" ->
                   onOwnThread(
                       () -> commands.run(i % 2 == 0 ? both(source, other) : both(other, source)));
@@ -114,17 +109,6 @@ class ContentionTest extends CommandTest {
     assertThat(events(source).stream().map(event -> event.data().toUtf8()).distinct())
         .hasSize(CALLERS);
     assertThat(runs).hasValueLessThan(3 * CALLERS);
-  }
-
-  private Object update(Aggregates<Long> counters) {
-    return counters
-        .update(
-            source.value(),
-            before -> {
-              runs.incrementAndGet();
-              return List.of(new Counted(batch, before));
-            })
-        .orThrow();
   }
 
   private Decide both(EventSourceId first, EventSourceId second) {

@@ -8,15 +8,14 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
-import io.varve.client.serialization.EventTypes;
+import io.varve.client.RetryPolicy;
+import io.varve.client.aggregates.Aggregate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Reads through a {@code Decision} become conditions of the command's append. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 class DecisionTest extends CommandTest {
 
   @EventType
@@ -35,8 +34,10 @@ class DecisionTest extends CommandTest {
     }
   }
 
-  private final Commands typedCommands =
-      Commands.builder(client).eventTypes(EventTypes.of(Counted.class)).build();
+  private static final Aggregate<Integer> SUM =
+      Aggregate.of(Counted.class, () -> 0, (sum, event) -> sum + event.number());
+
+  private final Commands once = commands.withRetry(RetryPolicy.none());
 
   private void write(EventSourceId source) {
     client.append(NewEvent.builder(source.value(), "Counted").data("{\"number\":1}").build());
@@ -47,14 +48,14 @@ class DecisionTest extends CommandTest {
    */
   private void assertConflictDetected(
       Function<Decision, Object> read, Runnable rival, Object... checks) {
-    CommandResult quiet = commands.execute(new Decide(id("target"), read, () -> {}));
+    CommandResult quiet = once.execute(new Decide(id("target"), read, () -> {}));
     assertThat(quiet).isInstanceOf(CommandResult.Appended.class);
     assertThat(quiet.checks()).hasSize(checks.length);
     for (Object check : checks) {
       assertThat(quiet.checks().toString()).contains(check.toString());
     }
     CommandResult.ConcurrencyViolation raced =
-        violation(commands.execute(new Decide(id("target"), read, rival)));
+        violation(once.execute(new Decide(id("target"), read, rival)));
     assertThat(raced.failed()).isNotEmpty();
   }
 
@@ -72,14 +73,14 @@ class DecisionTest extends CommandTest {
     write(source);
     write(source);
     assertConflictDetected(
-        d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 2));
+        d -> d.load(SUM, source), () -> write(source), ExpectedVersion.exactly(source.value(), 2));
   }
 
   @Test
   void emptySourceReadConflictsWithFirstAppend() {
     EventSourceId source = id("source");
     assertConflictDetected(
-        d -> d.events(source), () -> write(source), ExpectedVersion.exactly(source.value(), 0));
+        d -> d.load(SUM, source), () -> write(source), ExpectedVersion.exactly(source.value(), 0));
   }
 
   @Test
@@ -88,7 +89,7 @@ class DecisionTest extends CommandTest {
     assertConflictDetected(
         d -> d.exists(source), () -> write(source), ExpectedVersion.notExists(source.value()));
     CommandResult more =
-        commands.execute(new Decide(id("target"), d -> d.exists(source), () -> write(source)));
+        once.execute(new Decide(id("target"), d -> d.exists(source), () -> write(source)));
     assertThat(more).isInstanceOf(CommandResult.Appended.class);
     assertThat(more.checks()).containsExactly(ExpectedVersion.exists(source.value()));
   }
@@ -98,37 +99,32 @@ class DecisionTest extends CommandTest {
     EventSourceId source = id("source");
     Filter filter = Filter.anyOf(FilterItem.builder().source(source.value()).build());
     write(source);
-    assertConflictDetected(d -> d.events(filter), () -> write(source), filter);
+    assertConflictDetected(d -> d.load(SUM, filter), () -> write(source), filter);
     CommandResult besides =
-        commands.execute(
-            new Decide(id("target"), d -> d.events(filter), () -> write(id("besides"))));
+        once.execute(
+            new Decide(id("target"), d -> d.load(SUM, filter), () -> write(id("besides"))));
     assertThat(besides).isInstanceOf(CommandResult.Appended.class);
   }
 
   @Test
-  void readsReturnDecodedEvents() {
+  void readsReturnTheCommittedState() {
     EventSourceId source = id("source");
     write(source);
     write(source);
     Filter filter = Filter.anyOf(FilterItem.builder().source(source.value()).build());
     List<Object> seen = new ArrayList<>();
-    BiFunction<Integer, io.varve.client.serialization.DecodedEvent, Integer> sum =
-        (total, event) -> total + event.as(Counted.class).orElseThrow().number();
-    typedCommands.execute(
+    once.execute(
         new Decide(
             id("target"),
             d -> {
-              d.events(source).forEach(e -> seen.add(e.as(Counted.class).orElseThrow()));
-              d.events(filter).forEach(e -> seen.add(e.as(Counted.class).orElseThrow()));
-              seen.add(d.fold(source, 0, sum));
-              seen.add(d.fold(filter, 0, sum));
+              seen.add(d.load(SUM, source));
+              seen.add(d.load(SUM, filter));
               seen.add(d.version(source));
               seen.add(d.exists(source));
               return seen;
             },
             () -> {}));
-    Counted one = new Counted(1);
-    assertThat(seen).containsExactly(one, one, one, one, 2, 2, 2L, true);
+    assertThat(seen).containsExactly(2, 2, 2L, true);
   }
 
   @Test
@@ -137,9 +133,9 @@ class DecisionTest extends CommandTest {
     Filter filter = Filter.anyOf(FilterItem.builder().source(source.value()).build());
     for (Function<Decision, Object> read :
         List.<Function<Decision, Object>>of(
-            d -> d.version(source), d -> d.events(filter), d -> d.exists(id("e")))) {
+            d -> d.version(source), d -> d.load(SUM, filter), d -> d.exists(id("e")))) {
       CommandResult raced =
-          commands.execute(
+          once.execute(
               new Decide(
                   id("target"),
                   d -> {
@@ -178,15 +174,15 @@ class DecisionTest extends CommandTest {
             client.append(
                 NewEvent.builder(id("o").value(), "Rival").streamType("DecisionScope").build());
 
-    CommandResult quiet = commands.execute(new DecideInScope(id("t"), read, () -> {}, () -> {}));
+    CommandResult quiet = once.execute(new DecideInScope(id("t"), read, () -> {}, () -> {}));
     CommandResult beforeTheRead =
-        commands.execute(new DecideInScope(id("t"), read, intoScope, () -> {}));
+        once.execute(new DecideInScope(id("t"), read, intoScope, () -> {}));
     CommandResult afterTheRead =
-        commands.execute(new DecideInScope(id("t"), read, () -> {}, intoScope));
+        once.execute(new DecideInScope(id("t"), read, () -> {}, intoScope));
     CommandResult onlyTheRead =
-        commands.execute(new DecideInScope(id("t"), read, () -> {}, () -> write(read)));
+        once.execute(new DecideInScope(id("t"), read, () -> {}, () -> write(read)));
     CommandResult both =
-        commands.execute(
+        once.execute(
             new DecideInScope(
                 id("t"),
                 read,
@@ -215,7 +211,7 @@ class DecisionTest extends CommandTest {
   @Test
   void decisionIsUnusableAfterHandleReturns() {
     List<Decision> kept = new ArrayList<>();
-    commands.execute(new Decide(id("target"), d -> kept.add(d), () -> {}));
+    once.execute(new Decide(id("target"), d -> kept.add(d), () -> {}));
     assertThatThrownBy(() -> kept.get(0).version(id("s")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining(Decide.class.getName())
@@ -230,7 +226,7 @@ class DecisionTest extends CommandTest {
             d -> failure(java.util.concurrent.CompletableFuture.runAsync(() -> d.version(id("s")))),
             () -> {});
     List<Object> failure = new ArrayList<>();
-    commands.execute(new Decide(id("t"), d -> failure.add(command.read().apply(d)), () -> {}));
+    once.execute(new Decide(id("t"), d -> failure.add(command.read().apply(d)), () -> {}));
     assertThat((Throwable) failure.get(0))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("a thread other than");
@@ -248,7 +244,7 @@ class DecisionTest extends CommandTest {
               return d;
             },
             () -> {});
-    assertThatThrownBy(() -> commands.execute(command))
+    assertThatThrownBy(() -> once.execute(command))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining(Decide.class.getName())
         .hasMessageContaining("65 checks")

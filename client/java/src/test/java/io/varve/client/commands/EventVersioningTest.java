@@ -8,16 +8,13 @@ import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
 import io.varve.client.aggregates.Aggregate;
-import io.varve.client.aggregates.Aggregates;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventSerializationException;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** After each change of an event type, a rule sees the earlier events or is refused. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 class EventVersioningTest extends CommandTest {
   /** An IDE's rename has left the old class in the type, and the new one outside it. */
   sealed interface Renamed {}
@@ -73,20 +70,6 @@ class EventVersioningTest extends CommandTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("would never get a " + PaidV1.class.getName());
     }
-  }
-
-  @Test
-  void updateIsRefusedIfUntypedFoldHandlesOnlyTheUpcastClass() {
-    var wrong =
-        Aggregate.of(0L, (sum, event) -> event instanceof PaidV1 old ? sum + old.amount() : sum);
-    var indifferent = Aggregate.of(0L, (sum, event) -> sum);
-    List<PaidV1> paid = List.of(new PaidV1(card, 5));
-
-    assertThatThrownBy(
-            () -> Aggregates.of(client, TYPES, wrong).update(account.value(), sum -> paid))
-        .hasMessageContaining("PaidV1 changes the aggregate's state, but a load upcasts it");
-    assertThat(events(account)).isEmpty();
-    Aggregates.of(client, TYPES, indifferent).update(account.value(), sum -> paid).orThrow();
   }
 
   @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.NewEvent;
 import io.varve.client.RealNode;
+import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
+import io.varve.client.aggregates.Aggregate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BrokenBarrierException;
@@ -31,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * continues.
  */
 @Tag("integration")
-@SuppressWarnings("deprecation") // Released calls keep working.
 class ForcedRaceTest extends CommandTest {
 
   private static final int TIMES = 1_000;
@@ -54,7 +55,7 @@ class ForcedRaceTest extends CommandTest {
   }
 
   private final VarveClient intercepted = RaceInjector.watch(client);
-  private final Commands raced = Commands.of(intercepted);
+  private final Commands raced = Commands.of(intercepted).withRetry(RetryPolicy.none());
 
   @EventType
   record Happened() {}
@@ -132,7 +133,8 @@ class ForcedRaceTest extends CommandTest {
   @Command
   record InReadFilter(EventSourceId source, String streamId, Runnable rival) {
     Happened handle(Decision d) {
-      d.events(
+      d.load(
+          Aggregate.of(Happened.class, () -> 0, (count, event) -> count + 1),
           io.varve.client.Filter.anyOf(
               io.varve.client.FilterItem.builder().streamId(streamId).build()));
       rival.run();

@@ -22,7 +22,6 @@ import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
-import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.internal.api.InternalClient;
 import io.varve.client.serialization.DeclaredTag;
 import io.varve.client.serialization.EventTypes;
@@ -51,7 +50,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that load aggregates: their conditions, cache and retries. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 class LoadTest extends CommandTest {
   sealed interface AccountEvent {}
 
@@ -73,7 +71,7 @@ class LoadTest extends CommandTest {
       DeclaredTag.of(AccountEvent.class, "batch", String.class);
 
   private final AtomicInteger folded = new AtomicInteger();
-  private final TypedAggregate<Long> balance =
+  private final Aggregate<Long> balance =
       Aggregate.of(
           AccountEvent.class,
           () -> 0L,
@@ -459,7 +457,7 @@ class LoadTest extends CommandTest {
 
   @Test
   void cachedStateIsDroppedIfItsErasedEventMakesTheFoldFail() {
-    TypedAggregate<Long> once =
+    Aggregate<Long> once =
         Aggregate.of(AccountEvent.class, () -> 0L, (sum, event) -> 1 / (1 - sum))
             .onErased(sum -> sum);
     long first = commands.run(deposit(1)).position();
@@ -553,19 +551,6 @@ class LoadTest extends CommandTest {
   }
 
   @Test
-  void updateInsideCommandIsRefused() {
-    Aggregates<Long> accounts = Aggregates.of(client, EventTypes.none(), balance);
-    Decide command =
-        new Decide(decision -> {
-          accounts.update(account.value(), sum -> List.of(new Moved(batch, 1)));
-          return Effect.none();
-        });
-
-    assertThatThrownBy(() -> commands.run(command)).hasMessageContaining("run a nested command");
-    assertThat(events(account)).isEmpty();
-  }
-
-  @Test
   void configuredAggregatesMustHaveTheCommandsTypes() {
     var builder =
         Commands.builder(client)
@@ -626,7 +611,7 @@ class LoadTest extends CommandTest {
         .isEqualTo(60);
     assertThat(folded).as("the events after the snapshot").hasValue(7);
 
-    TypedAggregate<Long> changed = balance.withFoldVersion(2);
+    Aggregate<Long> changed = balance.withFoldVersion(2);
     var afterChange = Aggregates.builder(client, EventTypes.none(), changed).snapshots(store, 3);
     assertThat(afterChange.build().load(account.value()).state()).isEqualTo(60);
     assertThat(folded).as("all events, for another fold version").hasValue(12);

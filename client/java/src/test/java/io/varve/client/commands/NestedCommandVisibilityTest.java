@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.Filter;
-import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Nested commands see the uncommitted events of earlier nested commands. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 class NestedCommandVisibilityTest extends CommandTest {
 
   @EventType("Moved")
@@ -41,12 +41,21 @@ class NestedCommandVisibilityTest extends CommandTest {
       Commands.builder(client).eventTypes(EventTypes.of(Moved.class));
   private final Commands typed = builder.build();
 
-  private static long sum(List<DecodedEvent> events) {
-    return events.stream().mapToLong(event -> event.as(Moved.class).orElseThrow().amount()).sum();
+  private record Seen(long amount, long version) {}
+
+  private static final Aggregate<List<Seen>> MOVES =
+      Aggregate.withEvents(
+          Moved.class,
+          List::of,
+          (before, moved, event) ->
+              Stream.concat(before.stream(), Stream.of(new Seen(moved.amount(), event.version())))
+                  .toList());
+
+  private static long sum(List<Seen> moves) {
+    return moves.stream().mapToLong(Seen::amount).sum();
   }
 
-  private CommandResult withdrawTwice(
-      Commands through, Function<Decision, List<DecodedEvent>> read) {
+  private CommandResult withdrawTwice(Commands through, Function<Decision, List<Seen>> read) {
     through.execute(new Run(account, d -> EventWith.of(new Moved(10)).tags(account.value())));
     Run withdraw =
         new Run(
@@ -70,20 +79,20 @@ class NestedCommandVisibilityTest extends CommandTest {
 
   @Test
   void sourceReadSeesEventsOfEarlierNestedCommand() {
-    assertThat(withdrawTwice(typed, d -> d.events(account)))
+    assertThat(withdrawTwice(typed, d -> d.load(MOVES, account)))
         .isEqualTo(new CommandResult.Rejected(new No()));
     assertThat(events(account)).hasSize(2);
   }
 
   @Test
   void filterReadSeesEventsOfEarlierNestedCommand() {
-    assertThat(withdrawTwice(typed, d -> d.events(Filter.tags(account.value()))))
+    assertThat(withdrawTwice(typed, d -> d.load(MOVES, Filter.tags(account.value()))))
         .isEqualTo(new CommandResult.Rejected(new No()));
   }
 
   @Test
   void readCommittedOnlyHidesEventsOfNestedCommands() {
-    assertThat(withdrawTwice(builder.readCommittedOnly(true).build(), d -> d.events(account)))
+    assertThat(withdrawTwice(builder.readCommittedOnly(true).build(), d -> d.load(MOVES, account)))
         .isInstanceOf(CommandResult.Joined.class);
   }
 
@@ -105,14 +114,14 @@ class NestedCommandVisibilityTest extends CommandTest {
                                 typed.execute(new Run(account, deeper -> new Moved(1000)));
                                 return new No();
                               }));
-                      List<DecodedEvent> events = d.events(account);
+                      List<Seen> events = d.load(MOVES, account);
                       seen.addAll(
                           List.of(
                               d.exists(account),
                               d.version(account),
                               sum(events),
-                              events.get(0).event().version(),
-                              d.events(Filter.tags(account.value()))));
+                              events.get(0).version(),
+                              d.load(MOVES, Filter.tags(account.value()))));
                       return List.of();
                     })));
     assertThat(seen).containsExactly(true, 1L, 5L, 1L, List.of());

@@ -3,11 +3,10 @@ package io.varve.client.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
-import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.NewerEventException;
@@ -17,7 +16,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests commands of an older release that read events written by a newer one. */
-@SuppressWarnings("deprecation") // Released calls keep working.
 class NewerEventTest extends CommandTest {
 
   @EventType("SeatTaken")
@@ -33,14 +31,15 @@ class NewerEventTest extends CommandTest {
 
   /** There are two seats. */
   @Command
-  record TakeSeat(EventSourceId room, Function<Decision, List<DecodedEvent>> seats) {
+  record TakeSeat(EventSourceId room, Function<Decision, Integer> seats) {
     Object handle(Decision d) {
-      int taken =
-          (int) seats.apply(d).stream().filter(e -> e.as(SeatTaken.class).isPresent()).count();
+      int taken = seats.apply(d);
       return taken < 2 ? new SeatTaken("late") : new Full(taken);
     }
   }
 
+  private static final Aggregate<Integer> SEATS =
+      Aggregate.of(SeatTaken.class, () -> 0, (taken, event) -> taken + 1);
   private static final EventCodec NEWER = EventCodec.json(EventTypes.of(NamedSeatTaken.class));
 
   private final EventSourceId room = id("room");
@@ -58,26 +57,17 @@ class NewerEventTest extends CommandTest {
     return take(NEWER.encode(room.value(), new NamedSeatTaken(new Name("Bob", "Ross"))));
   }
 
-  private List<Function<Decision, List<DecodedEvent>>> reads() {
+  private List<Function<Decision, Integer>> reads() {
     Filter byType =
         Filter.anyOf(FilterItem.builder().source(room.value()).types("SeatTaken").build());
-    return List.of(
-        d -> d.events(room),
-        d -> d.events(byType),
-        d -> d.fold(room, List.of(), NewerEventTest::with),
-        d -> d.fold(byType, List.of(), NewerEventTest::with));
-  }
-
-  private static List<DecodedEvent> with(List<DecodedEvent> events, DecodedEvent event) {
-    return java.util.stream.Stream.concat(events.stream(), java.util.stream.Stream.of(event))
-        .toList();
+    return List.of(d -> d.load(SEATS, room), d -> d.load(SEATS, byType));
   }
 
   @Test
   void newerGenerationFailsCommandWithRemedy() {
     long newer = bothSeatsTaken();
     Commands commands = commandsWith(EventTypes.of(SeatTaken.class));
-    for (Function<Decision, List<DecodedEvent>> read : reads()) {
+    for (Function<Decision, Integer> read : reads()) {
       TakeSeat command = new TakeSeat(room, read);
       assertThatThrownBy(() -> commands.execute(command))
           .isInstanceOfSatisfying(
@@ -109,41 +99,19 @@ class NewerEventTest extends CommandTest {
             EventTypes.builder()
                 .readNewer(SeatTaken.class, event -> Optional.of(new SeatTaken("somebody")))
                 .build());
-    for (Function<Decision, List<DecodedEvent>> read : reads()) {
+    for (Function<Decision, Integer> read : reads()) {
       assertThat(commands.execute(new TakeSeat(room, read)))
           .isEqualTo(new CommandResult.Rejected(new Full(2)));
     }
   }
 
   @Test
-  void commandSeesRawEventIfReadNewerReturnsEmpty() {
-    long newer = bothSeatsTaken();
+  void foldSkipsEventIfReadNewerReturnsEmpty() {
+    bothSeatsTaken();
     Commands commands =
         commandsWith(
             EventTypes.builder().readNewer(SeatTaken.class, event -> Optional.empty()).build());
-    List<Long> raw = new java.util.ArrayList<>();
-    for (Function<Decision, List<DecodedEvent>> read : reads()) {
-      commands.execute(
-          new TakeSeat(
-              room,
-              d -> {
-                List<DecodedEvent> seats = read.apply(d);
-                Event event = seats.get(1).event();
-                raw.add(event.position());
-                return List.of(seats.get(0), seats.get(0));
-              }));
-    }
-    assertThat(raw).containsExactly(newer, newer, newer, newer);
-  }
 
-  @Test
-  void unknownEventTypeDoesNotFailCommand() {
-    take(
-        NewEvent.builder(room.value(), "SeatPainted")
-            .data("{}")
-            .metadata("{\"eventGeneration\":2}"));
-    Commands commands = commandsWith(EventTypes.of(SeatTaken.class));
-    assertThat(commands.execute(new TakeSeat(room, d -> d.events(room))))
-        .isInstanceOf(CommandResult.Appended.class);
+    assertThat(commands.load(SEATS, room)).isOne();
   }
 }

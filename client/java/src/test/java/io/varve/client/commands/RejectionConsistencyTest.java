@@ -10,7 +10,6 @@ import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.aggregates.Snapshot;
 import io.varve.client.aggregates.SnapshotStore;
-import io.varve.client.aggregates.TypedAggregate;
 import io.varve.client.serialization.EventTypes;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two sources grow in step, also between a command's reads. Its result must see them equal. */
 @Tag("integration")
-@SuppressWarnings("deprecation") // Released calls keep working.
 class RejectionConsistencyTest extends CommandTest {
   @EventType("RejectionConsistencyTest.Grown")
   record Grown() {}
@@ -41,8 +39,6 @@ class RejectionConsistencyTest extends CommandTest {
     LOAD,
     LOAD_FILTER,
     LOAD_MUTABLE,
-    FOLD,
-    FOLD_FILTER,
     VERSION
   }
 
@@ -50,7 +46,7 @@ class RejectionConsistencyTest extends CommandTest {
 
   private final AtomicInteger runs = new AtomicInteger();
   private final AtomicInteger folded = new AtomicInteger();
-  private final TypedAggregate<Long> size =
+  private final Aggregate<Long> size =
       Aggregate.of(
           Grown.class,
           () -> 0L,
@@ -82,8 +78,6 @@ class RejectionConsistencyTest extends CommandTest {
       case LOAD -> decision.load(size, source);
       case LOAD_FILTER -> decision.load(size, byTag(source));
       case LOAD_MUTABLE -> decision.load(size.mutable(), source);
-      case FOLD -> decision.events(source).size();
-      case FOLD_FILTER -> decision.events(byTag(source)).size();
       case VERSION -> decision.version(source);
     };
   }

@@ -12,6 +12,7 @@ import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Commands;
+import io.varve.client.commands.Decision;
 import io.varve.client.commands.Effect;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
@@ -27,12 +28,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /** Follows {@code docs/changing-a-service.md}. A release is represented by its event types. */
 @VarveTest(freshLogPerTest = true)
-// Consumers work while their block runs, and the steps must also work with updates.
-@SuppressWarnings({"try", "deprecation"})
+@SuppressWarnings("try") // Consumers work while their block runs.
 class ChangingAServiceDocTest {
   private static final String ACCOUNT = "account/1";
 
@@ -44,7 +45,7 @@ class ChangingAServiceDocTest {
   record FeeCharged(long cents) implements Fee {}
 
   @EventType
-  record FeeRefunded(long cents) {}
+  record FeeRefunded(long cents) implements Fee {}
 
   @EventType
   record BonusGranted() {}
@@ -59,13 +60,13 @@ class ChangingAServiceDocTest {
   record Reshaped(long cents, String currency) implements Fee {}
 
   private static final EventTypes TYPES = EventTypes.of(FeeCharged.class, FeeRefunded.class);
-  private static final Aggregate<Long> FEES =
-      Aggregate.of(
-          0L,
-          (sum, event) ->
-              event instanceof FeeRefunded refund
-                  ? sum - refund.cents()
-                  : sum + ((Fee) event).cents());
+
+  private static Aggregate<Long> fees(Class<? extends Fee> events) {
+    return Aggregate.of(
+        events,
+        () -> 0L,
+        (sum, fee) -> fee instanceof FeeRefunded ? sum - fee.cents() : sum + fee.cents());
+  }
 
   private final List<String> mailed = new CopyOnWriteArrayList<>();
 
@@ -95,7 +96,15 @@ class ChangingAServiceDocTest {
   }
 
   private static Aggregates<Long> accounts(VarveClient varve, EventTypes types) {
-    return Aggregates.builder(varve, types, FEES).deferUnknownTypes().build();
+    return Aggregates.of(varve, types, fees(Fee.class));
+  }
+
+  @Command
+  record Charge(Class<? extends Fee> events, LongFunction<Fee> ofSum) {
+    Effect handle(Decision decision) {
+      EventSourceId account = EventSourceId.of(ACCOUNT);
+      return Effect.append(account, ofSum.apply(decision.load(fees(events), account)));
+    }
   }
 
   private static long append(VarveClient varve, String source, Object event) {
@@ -119,28 +128,26 @@ class ChangingAServiceDocTest {
   @Test
   void bothStepsOfARenameReadEachOthersEvents(VarveClient varve) {
     Aggregates<Long> first = accounts(varve, EventTypes.of(BeforeRename.class));
-    first.update(ACCOUNT, sum -> List.of(new BeforeRename(1)));
+    Commands.of(varve).run(new Charge(BeforeRename.class, sum -> new BeforeRename(1)));
     assertThat(accounts(varve, TYPES).load(ACCOUNT).state()).isOne();
 
-    accounts(varve, EventTypes.of(AfterRename.class))
-        .update(ACCOUNT, sum -> List.of(new AfterRename(2 * sum)));
+    Commands.of(varve).run(new Charge(AfterRename.class, sum -> new AfterRename(2 * sum)));
     assertThat(first.load(ACCOUNT).state()).isEqualTo(3);
   }
 
   @Test
   void reshapedTypeAllowsRollbackUntilItIsWritten(VarveClient varve) {
     Aggregates<Long> old = accounts(varve, TYPES);
-    Aggregates<Long> next =
-        accounts(
-            varve,
-            EventTypes.builder()
-                .upcast(FeeCharged.class, Reshaped.class, fee -> new Reshaped(fee.cents(), "EUR"))
-                .build());
-    next.update(ACCOUNT, sum -> List.of(new FeeCharged(1)));
+    EventTypes upcasting =
+        EventTypes.builder()
+            .upcast(FeeCharged.class, Reshaped.class, fee -> new Reshaped(fee.cents(), "EUR"))
+            .build();
+    Commands next = Commands.builder(varve).eventTypes(upcasting).build();
+    next.run(new Charge(Reshaped.class, sum -> new FeeCharged(1)));
     assertThat(old.load(ACCOUNT).state()).isOne();
 
-    next.update(ACCOUNT, sum -> List.of(new Reshaped(2, "EUR")));
-    assertThat(next.load(ACCOUNT).state()).isEqualTo(3);
+    next.run(new Charge(Reshaped.class, sum -> new Reshaped(2, "EUR")));
+    assertThat(next.load(fees(Reshaped.class), EventSourceId.of(ACCOUNT))).isEqualTo(3);
     assertThatThrownBy(() -> old.load(ACCOUNT)).isInstanceOf(NewerEventException.class);
   }
 

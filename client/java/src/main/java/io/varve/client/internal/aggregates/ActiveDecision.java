@@ -45,13 +45,22 @@ public abstract class ActiveDecision {
                 .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
   }
 
-  /** Returns this thread's decision, if its command goes to the client's log. */
-  public static Optional<ActiveDecision> in(VarveClient log) {
-    return current().filter(decision -> isSameLog(decision.client, log));
+  /** Loads a source's current state, as part of this thread's decision if it has one. */
+  public static <S> AggregateState<S> load(StateLoader<S> states, String source) {
+    return toJoin(states.client())
+        .map(decision -> decision.join(states, source))
+        .orElseGet(() -> states.caughtUp(source).state());
   }
 
-  /** Like {@link #in}, for a load. Reports one that a command makes from another log. */
-  public static Optional<ActiveDecision> toJoin(VarveClient log) {
+  /** Loads a filter's current state, as part of this thread's decision if it has one. */
+  public static <S> S load(StateLoader<S> states, Filter filter) {
+    return toJoin(states.client())
+        .map(decision -> decision.join(states, filter))
+        .orElseGet(() -> new FilterLoader<>(states, filter).caughtUp().state());
+  }
+
+  /** Returns this thread's decision if its command goes to this log, and reports any other. */
+  private static Optional<ActiveDecision> toJoin(VarveClient log) {
     ActiveDecision decision = current().orElse(null);
     if (decision == null || isSameLog(decision.client, log)) {
       return Optional.ofNullable(decision);
@@ -86,17 +95,11 @@ public abstract class ActiveDecision {
   }
 
   /** Loads a source's state with the pending events, and adds the condition. */
-  public abstract <S> AggregateState<S> join(StateLoader<S> states, String source);
+  protected abstract <S> AggregateState<S> join(StateLoader<S> states, String source);
 
   /** Loads a filter's state with the pending events, and adds the condition. */
-  public abstract <S> S join(StateLoader<S> states, Filter filter);
-
-  /** Reports a load from its log that adds no condition. */
-  public abstract void bypassed();
+  protected abstract <S> S join(StateLoader<S> states, Filter filter);
 
   /** Reports a load from another log. */
   protected abstract void loadedFrom(String log);
-
-  /** Whether the command returns an effect, or has loaded an aggregate. */
-  public abstract boolean isTyped();
 }

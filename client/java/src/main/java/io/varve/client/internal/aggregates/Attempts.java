@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one command or update until its result is proved, or its attempts are used up. Close it
- * afterwards. Not thread-safe.
+ * Runs one command until its result is proved, or its attempts are used up. Close it afterwards.
+ * Not thread-safe.
  *
  * <p>A committed append proves the states of its run. A run that appends nothing is proved if it
  * has read from the log, and at one position. After a conflict, the next run waits for its {@link
@@ -34,7 +34,6 @@ public final class Attempts implements AutoCloseable {
   private final VarveClient client;
   private final Turns turns;
   private final DecisionRetry retries;
-  private final boolean countsStaleRuns;
   private DecisionStates states = new DecisionStates();
   private Turns.@Nullable Turn turn;
   private long waitedNanos;
@@ -46,23 +45,12 @@ public final class Attempts implements AutoCloseable {
 
   private int number = 1;
 
-  private Attempts(
-      VarveClient client, Turns turns, Optional<RetryPolicy> policy, boolean countsStaleRuns) {
+  /** The policy is empty unless the application has chosen one. */
+  public Attempts(VarveClient client, Turns turns, Optional<RetryPolicy> policy) {
     this.client = client;
     this.turns = turns;
     this.retries = new DecisionRetry(policy.orElse(RetryPolicy.forConflicts()));
     this.mayRepeat = policy.isPresent();
-    this.countsStaleRuns = countsStaleRuns;
-  }
-
-  /** The policy is empty unless the application has chosen one. */
-  public static Attempts ofCommand(VarveClient client, Turns turns, Optional<RetryPolicy> policy) {
-    return new Attempts(client, turns, policy, false);
-  }
-
-  /** Unlike a command, an update uses an attempt for a conflict on a cached state. */
-  public static Attempts ofUpdate(VarveClient client, Turns turns, RetryPolicy policy) {
-    return new Attempts(client, turns, Optional.of(policy), true);
   }
 
   /** Called when the command loads an aggregate, which makes it one that is retried by default. */
@@ -172,7 +160,7 @@ public final class Attempts implements AutoCloseable {
     if (response instanceof AppendResult.Appended) {
       return Next.RETURN;
     }
-    if (!states.isUnverified() || countsStaleRuns) {
+    if (!states.isUnverified()) {
       if (!mayRetry()) {
         return Next.RETURN;
       }

@@ -98,15 +98,6 @@ public final class DecisionStates {
     return System.nanoTime() - beganNanos;
   }
 
-  /** Has the run repeated unless its append commits. */
-  public void distrust() {
-    unverified = true;
-  }
-
-  public boolean hasLoaded() {
-    return !sources.isEmpty() || !filters.isEmpty();
-  }
-
   /** Whether an append has committed nothing, for a reason that other events could have avoided. */
   static boolean isRefusal(Throwable failure) {
     return failure instanceof InvalidArgumentException
@@ -255,7 +246,7 @@ public final class DecisionStates {
     List<Integer> own =
         IntStream.range(0, events.size()).filter(i -> isOwn.test(events.get(i))).boxed().toList();
     // Only the next read knows the events as they are stored.
-    if (own.isEmpty() || states.fold().seesStoredEvents() || !states.guard().mayCache()) {
+    if (own.isEmpty() || states.definition().seesStoredEvents() || !states.guard().mayCache()) {
       return;
     }
     long version = before.version() + own.size();

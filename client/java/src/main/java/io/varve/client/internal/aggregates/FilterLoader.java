@@ -30,7 +30,7 @@ public final class FilterLoader<S> {
    */
   public FilterLoader(StateLoader<S> states, Filter requested) {
     EventTypes types = states.fold().codec().types();
-    Optional<String> missed = types.missedBy(requested, states.fold().eventClass());
+    Optional<String> missed = types.missedBy(requested, states.definition().eventClass());
     if (missed.isPresent()) {
       throw new IllegalArgumentException(missed.get());
     }
@@ -48,7 +48,7 @@ public final class FilterLoader<S> {
   }
 
   /** The current state, by a linearizable read. */
-  public FilterEntry<S> caughtUp() {
+  FilterEntry<S> caughtUp() {
     Supplier<FilterEntry<S>> load = () -> at(StateLoader.LATEST, Optional.empty());
     return states.guard().isMutable()
             || states.cache().get(filter, states.client().logIdentity()).isPresent()
@@ -87,7 +87,7 @@ public final class FilterLoader<S> {
 
   private FilterEntry<S> fromStart(Optional<UUID> identity, long until) {
     states.cache().remove(filter); // It may hold erased data, and this load may fail.
-    S initial = states.aggregate().initial();
+    S initial = states.definition().initialState();
     FilterEntry<S> entry =
         read(new FilterEntry<>(initial, 0, false, identity, Optional.empty()), until).orElseThrow();
     states.fold().storedTags().run(states.client(), filter);

@@ -1,12 +1,10 @@
 package io.varve.client.internal.aggregates;
 
-import io.varve.client.aggregates.Aggregate;
 import io.varve.client.internal.StateContents;
 import io.varve.client.internal.StateContents.Change;
 import io.varve.client.internal.StateContents.Kind;
 import io.varve.client.internal.text.WarningPerClass;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,7 +29,7 @@ public final class MutationGuard<S> {
   /** An initial state that no source was given. If one has it or changes it, sources share it. */
   private record Sample(Object state, StateContents contents) {}
 
-  private final Aggregate<S> aggregate;
+  private final Definition<S> definition;
   private final Map<Class<?>, Integer> checks = new ConcurrentHashMap<>();
   private volatile @Nullable Sample sample;
   private volatile boolean mutable;
@@ -46,12 +44,12 @@ public final class MutationGuard<S> {
   /** What has changed in the initial state. It stays wrong, so the failure is permanent. */
   private volatile @Nullable Change sharedChange;
 
-  MutationGuard(Aggregate<S> aggregate) {
-    this.aggregate = aggregate;
-    this.mutable = aggregate.mutatesState();
+  MutationGuard(Definition<S> definition) {
+    this.definition = definition;
+    this.mutable = definition.mutable();
   }
 
-  /** Taken on first use, because an aggregate may be configured after it is built. */
+  /** Taken on first use, because the supplier may need objects that are created later. */
   private Sample sample() {
     Sample known = sample;
     return known != null ? known : takeSample();
@@ -59,7 +57,7 @@ public final class MutationGuard<S> {
 
   private synchronized Sample takeSample() {
     if (sample == null) {
-      S initial = Objects.requireNonNull(aggregate.initial(), "the aggregate's initial state");
+      S initial = definition.initialState();
       StateContents contents = new StateContents(initial);
       returnsCopies = contents.isFrozen();
       sample = new Sample(initial, contents);
@@ -68,7 +66,7 @@ public final class MutationGuard<S> {
   }
 
   /** Whether states change in place, as declared or detected. Never becomes false again. */
-  public boolean isMutable() {
+  boolean isMutable() {
     return mutable;
   }
 
@@ -96,7 +94,7 @@ public final class MutationGuard<S> {
    *
    * @param code the class by which checks are counted
    */
-  public <R> R watch(S state, Class<?> code, Supplier<R> run) {
+  private <R> R watch(S state, Class<?> code, Supplier<R> run) {
     Consumer<@Nullable Object> check = watch(state, code);
     R result = null;
     try {
@@ -116,8 +114,7 @@ public final class MutationGuard<S> {
     boolean shared = state == sample().state;
     boolean skip =
         mutable ? !shared : returnsCopies && checks.getOrDefault(code, 0) >= CHECKS_PER_CLASS;
-    // A fold may pass through null, as after a deletion.
-    if (skip || state == null) {
+    if (skip) {
       return result -> {};
     }
     StateContents before = new StateContents(state);
@@ -141,9 +138,9 @@ public final class MutationGuard<S> {
   }
 
   /** Throws if one source's events have changed the initial state of the others. */
-  public void requireSeparateStates() {
+  void requireSeparateStates() {
     Sample initial = sample();
-    // This finds what the checks of single events did not see, as when an update has applied one.
+    // This finds what the checks of single events did not see, as when a command has applied one.
     boolean neverCopies = returnsShared && !returnsCopies;
     if ((mutable || neverCopies) && sharedChange == null) {
       Change change = initial.contents.change().orElse(null);

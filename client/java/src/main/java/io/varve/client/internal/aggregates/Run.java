@@ -5,7 +5,7 @@ import io.varve.client.AppendResult;
 import java.util.function.BiFunction;
 
 /**
- * What one run of a command or an update has decided.
+ * What one run of a command has decided.
  *
  * @param <R> the result that the caller gets
  */

@@ -43,7 +43,7 @@ public final class StateLoader<S> {
   public static final int CACHE_SIZE = 1_000;
 
   private final VarveClient client;
-  private final Aggregate<S> aggregate;
+  private final Definition<S> definition;
   private final EventFold<S> fold;
   private final MutationGuard<S> guard;
   private final StateCache<S> cache;
@@ -54,21 +54,21 @@ public final class StateLoader<S> {
   /**
    * Creates a loader with a cache of its own.
    *
-   * @throws IllegalArgumentException if a typed aggregate contradicts the codec's types
+   * @throws IllegalArgumentException if the aggregate contradicts the codec's types
    */
   public static <S> StateLoader<S> create(
       VarveClient client,
       Aggregate<S> aggregate,
       EventCodec codec,
-      boolean defersUnknown,
       int cacheSize,
       Optional<SnapshotStore<S>> snapshots,
       int snapshotEvery) {
-    MutationGuard<S> guard = new MutationGuard<>(aggregate);
+    Definition<S> definition = Definition.of(aggregate);
+    MutationGuard<S> guard = new MutationGuard<>(definition);
     return new StateLoader<>(
         client,
-        aggregate,
-        new EventFold<>(aggregate, guard, codec, defersUnknown),
+        definition,
+        new EventFold<>(definition, guard, codec),
         guard,
         new StateCache<>(cacheSize),
         new Optimism(),
@@ -78,7 +78,7 @@ public final class StateLoader<S> {
 
   private StateLoader(
       VarveClient client,
-      Aggregate<S> aggregate,
+      Definition<S> definition,
       EventFold<S> fold,
       MutationGuard<S> guard,
       StateCache<S> cache,
@@ -86,7 +86,7 @@ public final class StateLoader<S> {
       Optional<SnapshotStore<S>> snapshots,
       int snapshotEvery) {
     this.client = client;
-    this.aggregate = aggregate;
+    this.definition = definition;
     this.fold = fold;
     this.guard = guard;
     this.cache = cache.forLog(client.logName());
@@ -95,12 +95,12 @@ public final class StateLoader<S> {
     this.snapshotEvery = snapshotEvery;
   }
 
-  public VarveClient client() {
+  VarveClient client() {
     return client;
   }
 
-  public Aggregate<S> aggregate() {
-    return aggregate;
+  Definition<S> definition() {
+    return definition;
   }
 
   public EventFold<S> fold() {
@@ -117,13 +117,13 @@ public final class StateLoader<S> {
 
   /** Returns a loader for another client, which shares the cache. */
   @SuppressWarnings("ReferenceEquality")
-  public StateLoader<S> forLog(VarveClient other) {
+  StateLoader<S> forLog(VarveClient other) {
     if (other == client) {
       return this;
     }
     if (other.logName().equals(client.logName())) {
       return new StateLoader<>(
-          other, aggregate, fold, guard, cache, optimism, snapshots, snapshotEvery);
+          other, definition, fold, guard, cache, optimism, snapshots, snapshotEvery);
     }
     Optional<SnapshotStore<S>> ofLog =
         snapshots.map(store ->
@@ -133,21 +133,21 @@ public final class StateLoader<S> {
                     new IllegalStateException(
                         store.getClass().getName()
                             + " would mix the snapshots of different logs: override its forLog")));
-    return new StateLoader<>(other, aggregate, fold, guard, cache, optimism, ofLog, snapshotEvery);
+    return new StateLoader<>(other, definition, fold, guard, cache, optimism, ofLog, snapshotEvery);
   }
 
   /**
    * The cached state, if it is worth deciding on without a read. It may be stale, so only an append
    * that expects its version proves it. Empty if a snapshot is due, which a read then saves.
    */
-  public Optional<StateCache.Entry<S>> probablyCurrent(String source) {
+  Optional<StateCache.Entry<S>> probablyCurrent(String source) {
     return cached(source)
         .filter(entry -> optimism.pays() && !entry.outdated())
         .filter(entry -> !isSnapshotDue(entry.state(), entry.snapshotVersion()));
   }
 
   /** Reports that an append has proved a state from {@link #probablyCurrent}. */
-  public void proved() {
+  void proved() {
     optimism.record(false);
   }
 
@@ -159,27 +159,22 @@ public final class StateLoader<S> {
     return guard.mayCache() ? cache.get(source, client.logIdentity()) : Optional.empty();
   }
 
-  /** A snapshot shows that a state is no longer current. The events before it may have expired. */
-  public static final class OutdatedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
-
   /**
-   * Folds a second object with the same events as a state.
-   *
-   * @throws OutdatedException if there is a newer snapshot
+   * Folds a second object with the same events as a state. Empty if there is a newer snapshot,
+   * since the events before that one may have expired.
    */
-  public S copyOf(AggregateState<S> state) {
+  private Optional<S> copyOf(AggregateState<S> state) {
     AggregateState<S> start = snapshotOrNothing(state.source()).state();
     if (start.version() > state.version()) {
-      throw new OutdatedException();
+      return Optional.empty();
     }
-    return start.version() == state.version()
-        ? start.state()
-        : foldUntil(start, event -> event.version() > state.version()).state();
+    return Optional.of(
+        start.version() == state.version()
+            ? start.state()
+            : foldUntil(start, event -> event.version() > state.version()).state());
   }
 
-  public AggregateState<S> loadUntil(String source, Predicate<Event> isLater) {
+  AggregateState<S> loadUntil(String source, Predicate<Event> isLater) {
     return foldUntil(nothing(source).state(), isLater);
   }
 
@@ -205,7 +200,7 @@ public final class StateLoader<S> {
     return loaded;
   }
 
-  public void forget(String source) {
+  void forget(String source) {
     cache.remove(source);
     try {
       if (snapshots.isPresent()) {
@@ -251,7 +246,7 @@ public final class StateLoader<S> {
   }
 
   /** Reads a state for a decision, which shows whether the cached one would have done. */
-  public StateCache.Entry<S> forDecision(String source, Freshness freshness) {
+  StateCache.Entry<S> forDecision(String source, Freshness freshness) {
     Optional<StateCache.Entry<S>> before = cached(source).filter(entry -> !entry.outdated());
     StateCache.Entry<S> entry = caughtUp(source, freshness);
     before.ifPresent(old -> optimism.record(old.state().version() != entry.state().version()));
@@ -259,7 +254,7 @@ public final class StateLoader<S> {
   }
 
   /** The current state. */
-  public StateCache.Entry<S> caughtUp(String source) {
+  StateCache.Entry<S> caughtUp(String source) {
     return caughtUp(source, Freshness.LINEARIZABLE);
   }
 
@@ -371,7 +366,7 @@ public final class StateLoader<S> {
   }
 
   /** A gap marker does not say where its first event was. */
-  public static boolean isAfter(Event event, long position) {
+  static boolean isAfter(Event event, long position) {
     return !event.isMissing() && event.position() > position;
   }
 
@@ -400,7 +395,7 @@ public final class StateLoader<S> {
 
   private StateCache.Entry<S> nothing(String source) {
     return new StateCache.Entry<>(
-        new AggregateState<>(source, aggregate.initial(), 0, 0), Optional.empty(), 0);
+        new AggregateState<>(source, definition.initialState(), 0, 0), Optional.empty(), 0);
   }
 
   private StateCache.Entry<S> snapshotOrNothing(String source) {
@@ -412,7 +407,7 @@ public final class StateLoader<S> {
       UUID identity = client.logIdentity().orElseGet(() -> client.head().logIdentity());
       return loadSnapshot(source)
           .filter(snapshot -> snapshot.logIdentity().equals(identity))
-          .filter(snapshot -> snapshot.foldVersion() == aggregate.foldVersion())
+          .filter(snapshot -> snapshot.foldVersion() == definition.foldVersion())
           .map(snapshot ->
               new StateCache.Entry<>(
                   new AggregateState<>(
@@ -468,23 +463,24 @@ public final class StateLoader<S> {
   }
 
   /** Caches a state, and saves a snapshot if one is due. */
-  public StateCache.Entry<S> keep(
+  private StateCache.Entry<S> keep(
       AggregateState<S> state, Optional<UUID> identity, long snapshotVersion) {
     long snapshot = snapshotVersion;
     if (identity.isPresent() && isSnapshotDue(state, snapshotVersion)) {
       try {
-        snapshots
-            .get()
-            .save(
-                state.source(),
-                new Snapshot<>(
-                    guard.isMutable() ? copyOf(state) : state.state(),
-                    state.version(),
-                    state.position(),
-                    identity.get(),
-                    aggregate.foldVersion()));
-        snapshot = state.version();
-      } catch (OutdatedException newerIsSaved) {
+        Optional<S> unshared = guard.isMutable() ? copyOf(state) : Optional.of(state.state());
+        if (unshared.isPresent()) {
+          snapshots
+              .get()
+              .save(
+                  state.source(),
+                  new Snapshot<>(
+                      unshared.get(),
+                      state.version(),
+                      state.position(),
+                      identity.get(),
+                      definition.foldVersion()));
+        }
         snapshot = state.version();
       } catch (Exception e) {
         Warnings.warn(

@@ -1,4 +1,4 @@
-/** Loads and caches the states of aggregates, for commands and updates alike. Not public API. */
+/** Loads and caches the states of aggregates, for commands and queries. Not public API. */
 @NullMarked
 package io.varve.client.internal.aggregates;
 

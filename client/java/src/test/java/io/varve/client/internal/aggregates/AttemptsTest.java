@@ -36,7 +36,7 @@ class AttemptsTest {
 
   /** Returns the number of the last attempt. */
   private int execute(VarveClient client, RetryPolicy policy, long version) {
-    try (Attempts attempts = Attempts.ofCommand(client, turns, Optional.of(policy))) {
+    try (Attempts attempts = new Attempts(client, turns, Optional.of(policy))) {
       return attempts.execute(() ->
           attempts.decide(states -> {
             runs++;
@@ -67,7 +67,7 @@ class AttemptsTest {
                 .target(NODES.of(getClass()).address())
                 .deadline(Duration.ofMillis(20))
                 .build();
-        Attempts attempts = Attempts.ofCommand(brief, turns, Optional.of(RetryPolicy.defaults()))) {
+        Attempts attempts = new Attempts(brief, turns, Optional.of(RetryPolicy.defaults()))) {
       assertThat(attempts.wouldOvertake(expecting(0))).isTrue();
 
       attempts.pause(Attempts.Next.RUN_IN_TURN, expecting(0)).join();
