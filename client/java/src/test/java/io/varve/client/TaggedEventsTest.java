@@ -263,7 +263,8 @@ class TaggedEventsTest {
     assertThatThrownBy(() -> new ConcurrencyScope(filter, 0))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("exceptTypes");
-    assertThatThrownBy(() -> once.execute(new BookAll(EventSourceId.of("hotel"), filter, () -> {})))
+    assertThatThrownBy(
+            () -> commands.execute(new BookAll(EventSourceId.of("hotel"), filter, () -> {})))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("exceptTypes");
     assertThatThrownBy(() -> new Filter(List.of()).except("Busy"))

@@ -55,11 +55,6 @@ public sealed interface CommandResult {
         "a nested command has no position: use the result of the outer command");
   }
 
-  /** Whether a concurrency check was made. */
-  default boolean concurrencyChecked() {
-    return !checks().isEmpty();
-  }
-
   /**
    * The events committed, adjacent and in order. If there were no events, timers or shares, nothing
    * was checked. Without events, the positions are those of the records of timers and shares.

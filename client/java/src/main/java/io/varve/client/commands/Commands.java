@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +92,6 @@ public final class Commands {
               new Loaders(builder.codec, builder.aggregates),
               new Turns(),
               new Collaborators(List.copyOf(builder.collaborators), builder.lookup),
-              builder.newSource,
               builder.committedOnly);
       this.threads = new CommandThreads(builder.executor);
       EventTypes types = builder.codec.types();
@@ -289,7 +287,6 @@ public final class Commands {
     private Boundary boundary = Boundary.fresh();
     private Optional<RetryPolicy> retry = Optional.empty();
     private Optional<Executor> executor = Optional.empty();
-    private Supplier<? extends EventSourceId> newSource = EventSourceId::random;
     private final List<Aggregates<?>> aggregates = new ArrayList<>();
     private final List<Object> collaborators = new ArrayList<>();
     private Function<Parameter, ? extends @Nullable Object> lookup = parameter -> null;
@@ -323,20 +320,11 @@ public final class Commands {
     }
 
     /**
-     * Looks up the other parameters of {@code handle()} at each execution, as with Spring's {@code
-     * context::getBean}.
+     * Looks up the other parameters of {@code handle()} at each execution, as from a dependency
+     * injection container.
      *
-     * @param lookup returns an instance of the class, or null if it has none. Its exceptions
+     * @param lookup returns the parameter's argument, or null if it has none. Its exceptions
      *     propagate
-     */
-    public Builder collaboratorsFrom(Function<Class<?>, ? extends @Nullable Object> lookup) {
-      Objects.requireNonNull(lookup, "lookup");
-      return collaboratorsFor(parameter -> lookup.apply(parameter.getType()));
-    }
-
-    /**
-     * Like {@link #collaboratorsFrom}, for a lookup that needs a parameter's annotations, name or
-     * type arguments.
      */
     public Builder collaboratorsFor(Function<Parameter, ? extends @Nullable Object> lookup) {
       this.lookup = Objects.requireNonNull(lookup, "lookup");
@@ -376,12 +364,6 @@ public final class Commands {
      */
     public Builder executor(Executor executor) {
       this.executor = Optional.of(executor);
-      return this;
-    }
-
-    /** Generates the event source for commands that declare none. Default: random UUIDs. */
-    public Builder newEventSourceIds(Supplier<? extends EventSourceId> supplier) {
-      this.newSource = Objects.requireNonNull(supplier, "supplier");
       return this;
     }
 

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Supplier;
 
 /**
  * Runs a command's {@code handle()} and collects its events and conditions, without appending.
@@ -35,7 +34,6 @@ final class DecisionMaker {
       Loaders loaders,
       Turns turns,
       Collaborators collaborators,
-      Supplier<? extends EventSourceId> newSource,
       boolean committedOnly) {}
 
   private final Commands commands;
@@ -194,9 +192,9 @@ final class DecisionMaker {
     return Optional.empty();
   }
 
-  private EventSourceId newSource(CommandModel model, LogDecision decision) {
+  private static EventSourceId newSource(CommandModel model, LogDecision decision) {
     ReadChecks.checkRandomSource(model, decision.sourcesRead());
-    return settings.newSource.get();
+    return EventSourceId.random();
   }
 
   private ReturnedEvents handle(

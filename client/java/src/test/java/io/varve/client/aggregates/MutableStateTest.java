@@ -188,6 +188,7 @@ class MutableStateTest {
   @Test
   void sharedInitialObjectThatTheCommandChangesIsRefused() {
     var accounts = sharing(new Account(), (account, event) -> account);
+    accounts.decide(RealNode.unique("idle"), any -> List.of(new Moved(0)));
 
     assertThatThrownBy(() ->
             accounts.decide(source, one -> List.of(new Moved(one.apply(new Moved(1)).balance))))

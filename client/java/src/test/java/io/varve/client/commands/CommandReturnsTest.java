@@ -85,7 +85,7 @@ class CommandReturnsTest extends CommandTest {
       assertThat(appended.versions()).isEmpty();
       assertThat(appended.eventSourceId()).isEmpty();
       assertThat(appended.recorded()).isEmpty();
-      assertThat(appended.concurrencyChecked()).isFalse();
+      assertThat(appended.checks()).isEmpty();
     }
     assertThat(client.head().position()).isEqualTo(head);
   }
@@ -148,7 +148,7 @@ class CommandReturnsTest extends CommandTest {
     EventSourceId account = id("account");
     CommandResult rejected = commands.execute(new Withdraw(account, 5, 3));
     assertThat(rejected).isEqualTo(new CommandResult.Rejected(new NotEnough(2)));
-    assertThat(rejected.concurrencyChecked()).isFalse();
+    assertThat(rejected.checks()).isEmpty();
     assertThat(client.version(account.value())).isZero();
     assertThat(commands.execute(new Withdraw(account, 3, 3)))
         .isInstanceOf(CommandResult.Appended.class);
@@ -308,10 +308,6 @@ class CommandReturnsTest extends CommandTest {
     assertThat(first.versions()).hasSize(1).containsValue(2L);
     assertThat(first.eventSourceId()).isNotEqualTo(second.eventSourceId());
     assertThat(UUID.fromString(first.eventSourceId().orElseThrow().value())).isNotNull();
-
-    EventSourceId own = id("numbered");
-    Commands numbered = Commands.builder(client).newEventSourceIds(() -> own).build();
-    assertThat(appended(numbered.execute(new Anonymous())).eventSourceId()).contains(own);
   }
 
   // ---- failures ----

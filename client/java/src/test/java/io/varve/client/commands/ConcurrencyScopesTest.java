@@ -266,7 +266,6 @@ class ConcurrencyScopesTest extends CommandTest {
     assertThat(event.sourceType()).isEqualTo("NotFlaggedAccount");
     assertThat(event.streamType()).isEqualTo("NotFlaggedTransactions");
     assertThat(event.streamId()).isEqualTo("not-flagged");
-    assertThat(raced.concurrencyChecked()).isFalse();
     assertThat(raced.checks()).isEmpty();
   }
 
@@ -440,7 +439,6 @@ class ConcurrencyScopesTest extends CommandTest {
   }
 
   private static FilterItem scope(CommandResult result) {
-    assertThat(result.concurrencyChecked()).isTrue();
     Condition only = result.checks().get(0);
     assertThat(result.checks()).hasSize(1);
     List<FilterItem> items = ((ConcurrencyScope) only).filter().anyOf();

@@ -286,7 +286,7 @@ class ForcedRaceTest extends CommandTest {
                       .append(NewEvent.builder("beside-" + source.value(), "Rival").build())
                       .orThrow());
       assertThat(result).as("%s", kind).isInstanceOf(CommandResult.Appended.class);
-      assertThat(result.concurrencyChecked()).isTrue();
+      assertThat(result.checks()).isNotEmpty();
     }
   }
 

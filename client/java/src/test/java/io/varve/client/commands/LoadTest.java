@@ -684,7 +684,7 @@ class LoadTest extends CommandTest {
     rival(0);
 
     given.run(charge);
-    Commands.builder(client).collaboratorsFrom(type -> new Fees(3)).build().run(charge);
+    Commands.builder(client).collaboratorsFor(parameter -> new Fees(3)).build().run(charge);
 
     assertThat(commands.load(balance, charge.from())).isEqualTo(-5);
     assertThat(commands.load(balance, account)).isEqualTo(5);
