@@ -132,7 +132,13 @@ public interface Aggregates<S> {
      */
     public Aggregates<S> build() {
       return new DefaultAggregates<>(
-          StateLoader.create(client, aggregate, codec, cacheSize, snapshots.map(this::withCodecsJson), snapshotEvery));
+          StateLoader.create(
+              client,
+              aggregate,
+              codec,
+              cacheSize,
+              snapshots.map(this::withCodecsJson),
+              snapshotEvery));
     }
 
     private SnapshotStore<S> withCodecsJson(SnapshotStore<S> store) {
