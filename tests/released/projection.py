@@ -1,22 +1,35 @@
-"""Runs a projection into SQLite up to its logs' heads, and prints each event that it applies.
+"""Adopts a projection's checkpoints in SQLite, runs up to its logs' heads, and prints each event that it applies.
 
-Arguments: the nodes, the database file, an SQL dump to load first, the dump to write, and one of the variants that
-projection.mjs describes. `store` runs this with a released client, and ReleasedDataTest with the current one.
+Arguments: the nodes, the database file, a release's SQL dump to load first, and a variant. `prefix` reads the logs
+shop-*. `filter` handles the events that the projection of the log `carts` has selected, and `other-filter` more.
 """
 
 import logging
 import sqlite3
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
+from dataclasses import dataclass
 from pathlib import Path
 
-from varve_client import CHECKPOINT_DDL, Client, Event, Filter
+from varve_client import Client, DeadlineExceededError, Event, FailedPreconditionError, event_type
 
-targets, path, before, after, variant = sys.argv[1:]
+targets, path, dump, variant = sys.argv[1:]
 logs = ["shop-a", "shop-b"] if variant == "prefix" else ["carts"]
 logging.basicConfig(stream=sys.stdout, format="warning: %(message)s")
+
+
+@event_type("Sold")
+@dataclass(frozen=True)
+class Sold:
+    pass
+
+
+@event_type("Viewed")
+@dataclass(frozen=True)
+class Viewed:
+    pass
 
 
 @contextmanager
@@ -25,32 +38,42 @@ def transaction() -> Iterator[sqlite3.Connection]:
         yield connection
 
 
-def apply(event: Event, connection: sqlite3.Connection, log: str) -> None:
-    connection.execute("INSERT INTO line VALUES (?, ?)", (log, event.version))
-    print(f"applied {log}@{event.version}")
+def sold(event: Sold, recorded: Event, connection: sqlite3.Connection, log: str) -> None:
+    connection.execute("INSERT INTO line VALUES (?, ?)", (log, recorded.version))
+    print(f"applied {log}@{recorded.version}")
+
+
+def viewed(event: Viewed, recorded: Event, connection: sqlite3.Connection, log: str) -> None:
+    sold(Sold(), recorded, connection, log)
 
 
 with transaction() as database:
-    database.executescript(Path(before).read_text())
-    database.execute(CHECKPOINT_DDL)
-    database.execute("CREATE TABLE IF NOT EXISTS line (log text, version bigint)")
+    database.executescript(Path(dump).read_text())
 
+handlers: list[Callable[..., object]] = [sold, viewed] if variant == "other-filter" else [sold]
 with Client(targets, log=logs[0]) as client, ThreadPoolExecutor() as threads:
-    if variant == "prefix":
-        projection = client.projection("lines", transaction, apply, log_prefix="shop-")
-    else:
-        types = ["Sold"] if variant == "filter" else ["Sold", "Refunded"]
-        selection = Filter(types=types, source_prefixes=["cart"])
-        projection = client.projection("lines", transaction, apply, filter=selection)
-    running = threads.submit(projection.run)
+    model = client.read_model(
+        "lines",
+        transaction,
+        handlers,
+        sources=["cart"],
+        events=Sold | Viewed,
+        log_prefix="shop-" if variant == "prefix" else None,
+        on_reset=lambda connection: connection.execute("DELETE FROM line"),
+        adopt_checkpoints=True,
+    )
+    running = threads.submit(model.run)
     try:
         for name in logs:
-            projection.wait_for(client.log(name).head(), log=name, timeout=60)
+            while not running.done():
+                with suppress(DeadlineExceededError):
+                    model.wait_for(None, log=name, timeout=1)
+                    break
     finally:
-        projection.stop()
+        model.stop()
+    with suppress(FailedPreconditionError):  # The client has logged it.
         running.result()
 
 with transaction() as database:
-    Path(after).write_text("".join(f"{statement}\n" for statement in database.iterdump()))
     for name, version in database.execute("SELECT log, version FROM line"):
         print(f"row {name}@{version}")

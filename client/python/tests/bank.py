@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Annotated
 
-from varve_client import Aggregate, EventTag, NewEvent, Rejection, event_type
+from varve_client import Aggregate, Event, EventTag, NewEvent, Rejection, event_type
 
 VOUCHER = EventTag[str]("voucher")
 
@@ -44,6 +44,11 @@ def used_after(used: bool, event: "Redeemed") -> bool:
     return True
 
 
+def count_after(count: int, event: Event) -> int:
+    return count + 1
+
+
+COUNT = Aggregate(int, count_after)
 BALANCE = Aggregate(int, balance_after, ignore=["Viewed"])
 USED = Aggregate(bool, used_after)
 

@@ -1,4 +1,4 @@
-"""Projections into the PostgreSQL database at DATABASE_URL, and the recipes of docs/python-databases.md."""
+"""Read models in the PostgreSQL database at DATABASE_URL, and the recipes of docs/python-databases.md."""
 
 import asyncio
 import contextlib
@@ -19,7 +19,7 @@ from alembic.autogenerate import compare_metadata
 from alembic.migration import MigrationContext
 from conftest import TIMEOUT, eventually, running
 
-from varve_client import CHECKPOINT_DDL, AsyncClient, DeadlineExceededError, InvalidArgumentError, NewEvent, event_type
+from varve_client import READ_MODEL_DDL, AsyncClient, DeadlineExceededError, InvalidArgumentError, NewEvent, event_type
 
 URL = os.environ["DATABASE_URL"]
 PAGE = Path(__file__).parents[3] / "docs/python-databases.md"
@@ -53,8 +53,15 @@ def opened(name):
     return NewEvent(f"account/{name}", "Opened", {"owner": name})
 
 
-def insert(event, connection, log):
-    connection.execute("INSERT INTO owner VALUES (%s, %s)", (event.source, event.json()["owner"]))
+def insert(event, recorded, connection):
+    connection.execute("INSERT INTO owner VALUES (%s, %s)", (recorded.source, event.owner))
+
+
+def define(client, name, transaction, handler, **options):
+    def handle(event: Opened, recorded, connection):
+        return handler(event, recorded, connection)
+
+    return client.read_model(name, transaction, [handle], sources="all", park=False, **options)
 
 
 def recipe(heading, client=None):
@@ -92,7 +99,10 @@ def statements_on(connection):
 @pytest.fixture(autouse=True)
 def tables():
     execute("DROP TABLE IF EXISTS varve_log_checkpoint, varve_read_model, varve_parked_source")
-    execute(f"{CHECKPOINT_DDL}; DROP TABLE IF EXISTS owner; CREATE TABLE owner (source text PRIMARY KEY, name text)")
+    execute("DROP TABLE IF EXISTS owner; CREATE TABLE owner (source text PRIMARY KEY, name text)")
+    execute(";".join(READ_MODEL_DDL))
+    # As after a first start, so that a wait needs no run.
+    execute("INSERT INTO varve_read_model VALUES ('p', 1, ''), ('other', 1, '')")
 
 
 @pytest.fixture
@@ -112,7 +122,7 @@ def test_savepoint_in_an_open_transaction_is_refused_at_the_start(client, connec
     connection.execute("SELECT 1")
 
     with pytest.raises(InvalidArgumentError, match="only a savepoint"):
-        start(client.projection("p", blocks_of(connection), insert)).result(TIMEOUT)
+        start(define(client, "p", blocks_of(connection), insert)).result(TIMEOUT)
 
 
 def test_savepoint_in_a_transaction_that_opens_later_is_never_confirmed(client, connection, start):
@@ -121,7 +131,7 @@ def test_savepoint_in_a_transaction_that_opens_later_is_never_confirmed(client, 
             connection.execute("SELECT 1")
         return blocks_of(connection)()
 
-    run = start(projection := client.projection("p", transaction, insert))
+    run = start(projection := define(client, "p", transaction, insert))
     projection.wait_for(client.append(opened("a")).last_position)
 
     with pytest.raises(InvalidArgumentError, match="only a savepoint"):
@@ -135,7 +145,7 @@ def test_savepoint_in_a_transaction_that_commits_is_accepted(client):
         with psycopg.connect(URL) as connection, connection.transaction(), connection.transaction():
             yield connection
 
-    with running(client.projection("p", transaction, insert)) as projection:
+    with running(define(client, "p", transaction, insert)) as projection:
         projection.wait_for(client.append(opened("a")).last_position)
         assert owners() == ["a"]
 
@@ -150,9 +160,9 @@ def test_shared_connection_is_refused_without_splitting_a_batch(client, connecti
         eventually(lambda: first._core._applier.transactions._refusal)
 
     client.append([opened("a"), opened("b")])
-    runs = [start(first := client.projection("first", transaction, handle))]
+    runs = [start(first := define(client, "first", transaction, handle))]
     assert handling.wait(TIMEOUT)
-    runs.append(start(client.projection("second", transaction, insert)))
+    runs.append(start(define(client, "second", transaction, insert)))
 
     for run in runs:
         with pytest.raises(InvalidArgumentError, match="shares its connection"):
@@ -166,7 +176,7 @@ def test_rows_that_commit_singly_after_a_rollback_are_not_applied_again(client, 
         insert(*arguments)
 
     client.append(opened("a"))
-    with running(client.projection("p", statements_on(connection), handle)) as projection:
+    with running(define(client, "p", statements_on(connection), handle)) as projection:
         eventually(lambda: "committed part of a batch" in str(projection.failures))
 
 
@@ -179,18 +189,18 @@ def test_failed_commit_that_the_context_manager_swallows_is_retried(client):
         with contextlib.suppress(psycopg.IntegrityError), psycopg.connect(URL) as connection:
             yield connection
 
-    def handle(event, connection, log):
-        insert(event, connection, log)
+    def handle(event, recorded, connection):
+        insert(event, recorded, connection)
         if duplicates:
             connection.execute("INSERT INTO owner VALUES ('other', %s)", [duplicates.pop()])
 
-    with running(client.projection("p", transaction, handle)) as projection:
+    with running(define(client, "p", transaction, handle)) as projection:
         projection.wait_for(client.append(opened("a")).last_position)
         assert owners() == ["a"]
 
 
 def test_wait_times_out_on_a_lock_and_leaves_the_callers_transaction_unchanged(client, connection):
-    projection = client.projection("p", blocks_of(connection), insert)
+    projection = define(client, "p", blocks_of(connection), insert)
     connection.execute("SET LOCAL lock_timeout = '1h'")
 
     with psycopg.connect(URL) as migration:
@@ -213,7 +223,7 @@ def hang(monkeypatch):
 
 
 def test_wait_disconnects_psycopg_from_a_silent_server(client, connection, hang):
-    projection = client.projection("p", blocks_of(connection), insert, query=lambda one, _: one.execute(hang))
+    projection = define(client, "p", blocks_of(connection), insert, query=lambda one, _: one.execute(hang))
 
     with pytest.raises(DeadlineExceededError) as raised:
         projection.wait_for(1, timeout=0.05)
@@ -224,7 +234,7 @@ def test_wait_disconnects_psycopg_from_a_silent_server(client, connection, hang)
 def test_wait_disconnects_sqlalchemy_from_a_silent_server(client, hang):
     engine = sqlalchemy.create_engine(URL)
     begin = sqlalchemy.orm.sessionmaker(engine).begin
-    projection = client.projection("p", begin, insert, query=lambda one, _: one.execute(sqlalchemy.text(hang)))
+    projection = define(client, "p", begin, insert, query=lambda one, _: one.execute(sqlalchemy.text(hang)))
 
     with pytest.raises(DeadlineExceededError) as raised:
         projection.wait_for(1, timeout=0.05)
@@ -235,7 +245,7 @@ def test_wait_disconnects_sqlalchemy_from_a_silent_server(client, hang):
 def test_wait_disconnects_asyncpg_from_a_silent_server(settings, hang):
     async def main():
         async with asyncpg.create_pool(URL, min_size=1, max_size=1) as pool, AsyncClient(**settings) as client:
-            projection = client.projection("p", pool.acquire, insert, query=lambda one, _: one.fetch(hang))
+            projection = define(client, "p", pool.acquire, insert, query=lambda one, _: one.fetch(hang))
             with pytest.raises(DeadlineExceededError) as raised:
                 await projection.wait_for(1, timeout=0.05)
             assert isinstance(raised.value.__cause__, asyncpg.ConnectionDoesNotExistError)
@@ -245,9 +255,9 @@ def test_wait_disconnects_asyncpg_from_a_silent_server(settings, hang):
 
 
 def test_handler_may_wait_for_another_projection_in_a_savepoint(client, connection):
-    other = client.projection("other", blocks_of(connection), insert)
+    other = define(client, "other", blocks_of(connection), insert)
 
-    with running(client.projection("p", blocks_of(connection), lambda *_: other.wait_for(0))) as projection:
+    with running(define(client, "p", blocks_of(connection), lambda *_: other.wait_for(0))) as projection:
         projection.wait_for(client.append(opened("a")).last_position)
 
 
@@ -255,12 +265,10 @@ def test_sqlalchemy_sessions_on_one_sqlite_connection_are_refused(client, start)
     engine = sqlalchemy.create_engine(
         "sqlite://", poolclass=sqlalchemy.pool.StaticPool, connect_args={"check_same_thread": False}
     )
-    with engine.begin() as connection:
-        connection.exec_driver_sql(CHECKPOINT_DDL)
 
     def project(name, handler):
         begin = sqlalchemy.orm.sessionmaker(engine).begin
-        return client.projection(name, begin, handler, query=lambda one, sql: one.execute(sqlalchemy.text(sql)).all())
+        return define(client, name, begin, handler, query=lambda one, sql: one.execute(sqlalchemy.text(sql)).all())
 
     def handle(*_):
         start(project("second", insert))
@@ -375,7 +383,7 @@ def test_asyncpg_projection_reconnects(client, settings):
     async def main():
         async with asyncpg.create_pool(URL, min_size=1) as pool, AsyncClient(**settings) as client:
             with pytest.raises(InvalidArgumentError, match="autocommit"):
-                await client.projection("p", pool.acquire, insert, query=lambda one, sql: one.fetch(sql)).run()
+                await define(client, "p", pool.acquire, insert, query=lambda one, sql: one.fetch(sql)).run()
             projection = recipe("asyncpg")["project_owners"](client, pool)
             run = asyncio.create_task(projection.run())
             await projection.wait_for((await client.append(opened("a"))).last_position)

@@ -51,12 +51,13 @@ class Driver:
             "on_erased": lambda notice, _: self.report(f"erased {notice.source} {notice.reason}"),
             "on_missing": lambda marker, _: self.report(f"missing {marker.position}"),
         }
-        consumer = self.client.group("g").consumer(
-            self.handle,
+        consumer = self.client.group("g").handle(
+            sources="all",
+            otherwise=self.handle,
             concurrency=call.get("concurrency", 1),
             batch_events=10,
             on_confirmed=lambda number: self.report(f"confirmed {number}"),
-            **notices if call.get("notices") else {},
+            **notices if call.get("notices") else {"on_missing": self.handle},
         )
         self.consumers.append(consumer)
         return consumer

@@ -151,7 +151,7 @@ def test_lazy_arguments_may_call_the_client(client):
     client.append(EVENT)
     group = client.group("copies")
     group.create(filter=Filter(types=["T"]), attempts=1)
-    group.consumer(copy, until_idle=True).run()
+    group.handle(sources="all", otherwise=copy, until_idle=True).run()
 
     assert client.erase(positions=(event.position for event in client.read("b")), reason="asked").events == 1
 

@@ -12,7 +12,7 @@ from typing import Annotated
 import pytest
 from simulated_log import SimulatedLog, simulate
 
-from varve_client import Aggregate, ConflictError, EventTag, NewEvent, Rejection, _decide, _decision, event_type
+from varve_client import Aggregate, ConflictError, Event, EventTag, NewEvent, Rejection, _decide, _decision, event_type
 from varve_client._decision_reads import DecisionReads
 from varve_client._model import states, turns
 
@@ -35,6 +35,10 @@ def balance_after(balance, event: Booked):
     return balance + event.amount
 
 
+def raw_balance_after(balance, event: Event):
+    return balance + amount(event)
+
+
 def facts(events):
     """What each way of reading must return for each account. Only bookings of 0 are erased."""
     found = Counter()
@@ -55,13 +59,14 @@ class World:
         self.client = self.log.client()
         size = self.chance.choice([1, 10])
         self.balance = Aggregate(int, balance_after, on_erased=lambda balance, stub: balance, cache_size=size)
+        self.raw_balance = Aggregate(int, raw_balance_after, on_erased=lambda balance, stub: balance, cache_size=0)
         self.log.add(*(book(account, 20) for account in ACCOUNTS))
 
     async def read(self, decision, way, account):
         if way == "version":
             return await decision.version(account)
         if way == "events":
-            return sum(amount(e) for e in await decision.read(account, include_gone=True) if e.type == "Booked")
+            return await decision.load(self.raw_balance, account)
         return await decision.load(self.balance, account if way == "source" else ACCOUNT.filter(account))
 
     def step(self):

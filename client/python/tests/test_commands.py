@@ -211,9 +211,9 @@ def test_typed_consumer_refuses_returned_events_and_other_handlers_in_its_group(
 def test_consumer_reports_parked_sources_when_it_starts(client, caplog):
     client.append(deposit("ada", 1))
     (group := client.group("mail")).create(attempts=1)
-    group.consumer(lambda event, context: event.jsno(), until_idle=True).run()
+    group.handle(sources="all", otherwise=lambda event, context: event.jsno(), until_idle=True).run()
     caplog.clear()
-    group.consumer(lambda event, context: None, until_idle=True).run()
+    group.handle(sources="all", otherwise=lambda event, context: None, until_idle=True).run()
     assert "has parked sources (1), whose events wait until you run 'varve group resume mail'" in caplog.text
 
 

@@ -45,7 +45,9 @@ def test_every_argument_is_described(kind):
 
 
 def test_manual_names_every_exception_that_differs_from_java():
-    sources = "".join(file.read_text() for file in ROOT.glob("client/java/src/main/java/io/varve/client/*Exception.java"))
+    sources = "".join(
+        file.read_text() for file in ROOT.glob("client/java/src/main/java/io/varve/client/*Exception.java")
+    )
     java = set(re.findall(r"class (\w+)Exception extends (?!Runtime)(\w+)Exception", sources))
     python = {
         (name.removesuffix("Error"), kind.__bases__[0].__name__.removesuffix("Error"))

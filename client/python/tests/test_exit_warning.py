@@ -1,19 +1,16 @@
-"""A program that ends while a consumer or projection is running logs one warning."""
-
-import contextlib
-import sqlite3
+"""A program that ends while a consumer or read model is running logs one warning."""
 
 import pytest
 from conftest import TIMEOUT
 
-from varve_client import CHECKPOINT_DDL, NewEvent
+from varve_client import NewEvent
 
-CONSUMER, PROJECTION = "a consumer of the group g", "the projection p"
+CONSUMER, READ_MODEL = "a consumer of the group g", "the read model p"
 EXIT, LOOP_END = "the process is exiting", "asyncio.run is ending"
 CTRL_C = "signal.raise_signal(signal.SIGINT)"
 
 
-@pytest.fixture(params=[CONSUMER, PROJECTION])
+@pytest.fixture(params=[CONSUMER, READ_MODEL])
 def name(request):
     return request.param
 
@@ -23,18 +20,22 @@ def stderr_of(client, program, tmp_path, name):
     """Runs a statement that calls `in_thread` or `in_task`. Both run `ending` once the worker has handled an event."""
     client.append(NewEvent("a", "T"))
     client.group("g").create()
-    with contextlib.closing(sqlite3.connect(path := str(tmp_path / "db"))) as connection:
-        connection.execute(CHECKPOINT_DDL)
+    path = str(tmp_path / "db")
 
     def run(statement, ending="pass"):
         process = program(f"""
-            import contextlib, multiprocessing, sqlite3
+            import contextlib, dataclasses, multiprocessing, sqlite3
             sys.excepthook = lambda kind, *rest: kind is KeyboardInterrupt or sys.__excepthook__(kind, *rest)
 
+            Anything = event_type("T")(dataclasses.make_dataclass("Anything", []))
+
             def create(client, transaction, handled):
+                def handle(event: Anything, recorded, context):
+                    handled.set()
+
                 if {name == CONSUMER}:
-                    return client.group("g").consumer(lambda *_: handled.set())
-                return client.projection("p", transaction, lambda *_: handled.set())
+                    return client.group("g").handle([handle], sources="all")
+                return client.read_model("p", transaction, [handle], sources="all", idempotent=True)
 
             def in_thread():
                 client, handled = Client(**settings), threading.Event()

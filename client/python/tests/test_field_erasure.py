@@ -13,7 +13,6 @@ import pytest
 from conftest import TIMEOUT, eventually, running
 
 from varve_client import (
-    CHECKPOINT_DDL,
     Aggregate,
     AsyncClient,
     EventTag,
@@ -346,7 +345,7 @@ def test_read_model_without_the_callback_warns_only_of_an_event_that_it_handles(
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
-def test_untyped_readers_get_the_changed_events_that_they_select_apart_from_tags(client, transaction, trim, caplog):
+def test_untyped_readers_get_the_changed_events_that_they_select_apart_from_tags(client, trim, caplog):
     filter = Filter(types=["Paid"], tags=["name:Ada"])
     # Every third event is another's, so that the changed ones form many runs.
     payees = ["7", "7", "8"] * 100
@@ -357,7 +356,7 @@ def test_untyped_readers_get_the_changed_events_that_they_select_apart_from_tags
     trim("7", 1)
     client.erase(positions=[2], reason="asked")
     client.append(NewEvent.of("last", Sent(1, "9", "Ada")))
-    followed, projected, consumed, others = [], [], [], []
+    followed, consumed, others = [], [], []
 
     def collect(into):
         return lambda event, *_: into.append((event.position, event.decode(Sent).name))
@@ -366,24 +365,17 @@ def test_untyped_readers_get_the_changed_events_that_they_select_apart_from_tags
         while (event := next(events)).source != "last":
             assert event.is_missing or event.erasure_notice
     options = {"on_erased": lambda notice, *_: others.append(notice.versions), "on_missing": lambda *_: None}
-    with transaction() as connection:
-        connection.execute(CHECKPOINT_DDL)
 
     def handler(event, *_):
         others.append(event.source)
 
-    projection = client.projection(
-        "raw", transaction, handler, filter=filter, on_fields_erased=collect(projected), **options
-    )
-    with running(projection):
-        projection.wait_for(client.head())
     (group := client.group("raw")).create(filter=filter)
-    group.consumer(handler, on_fields_erased=collect(consumed), until_idle=True, **options).run()
+    group.handle(sources="all", otherwise=handler, on_fields_erased=collect(consumed), until_idle=True, **options).run()
 
     expected = [(index + 1, None) for index, payee in enumerate(payees) if payee == "7" and index > 1]
-    assert followed == projected == consumed == expected
-    assert sorted(others, key=str) == [[2], [2], "last", "last"]
-    assert ["cannot get 1 of the events" in one for one in warnings(caplog)] == [True] * 3
+    assert followed == consumed == expected
+    assert sorted(others, key=str) == [[2], "last"]
+    assert ["cannot get 1 of the events" in one for one in warnings(caplog)] == [True] * 2
 
 
 def test_typed_consumer_gets_the_annotated_classes_and_warns_of_other_handled_ones(client, caplog):
@@ -407,6 +399,27 @@ def test_typed_consumer_gets_the_annotated_classes_and_warns_of_other_handled_on
     assert [one.partition(" has no on_fields_erased")[0] for one in warnings(caplog)] == [
         "a consumer of the group some",
         "a consumer of the group none",
+    ]
+
+
+def test_consumer_with_otherwise_gets_all_changed_events_that_it_does_not_ignore_or_warns_of_them(client, caplog):
+    client.append([NewEvent.of("7", one) for one in (Sent(1, "7", "Ada"), Noted("x"))])
+    erase(client, "7")
+    changed = []
+
+    def handle(event: Sent, recorded, context):
+        pass
+
+    for name, options in {
+        "all": {"on_fields_erased": lambda recorded, context: changed.append(recorded.version)},
+        "some": {"on_fields_erased": lambda recorded, context: changed.append(recorded.version), "ignore": [Noted]},
+        "none": {},
+    }.items():
+        client.group(name).handle([handle], sources="all", otherwise=lambda *_: None, until_idle=True, **options).run()
+
+    assert changed == [1, 2, 1]
+    assert [one.partition(" has no on_fields_erased")[0] for one in warnings(caplog)] == [
+        "a consumer of the group none"
     ]
 
 

@@ -1,10 +1,14 @@
 import asyncio
+import gc
 from datetime import timedelta
 
 import pytest
+from bank import Deposited, Frozen, Withdrawn
 from conftest import TIMEOUT, eventually, running
 
-from varve_client import AsyncClient, FailedPreconditionError, Filter, InvalidArgumentError, NewEvent
+from varve_client import AsyncClient, FailedPreconditionError, Filter, InvalidArgumentError, NewEvent, Timer
+
+NEWER = b'{"eventGeneration": 2}'
 
 
 @pytest.fixture
@@ -25,7 +29,7 @@ def test_failed_source_is_parked_resumed_and_skipped(group, caplog):
     def fail(event, context):
         raise KeyError("mail") from OSError("no route")
 
-    consume = lambda: group.consumer(fail, until_idle=True).run()  # noqa: E731
+    consume = lambda: group.handle(sources="all", otherwise=fail, until_idle=True).run()  # noqa: E731
     consume()
 
     assert [(one.source, one.error) for one in group.describe().parked] == [
@@ -49,7 +53,7 @@ def test_reaction_commits_once_and_a_second_is_rejected(client, group):
 
     for _ in range(2):
         group.rewind("first")
-        consumer = group.consumer(react, until_idle=True)
+        consumer = group.handle(sources="all", otherwise=react, until_idle=True)
         consumer.run()
 
     with pytest.raises(FailedPreconditionError, match="only once"):
@@ -66,14 +70,17 @@ def generator(event, context):
     yield
 
 
+@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
 @pytest.mark.parametrize("handler", [lambda *arguments: never_awaited(*arguments), generator])
-def test_handler_whose_code_does_not_run_acknowledges_nothing(group, handler):
+def test_handler_whose_code_does_not_run_acknowledges_nothing(group, handler, caplog):
     with pytest.raises(InvalidArgumentError):
-        group.consumer(never_awaited)
+        group.handle(sources="all", otherwise=never_awaited)
 
-    group.consumer(handler, until_idle=True).run()
+    group.handle(sources="all", otherwise=handler, until_idle=True).run()
 
     assert "TypeError" in group.describe().parked[0].error
+    caplog.clear()  # Its traceback holds the coroutine.
+    gc.collect()
 
 
 async def forget_await(event, context):
@@ -88,7 +95,7 @@ async def cancel_itself(event, context):
 def test_unfinished_handler_fails_its_event(group, settings, handle, error):
     async def main():
         async with AsyncClient(**settings) as client:
-            await client.group("g").consumer(handle, until_idle=True).run()
+            await client.group("g").handle(sources="all", otherwise=handle, until_idle=True).run()
 
     asyncio.run(main())
 
@@ -106,7 +113,7 @@ def test_concurrent_consumers_keep_each_source_in_order(client):
         def handle(event, context):
             seen.setdefault((context.log, event.source), []).append(event.version)
 
-        return running(group.consumer(handle, concurrency=8, batch_events=7))
+        return running(group.handle(sources="all", otherwise=handle, concurrency=8, batch_events=7))
 
     with consumer(), consumer():
         for log in logs:
@@ -114,3 +121,84 @@ def test_concurrent_consumers_keep_each_source_in_order(client):
         eventually(lambda: group.describe().waiting == 0)
 
     assert list(seen.values()) == [list(range(1, 51))] * 40
+
+
+def test_otherwise_gets_what_has_no_handler_and_is_neither_ignored_nor_a_newer_generation(client):
+    seen = []
+
+    def deposited(event: Deposited, recorded, context):
+        seen.append(event)
+
+    client.append([NewEvent.of("account/a", one) for one in (Deposited(1), Withdrawn(2), Frozen())])
+    client.append([NewEvent("account/a", "Undeclared", b"\xff"), NewEvent("other", "Undeclared")])
+    client.append([NewEvent(f"account/{name}", name, metadata=NEWER) for name in ("Deposited", "Withdrawn")])
+    (group := client.group("g")).handle(
+        [deposited],
+        sources=["account/"],
+        events=Withdrawn,
+        ignore=[Frozen],
+        otherwise=lambda recorded, context: seen.append((recorded.type, context.log)),
+        until_idle=True,
+    ).run()
+
+    assert seen == [Deposited(1), ("Withdrawn", client.name), ("Undeclared", client.name)]
+    assert ["knows generation 2" in one.error for one in group.describe().failing] == [True, True]
+
+
+def test_otherwise_continues_an_existing_group_with_its_filter(client, group):
+    seen = []
+    client.append([NewEvent("a", "Viewed"), NewEvent("a", "Placed")])
+    group.rewind(1)
+
+    group.handle(sources="all", otherwise=lambda event, _: seen.append(event.position), until_idle=True).run()
+
+    assert seen == [3]
+
+
+def test_otherwise_gets_no_notices_or_gaps(client, trim, caplog):
+    seen = []
+    (group := client.group("g")).create()
+    client.append([NewEvent(source, "T") for source in ("expired", "erased", "kept")])
+    trim("expired", 1)
+    client.erase(source="erased", reason="asked")
+
+    group.handle(sources="all", otherwise=lambda event, _: seen.append(event.source), until_idle=True).run()
+
+    assert seen == ["kept"]
+    assert "expired before the group g handled them" in caplog.text
+
+
+def test_otherwise_gets_a_system_source_that_the_filter_names(client):
+    seen = []
+    client.append(Timer.after(timedelta(days=1), "t", NewEvent("a", "T")))
+
+    client.group("g").handle(
+        sources=["_varve/timers/"], otherwise=lambda event, _: seen.append(event.type), until_idle=True
+    ).run()
+
+    assert seen == ["_varve/TimerSet"]
+
+
+def test_consumer_without_otherwise_is_refused_beside_one_with_it(client):
+    def deposited(event: Deposited, recorded, context): ...
+
+    (group := client.group("g")).create()
+    with running(group.handle([deposited], sources="all", otherwise=lambda *_: None)):
+        eventually(lambda: group.describe().consumers)
+        with pytest.raises(FailedPreconditionError, match="is running with other handlers"):
+            group.handle([deposited], sources="all", until_idle=True).run()
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({}, "handlers: must have at least one function, unless otherwise"),
+        ({"otherwise": "print"}, "otherwise: must be a function"),
+        ({"otherwise": lambda event, recorded, context: None}, r"otherwise: .* must take \(recorded, context\)"),
+        ({"otherwise": generator, "on_fields_erased": lambda event, recorded, context: None}, "on_fields_erased: "),
+        ({"otherwise": generator, "on_erased": "print"}, "on_erased: must be a function"),
+    ],
+)
+def test_unusable_handlers_are_refused(client, options, message):
+    with pytest.raises(InvalidArgumentError, match=message):
+        client.group("g").handle(sources="all", **options)

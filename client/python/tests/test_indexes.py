@@ -3,6 +3,7 @@ import json
 from datetime import timedelta
 
 import pytest
+from bank import COUNT
 
 from varve_client import (
     AsyncClient,
@@ -57,7 +58,7 @@ def test_decision_conflicts_only_with_its_own_value(client):
     seen = []
 
     def decider(decision):
-        seen.append(len(decision.read(filter=SEVEN)))
+        seen.append(decision.load(COUNT, SEVEN))
         client.append(event(7 if len(seen) == 1 else 8))
         return event("7")
 
@@ -71,7 +72,7 @@ def test_decision_on_an_empty_log_conflicts_with_a_recreated_index(client):
     client.indexes.ensure(CODE)
 
     def decider(decision):
-        decision.read(filter=SEVEN)
+        decision.load(COUNT, SEVEN)
         client.indexes.drop("code")
         client.indexes.ensure(CODE)
         return event(7)
@@ -98,7 +99,6 @@ def test_fields_are_refused_where_no_index_is_read(client):
     for call in (
         lambda: next(client.subscribe(filter=SEVEN)),
         lambda: client.group("g").create(filter=SEVEN),
-        lambda: client.projection("p", print, print, filter=SEVEN),
         lambda: Filter(any_of=[SEVEN]).matches(event(8)),
     ):
         with pytest.raises(InvalidArgumentError, match="cannot.*field|field.*only"):
@@ -125,7 +125,9 @@ def test_erasure_takes_timers_and_older_events_of_keys_and_counts_what_it_cannot
 def react(settings, entries, **options):
     with Client(**settings, **options) as client:
         client.group("g").create(filter=Filter(source="cause"))
-        client.group("g").consumer(lambda _, context: context.append(entries), until_idle=True).run()
+        client.group("g").handle(
+            sources="all", otherwise=lambda _, context: context.append(entries), until_idle=True
+        ).run()
         return [one.metadata.decode() for one in client.read("s")]
 
 

@@ -3,6 +3,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 
 import pytest
+from bank import COUNT
 
 from varve_client import (
     Client,
@@ -127,7 +128,7 @@ def test_filters_select_what_they_match(client):
 def test_concurrent_decisions_see_each_other(client):
     def take_seat(decision):
         assert threading.current_thread().name.startswith("caller")
-        taken = len(decision.read(filter=Filter(tags=["seat"])))
+        taken = decision.load(COUNT, Filter(tags=["seat"]))
         if taken < 5:
             yield NewEvent(f"seat-{taken}", "Taken", tags=["seat"])
 
@@ -207,8 +208,8 @@ def test_erasure_covers_timers_and_older_events_of_keys(client, selection):
     assert list(client.list_timers()) == []
     notice = next(client.subscribe(filter=Filter(source="p/1", types=["T"]), tell_erasures=True)).erasure_notice
     assert (notice.source, notice.reason, notice.covers(2), notice.covers(3)) == ("p/1", "asked", True, False)
-    with pytest.raises(EventsGoneError, match="include_gone"):
-        client.decide(lambda decision: decision.read("p/1"))
+    with pytest.raises(EventsGoneError, match="on_erased"):
+        client.decide(lambda decision: decision.load(COUNT, "p/1"))
 
 
 def test_erasure_takes_several_steps(client):

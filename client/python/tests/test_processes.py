@@ -189,7 +189,7 @@ def test_close_logs_the_failed_submit_of_a_finishing_handler(client, caplog):
 
     client.append(NewEvent("a", "T"))
     client.group("g").create()
-    with running(consumer := client.group("g").consumer(handle)):
+    with running(consumer := client.group("g").handle(sources="all", otherwise=handle)):
         assert started.wait(TIMEOUT)
         client.close()
 

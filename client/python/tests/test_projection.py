@@ -1,4 +1,4 @@
-"""Projections into SQLite. SqlProjectionsUnderFaultsTest has PostgreSQL, under kills and a failover."""
+"""The runner of read models, on SQLite. SqlProjectionsUnderFaultsTest has PostgreSQL, under faults."""
 
 import asyncio
 import contextlib
@@ -9,12 +9,13 @@ import threading
 import uuid
 from concurrent import futures
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 
 import pytest
 from conftest import TIMEOUT, eventually, running
 
 from varve_client import (
-    CHECKPOINT_DDL,
+    READ_MODEL_DDL,
     AsyncClient,
     Client,
     DeadlineExceededError,
@@ -24,14 +25,23 @@ from varve_client import (
     LogNotFoundError,
     NewEvent,
     UnavailableError,
+    event_type,
 )
+
+
+@event_type("T", formerly=["Poison"])
+@dataclass
+class Anything:
+    pass
 
 
 class Database:
     def __init__(self, path):
         self.path = path
-        self.execute(CHECKPOINT_DDL)
-        self.execute("CREATE TABLE line (log, source, version)")
+        for statement in (*READ_MODEL_DDL, "CREATE TABLE line (log, source, version)"):
+            self.execute(statement)
+        # As after a first start, so that a wait needs no run.
+        self.execute("INSERT INTO varve_read_model VALUES ('p', 1, ''), ('other', 1, '')")
 
     @contextlib.contextmanager
     def transaction(self, **options):
@@ -67,11 +77,18 @@ def delete(notice, connection, log):
     connection.execute("DELETE FROM line WHERE log = ? AND source = ?", (log, notice.source))
 
 
+def define(client, transaction, handler, name="p", **options):
+    def handle(event: Anything, recorded, connection, log):
+        return handler(recorded, connection, log)
+
+    return client.read_model(name, transaction, [handle], sources="all", park=False, **options)
+
+
 def test_failing_event_holds_up_only_its_log_until_it_is_erased(client, database):
     first, second = (client.log(f"{client.name}.{number}") for number in range(2))
     client.logs.create(first.name)
     first.append([NewEvent("a", "T"), NewEvent("a", "T"), NewEvent("b", "Poison"), NewEvent("c", "T")])
-    projection = client.projection("p", database.transaction, insert, on_erased=delete, log_prefix=f"{client.name}.")
+    projection = define(client, database.transaction, insert, on_erased=delete, log_prefix=f"{client.name}.")
 
     with running(projection):
         projection.wait_for(2, log=first.name)
@@ -91,7 +108,7 @@ def test_failing_event_holds_up_only_its_log_until_it_is_erased(client, database
 
 def test_idle_projection_follows_a_database_that_goes_back(client, database):
     client.append([NewEvent("a", "T")] * 3)
-    with running(client.projection("p", database.transaction, insert)) as projection:
+    with running(define(client, database.transaction, insert)) as projection:
         projection.wait_for(3)
         with database.transaction() as connection:
             connection.execute("DELETE FROM line WHERE version > 1")
@@ -103,7 +120,7 @@ def test_idle_projection_follows_a_database_that_goes_back(client, database):
 def test_checkpoint_of_a_replaced_log_is_a_failure_until_it_is_deleted(client, database):
     client.append(NewEvent("a", "T"))
     database.execute(f"INSERT INTO varve_log_checkpoint VALUES ('p', '{client.name}', '{'0' * 32}', 1)")
-    with running(client.projection("p", database.transaction, insert)) as projection:
+    with running(define(client, database.transaction, insert)) as projection:
         assert isinstance(eventually(lambda: projection.failures.get(client.name)), LogIdentityMismatchError)
         with pytest.raises(DeadlineExceededError):
             projection.wait_for(1, timeout=0.01)
@@ -116,13 +133,11 @@ def test_checkpoint_of_a_replaced_log_is_a_failure_until_it_is_deleted(client, d
 def test_expired_events_are_a_failure_without_their_handler(client, database, trim):
     client.append([NewEvent("a", "T")] * 3)
     trim("a", 2)
-    with running(client.projection("p", database.transaction, insert)) as projection:
+    with running(define(client, database.transaction, insert)) as projection:
         assert isinstance(eventually(lambda: projection.failures.get(client.name)), EventsGoneError)
 
     markers = []
-    with running(
-        client.projection("p", database.transaction, insert, on_missing=lambda *a: markers.append(a))
-    ) as second:
+    with running(define(client, database.transaction, insert, on_missing=lambda *a: markers.append(a))) as second:
         second.wait_for(3)
 
     assert (database.lines(), len(markers)) == (["a3"], 1)
@@ -130,37 +145,38 @@ def test_expired_events_are_a_failure_without_their_handler(client, database, tr
 
 def test_transaction_that_does_not_roll_back_or_commit_is_refused(client, database):
     with pytest.raises(InvalidArgumentError, match="autocommit"):
-        client.projection("p", lambda: database.transaction(isolation_level=None), insert).run()
+        define(client, lambda: database.transaction(isolation_level=None), insert).run()
     with pytest.raises(InvalidArgumentError, match="does not commit"):
-        client.projection("p", lambda: contextlib.closing(sqlite3.connect(database.path)), insert).run()
+        define(client, lambda: contextlib.closing(sqlite3.connect(database.path)), insert).run()
 
     assert database.execute("SELECT * FROM varve_log_checkpoint") == []
 
 
-def test_rollback_in_a_handler_loses_nothing(client, database, caplog):
+def test_rollback_in_a_handler_loses_nothing(client, database):
     rollbacks = [2]
 
     def handle(event, connection, log):
         if event.version in rollbacks:
-            connection.rollback()
-            rollbacks.clear()
+            connection.cursor().execute("ROLLBACK")
         insert(event, connection, log)
 
-    with running(client.projection("p", database.transaction, handle)) as projection:
-        projection.wait_for(client.append(NewEvent("first", "T")).last_position)
-        projection.wait_for(client.append([NewEvent("a", "T")] * 2).last_position)
+    with running(define(client, database.transaction, handle)) as projection:
+        projection.wait_for(client.append(NewEvent("first", "T")))
+        last = client.append([NewEvent("a", "T")] * 2)
+        eventually(lambda: "must not commit or roll back" in str(projection.failures))
+        rollbacks.clear()
+        projection.wait_for(last)
 
     assert database.lines() == ["first1", "a1", "a2"]
-    assert "must not commit or roll back" in caplog.text
 
 
 def test_commit_in_a_handler_applies_nothing_twice(client, database):
     def handle(event, connection, log):
         insert(event, connection, log)
-        connection.commit()
+        connection.cursor().execute("COMMIT")
 
     client.append([NewEvent("a", "T"), NewEvent("a", "Poison")])
-    with running(client.projection("p", database.transaction, handle)) as projection:
+    with running(define(client, database.transaction, handle)) as projection:
         eventually(lambda: "committed part of a batch" in str(projection.failures))
 
     assert database.lines() == ["a1"]
@@ -170,9 +186,9 @@ def test_stuck_handler_is_reported_and_another_object_can_wait(client, database,
     monkeypatch.setattr("varve_client._projection.health._STUCK_SECONDS", 0.01)
     released = threading.Event()
     client.append(NewEvent("a", "T"))
-    elsewhere = client.projection("p", database.transaction, insert)
+    elsewhere = define(client, database.transaction, insert)
 
-    with running(client.projection("p", database.transaction, lambda *_: released.wait(TIMEOUT))) as projection:
+    with running(define(client, database.transaction, lambda *_: released.wait(TIMEOUT))) as projection:
         eventually(lambda: "hangs" in str(projection.failures))
         with pytest.raises(DeadlineExceededError):
             elsewhere.wait_for(1, timeout=0.01)
@@ -183,25 +199,25 @@ def test_stuck_handler_is_reported_and_another_object_can_wait(client, database,
 
 
 def test_prefix_without_logs_is_a_warning(client, database, caplog):
-    with running(client.projection("p", database.transaction, insert, log_prefix=f"{client.name}.")):
+    with running(define(client, database.transaction, insert, log_prefix=f"{client.name}.")):
         eventually(lambda: "finds no log" in caplog.text)
 
 
 def test_closing_from_the_projections_thread_ends_it(client, database):
     client.append(NewEvent("a", "T"))
 
-    client.projection("p", database.transaction, lambda *arguments: (client.close(), insert(*arguments))).run()
+    define(client, database.transaction, lambda *arguments: (client.close(), insert(*arguments))).run()
 
     assert database.lines() == ["a1"]
 
 
 def test_missing_or_dropped_log_ends_its_projection(client, database):
     with pytest.raises(LogNotFoundError):
-        client.projection("p", database.transaction, insert, log=f"{client.name}.typo").run()
+        define(client, database.transaction, insert, log=f"{client.name}.typo").run()
 
     client.append(NewEvent("a", "T"))
     with pytest.raises(LogNotFoundError):
-        client.projection("p", database.transaction, lambda *_: client.logs.drop(client.name)).run()
+        define(client, database.transaction, lambda *_: client.logs.drop(client.name)).run()
 
 
 def test_hung_database_is_reported_and_waits_keep_their_timeout(client, database, threads, monkeypatch):
@@ -214,7 +230,7 @@ def test_hung_database_is_reported_and_waits_keep_their_timeout(client, database
         return database.transaction()
 
     client.append([NewEvent("a", "T")] * 2)
-    projection = client.projection("p", transaction, insert)
+    projection = define(client, transaction, insert)
     early = threads.submit(projection.wait_for, 2)
     eventually(lambda: begun)
 
@@ -236,7 +252,7 @@ def test_unreachable_cluster_is_a_failure(database):
         deaf.bind(("127.0.0.1", 0))
         with (
             Client(f"127.0.0.1:{deaf.getsockname()[1]}", timeout=0.1) as client,
-            running(client.projection("p", database.transaction, insert)) as projection,
+            running(define(client, database.transaction, insert)) as projection,
         ):
             assert isinstance(eventually(lambda: projection.failures.get("")), UnavailableError)
 
@@ -245,27 +261,27 @@ def test_new_client_does_not_trust_the_checkpoint_of_another_log(client, databas
     database.execute(f"INSERT INTO varve_log_checkpoint VALUES ('p', '{client.name}', '{'0' * 32}', 1)")
 
     with Client(**settings) as new, pytest.raises(LogIdentityMismatchError):
-        new.projection("p", database.transaction, insert).wait_for(1)
+        define(new, database.transaction, insert).wait_for(1)
 
 
 def test_position_of_a_replaced_log_is_not_confirmed(client, database, settings):
     client.append(NewEvent("a", "T"))
     with (
         Client(**settings, log_identity=uuid.uuid4()) as stale,
-        running(stale.projection("p", database.transaction, insert, log_prefix=client.name)) as projection,
+        running(define(stale, database.transaction, insert, log_prefix=client.name)) as projection,
     ):
         eventually(database.lines)
         with pytest.raises(LogIdentityMismatchError):
-            projection.wait_for(1)
+            projection.wait_for(1, log=client.name)
 
 
 def test_waiting_works_with_a_connection_that_is_bound_to_its_thread(client, database):
     client.append(NewEvent("a", "T"))
     with (
-        running(client.projection("p", database.transaction, insert)),
+        running(define(client, database.transaction, insert)),
         contextlib.closing(sqlite3.connect(database.path, TIMEOUT)) as connection,
     ):
-        client.projection("p", lambda: connection, insert).wait_for(1)
+        define(client, lambda: connection, insert).wait_for(1)
         assert database.lines() == ["a1"]
 
 
@@ -277,8 +293,8 @@ def test_poll_on_the_connection_of_a_running_projection_is_refused(client, datab
 
     client.append(NewEvent("a", "T"))
     with contextlib.closing(sqlite3.connect(database.path, check_same_thread=False)) as connection:
-        other = client.projection("other", lambda: connection, insert)
-        projection = client.projection("p", lambda: connection, handle)
+        other = define(client, lambda: connection, insert, name="other")
+        projection = define(client, lambda: connection, handle)
         with pytest.raises(InvalidArgumentError, match="shares its connection"):
             projection.run()
         with pytest.raises(InvalidArgumentError, match="shares its connection"):
@@ -298,7 +314,7 @@ def test_waits_poll_independently_on_their_callers_threads(client, database, thr
         local.database = database
         projection.wait_for(0)
 
-    projection = client.projection("p", transaction, insert)
+    projection = define(client, transaction, insert)
     list(threads.map(wait, range(together.parties)))
 
 
@@ -307,14 +323,14 @@ def test_wait_needs_only_the_database(database, caplog):
     with socket.socket() as deaf:
         deaf.bind(("127.0.0.1", 0))
         with Client(f"127.0.0.1:{deaf.getsockname()[1]}", timeout=3600) as client:
-            client.projection("p", database.transaction, insert).wait_for(1, timeout=0.1)
+            define(client, database.transaction, insert).wait_for(1, timeout=0.1)
 
     assert "cannot check whether the log default was replaced" in caplog.text
 
 
 def test_wait_times_out_on_a_locked_file_and_restores_the_busy_timeout(client, database, threads):
     with contextlib.closing(sqlite3.connect(database.path, 3600, check_same_thread=False)) as connection:
-        projection = client.projection("p", lambda: connection, insert)
+        projection = define(client, lambda: connection, insert)
         with database.transaction() as migration:
             migration.execute("BEGIN EXCLUSIVE")
             waits = [threads.submit(projection.wait_for, 1, timeout=0.05)]
@@ -330,7 +346,7 @@ def test_wait_may_begin_before_the_connections_thread_runs(client, database, thr
     client.append(NewEvent("a", "T"))
     polled = threading.Event()
     with contextlib.closing(sqlite3.connect(database.path)) as connection:
-        projection = client.projection("p", lambda: polled.set() or connection, insert)
+        projection = define(client, lambda: polled.set() or connection, insert)
         wait = threads.submit(projection.wait_for, 1)
         wait.add_done_callback(lambda _: projection.stop())
         assert polled.wait(TIMEOUT)
@@ -350,7 +366,7 @@ def project_three(request, client, settings):
                 projection.stop()
 
         client.append(NewEvent("a", "T"))
-        projection = owner.projection("p", transaction, handle)
+        projection = define(owner, transaction, handle)
         return projection.run()
 
     async def project_async(transaction):
@@ -407,7 +423,7 @@ def test_savepoint_in_an_open_transaction_is_refused(database, project_three, fr
 
 def test_exit_in_a_handler_is_reported(client, database, caplog):
     client.append(NewEvent("a", "T"))
-    projection = client.projection("p", database.transaction, lambda *_: sys.exit(1))
+    projection = define(client, database.transaction, lambda *_: sys.exit(1))
     with pytest.raises(SystemExit):
         projection.run()
 
@@ -427,7 +443,7 @@ def test_cancellation_in_a_handler_fails_its_event_but_that_of_the_run_ends_it(c
 
     async def main():
         async with AsyncClient(**settings) as client:
-            projection = client.projection("p", database.transaction, handle)
+            projection = define(client, database.transaction, handle)
             run = asyncio.create_task(projection.run())
             await projection.wait_for((await client.append(NewEvent("a", "T"))).last_position)
             await client.append(NewEvent("hanging", "T"))
@@ -444,11 +460,17 @@ def test_cancellation_in_a_handler_fails_its_event_but_that_of_the_run_ends_it(c
 def test_hung_handler_on_a_daemon_thread_lets_the_process_exit(client, database, program):
     client.append(NewEvent("a", "T"))
     process = program(f"""
-        import sqlite3, varve_client._blocking.projection as executor
+        import dataclasses, sqlite3, varve_client._blocking.projection as executor
         executor._EXIT_GRACE_SECONDS = 0.01
         handling = threading.Event()
-        hang = lambda *_: (handling.set(), threading.Event().wait())
-        projection = Client(**settings).projection("p", lambda: sqlite3.connect({str(database.path)!r}), hang)
+        Anything = event_type("T")(dataclasses.make_dataclass("Anything", []))
+
+        def hang(event: Anything, recorded, connection):
+            handling.set()
+            threading.Event().wait()
+
+        transaction = lambda: sqlite3.connect({str(database.path)!r})
+        projection = Client(**settings).read_model("p", transaction, [hang], sources="all")
         threading.Thread(target=projection.run, daemon=True).start()
         handling.wait()
     """)

@@ -12,12 +12,11 @@ from bank import AccountEvent, Deposited, Frozen, Withdrawn, withdraw
 from conftest import TIMEOUT, eventually, running
 
 from varve_client import (
-    CHECKPOINT_DDL,
+    READ_MODEL_DDL,
     Client,
     DeadlineExceededError,
     EventsGoneError,
     FailedPreconditionError,
-    Filter,
     InvalidArgumentError,
     LogIdentityMismatchError,
     NewerEventError,
@@ -25,6 +24,7 @@ from varve_client import (
 )
 from varve_client._projection.generation import Generation
 
+CHECKPOINT_DDL = READ_MODEL_DDL[0]
 AWKWARD = "o'?:x %s $1 \\ ~2e é"
 
 
@@ -293,7 +293,7 @@ def test_one_instance_empties_the_tables_and_the_old_generation_confirms_nothing
     def reset(connection):
         resets.append(empty(connection))
 
-    monkeypatch.setattr("varve_client._projection.projection._RELOAD_INTERVAL", 3600)
+    monkeypatch.setattr("varve_client._projection.read_model._RELOAD_INTERVAL", 3600)
     resets, last = [], shop.deposit("ada", 1)
     (old := shop.start()).wait_for(last)
     shop.refused.add(1)
@@ -376,12 +376,6 @@ def test_cancelled_error_in_a_blocking_handler_parks_its_source(shop):
 
 
 def test_name_belongs_to_one_read_model_and_a_misspelled_prefix_is_reported(shop, caplog):
-    shop.execute(CHECKPOINT_DDL)
-    shop.execute("INSERT INTO varve_log_checkpoint VALUES ('entries', 'x', '', 1)")
-    with pytest.raises(FailedPreconditionError, match="has the name of a projection"):
-        shop.define().run()
-    shop.execute("DELETE FROM varve_log_checkpoint")
-
     shop.deposit("ada", 1)
     shop.start(client=shop.client, sources=["accounts/"])
     eventually(lambda: "(accounts/) have no events so far, although account/ada has a Deposited" in caplog.text)
@@ -421,25 +415,109 @@ def test_handler_that_commits_fails_its_event(shop, mistake):
     assert shop.table() == {}
 
 
-def test_raw_projection_warns_of_a_changed_filter_a_shared_name_a_commit_and_no_writes(shop, caplog):
-    def define(name, types, handler):
-        return shop.client.projection(name, shop.transaction, handler, filter=Filter(types=types))
+def test_commit_that_bypasses_the_guard_and_handler_without_writes_are_warned_of(shop, caplog):
+    def committing(event: Deposited, recorded, connection):
+        connection.cursor().connection.commit()
 
-    def proper(event, connection, log):
-        shop.insert(connection, event.source, 1)
+    def idle(event: Deposited, recorded, connection):
+        pass
 
+    shop.client.append([NewEvent.of("account/ada", Deposited(1))] * 20)
+    for handler, warning in [(committing, "commits or rolls back"), (idle, "writes nothing on its connection")]:
+        with running(shop.client.read_model(handler.__name__, shop.transaction, [handler], sources="all")):
+            eventually(lambda text=f"the read model {handler.__name__} {warning}": text in caplog.text)
+
+
+def test_read_model_needs_a_handler(shop):
+    with pytest.raises(InvalidArgumentError, match="handlers: must have at least one function"):
+        shop.client.read_model("entries", shop.transaction, [], sources="all")
+
+
+# As the projections of 0.9 have stored them.
+DIGESTS = {
+    "nothing": "6d53203fe6fa4ee077e1a3b0c8408d02",
+    "sources": "5120588f75db2cecc38a7ad12d6902a5",
+    "handled types": "305d9aff09a27b577bdf2d1350096235",
+    "sources and all types": "46c587cf4710789e0752cc70e1f96ff4",
+    "one type each": "ca1ac2256ed182c779b6609f6017d376",
+    "other sources": "3a856637b53d6e5ae4c8748368c28c8e",
+    "no former name": "6ac56d97343d0ef5671337b76c7271bc",
+    "a tag": "51ed0e284a003fdd6bd35217f7ff6399",
+}
+
+
+def leave_projection(shop, filter=None):
+    """Leaves what a projection has stored after two deposits, and appends a third."""
+    for amount in (1, 2):
+        last = shop.deposit("ada", amount)
+        shop.execute(f"INSERT INTO entry (source, amount) VALUES ('account/ada', {amount})")
     shop.execute(CHECKPOINT_DDL)
-    last = shop.client.append([NewEvent("a", "A")] * 20).last_position
-    for types in (["A", "B"], ["B", "A"]):
-        with running(define("p", types, proper)) as projection:
-            projection.wait_for(last)
-    assert not caplog.messages
+    checkpoint = f"'entries', '{shop.client.name}', '{shop.client.identity}', {last.last_position}"
+    shop.execute(f"INSERT INTO varve_log_checkpoint VALUES ({checkpoint})")
+    if filter:
+        shop.execute(f"INSERT INTO varve_log_checkpoint VALUES ('$filter', 'entries', '{DIGESTS[filter]}', 0)")
+    return shop.deposit("ada", 3)
 
-    with running(define("p", ["A"], proper)):
-        eventually(lambda: "the projection p has run with another filter" in caplog.text)
-        with running(define("p", ["A"], lambda *_: None)):
-            eventually(lambda: "two projections are named p" in caplog.text)
-    with running(define("q", ["A"], lambda event, connection, log: connection.commit())):
-        eventually(lambda: "projection q commits or rolls back" in caplog.text)
-    with running(define("r", ["A"], lambda *_: None)):
-        eventually(lambda: "projection r writes nothing on its connection" in caplog.text)
+
+@pytest.mark.parametrize(
+    "filter", [None, "nothing", "sources", "handled types", "sources and all types", "one type each"]
+)
+def test_adoption_keeps_the_tables_although_events_have_expired_and_records_the_selection(shop, trim, filter):
+    last = leave_projection(shop, filter)
+    trim("account/ada", 1)
+    with pytest.raises(FailedPreconditionError, match="set adopt_checkpoints"):
+        shop.define(on_reset=empty).run()
+
+    for model in [shop.start(adopt_checkpoints=True, on_reset=empty) for _ in range(2)]:
+        model.wait_for(last)
+
+    assert amounts(shop) == [1, 2, 3]
+    with pytest.raises(FailedPreconditionError, match="has run with the sources account/"):
+        shop.define(adopt_checkpoints=True, sources="all").run()
+    with running(shop.define()) as later:
+        later.wait_for(shop.deposit("ada", 4))
+    assert amounts(shop) == [1, 2, 3, 4]
+
+
+@pytest.mark.parametrize("filter", ["other sources", "no former name", "a tag"])
+def test_adoption_is_refused_after_a_filter_that_may_have_omitted_events_until_its_row_is_deleted(shop, caplog, filter):
+    last = leave_projection(shop, filter)
+
+    with pytest.raises(FailedPreconditionError, match="its filter may have omitted events") as raised:
+        shop.define(adopt_checkpoints=True).run()
+    assert (amounts(shop), shop.execute("SELECT * FROM varve_read_model")) == ([1, 2], [])
+
+    shop.execute(str(raised.value).partition("run: ")[2])
+    shop.start(adopt_checkpoints=True).wait_for(last)
+    assert amounts(shop) == [1, 2, 3] and "without on_reset" not in caplog.text
+
+
+def test_adoption_is_refused_unless_the_read_model_reads_all_logs_of_the_projection(shop):
+    last = leave_projection(shop)
+    shop.execute(f"INSERT INTO varve_log_checkpoint VALUES ('entries', '{shop.client.name}.2', '{uuid4()}', 1)")
+
+    with pytest.raises(FailedPreconditionError, match=f"of the log {shop.client.name}.2, which it does not read"):
+        shop.define(adopt_checkpoints=True).run()
+
+    shop.start(adopt_checkpoints=True, log_prefix=shop.client.name).wait_for(last, log=shop.client.name)
+    assert amounts(shop) == [1, 2, 3]
+
+
+def test_adoption_is_refused_while_the_log_has_an_unknown_type(shop):
+    shop.client.append(NewEvent.of("account/ada", Frozen()))
+    last = leave_projection(shop)
+
+    with pytest.raises(FailedPreconditionError, match="keeps its tables.*'Frozen'"):
+        shop.define(adopt_checkpoints=True).run()
+
+    shop.start(adopt_checkpoints=True, ignore=[Frozen]).wait_for(last)
+    assert amounts(shop) == [1, 2, 3]
+
+
+def test_adopt_checkpoints_does_not_prevent_a_first_build_or_a_rebuild(shop):
+    last = shop.deposit("ada", 1)
+    for generation in (1, 2):
+        shop.execute("INSERT INTO entry (source, amount) VALUES ('stale', 9)")
+        with running(shop.define(adopt_checkpoints=True, generation=generation, on_reset=empty)) as model:
+            model.wait_for(last)
+        assert amounts(shop) == [1]

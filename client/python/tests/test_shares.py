@@ -7,15 +7,12 @@ import pytest
 from varve_client import (
     AsyncClient,
     ConflictError,
-    FailedPreconditionError,
     Filter,
     InvalidArgumentError,
     NewEvent,
     Share,
     Timer,
-    UnimplementedError,
 )
-from varve_client._errors import invalid
 
 DEVICE = "d" * 43
 EVENT = NewEvent("p/1/members", "Added")
@@ -68,7 +65,7 @@ def test_repeated_reaction_does_not_restore_a_withdrawn_share(client):
 
     for expected in ([GIVE], []):
         group.rewind("first")
-        group.consumer(lambda event, context: context.append(GIVE), until_idle=True).run()
+        group.handle(sources="all", otherwise=lambda event, context: context.append(GIVE), until_idle=True).run()
         assert list(client.list_shares()) == expected
         client.append(WITHDRAW)
 
@@ -88,23 +85,6 @@ def test_missing_or_misspelled_access_or_holder_is_rejected(client):
             call()
         assert raised.value.field == field
     assert client.head() == 0
-
-
-def test_node_that_predates_shares_gives_a_clear_error(client, monkeypatch):
-    async def append(*arguments):
-        raise invalid("append.events[1].source", "an event needs a source")
-
-    async def call(*arguments, **fields):
-        raise UnimplementedError("Method not found")
-
-    monkeypatch.setattr(client._core._appender, "append", append)
-    monkeypatch.setattr(client._core, "_call", call)
-
-    with pytest.raises(FailedPreconditionError, match="predates shares"):
-        client.append([Timer.cancel("s", "t"), GIVE])
-    for read in (lambda: client.check_share("p/", user="ada"), lambda: list(client.list_shares())):
-        with pytest.raises(UnimplementedError, match="predates shares"):
-            read()
 
 
 def test_traced_append_can_have_a_share_and_a_cancellation(client):

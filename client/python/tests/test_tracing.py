@@ -8,13 +8,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from bank import Frozen
 from conftest import running
 from opentelemetry import trace
 from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 
-from varve_client import CHECKPOINT_DDL, AsyncClient, Client, ConflictError, Filter, NewEvent, OutcomeUnknownError
+from varve_client import AsyncClient, Client, ConflictError, Filter, NewEvent, OutcomeUnknownError
 from varve_client._append.appender import Appender
 from varve_client.opentelemetry import OpenTelemetryTracing
 
@@ -49,25 +50,29 @@ def test_trace_follows_a_decision_to_its_reaction(traced):
     group = traced.group("g")
     group.create(filter=Filter(types=["T"]))
 
-    group.consumer(lambda event, context: context.append(NewEvent("b", "U")), until_idle=True).run()
+    group.handle(
+        sources="all", otherwise=lambda event, context: context.append(NewEvent("b", "U")), until_idle=True
+    ).run()
 
     assert paths() >= {"request/decide/decider", "request/decide/append/process g/append"}
 
 
-def test_projection_continues_only_existing_traces(traced, tmp_path):
+def test_read_model_continues_only_existing_traces(traced, tmp_path):
     @contextlib.contextmanager
     def transaction():
         with contextlib.closing(sqlite3.connect(tmp_path / "db")) as connection, connection:
             yield connection
 
-    with transaction() as connection:
-        connection.execute(CHECKPOINT_DDL)
-    with span("request"):
-        traced.append(EVENT)
-    traced.append(EVENT)
+    def frozen(event: Frozen, recorded, connection):
+        with span("sql"):
+            pass
 
-    with running(traced.projection("p", transaction, span("sql")(lambda *_: None))) as projection:
-        projection.wait_for(2)
+    with span("request"):
+        traced.append(NewEvent.of("a", Frozen()))
+    traced.append(NewEvent.of("a", Frozen()))
+
+    with running(traced.read_model("p", transaction, [frozen], sources="all")) as model:
+        model.wait_for(2)
 
     assert paths() == {"request", "request/append", "request/append/project p", "request/append/project p/sql", "sql"}
 

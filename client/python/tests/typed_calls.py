@@ -1,27 +1,22 @@
-"""Only mypy reads this. It reports an unused `ignore`, so each of these calls must be deprecated."""
+"""Only mypy reads this: these calls must pass its checks."""
 
 from typing import Any
 
-from varve_client import Aggregate, AsyncClient, AsyncDecision, Client, Decision, Event
-
-
-def older_calls(client: Client, decision: Decision, function: Any) -> None:
-    decision.read("a")  # type: ignore[deprecated]
-    client.group("g").consumer(function)  # type: ignore[deprecated]
-    client.projection("p", function, function)  # type: ignore[deprecated]
-
-
-async def older_async_calls(client: AsyncClient, decision: AsyncDecision, function: Any) -> None:
-    await decision.read("a")  # type: ignore[deprecated]
-    client.group("g").consumer(function)  # type: ignore[deprecated]
-    client.projection("p", function, function)  # type: ignore[deprecated]
+from varve_client import Aggregate, AsyncClient, AsyncContext, Client, Context, Decision, Event
 
 
 def newest_key(key: str, event: object, recorded: Event) -> str:
     return recorded.key
 
 
-def their_successors(client: Client, decision: Decision, function: Any) -> str:
-    client.group("g").handle([function], sources="all")
+def forward(recorded: Event, context: Context) -> None: ...
+
+
+async def forward_async(recorded: Event, context: AsyncContext) -> None: ...
+
+
+def calls(client: Client, async_client: AsyncClient, decision: Decision, function: Any) -> str:
+    client.group("g").handle([function], sources="all", otherwise=forward)
+    async_client.group("g").handle(sources="all", otherwise=forward_async)
     client.read_model("p", function, [function], sources="all")
     return decision.load(Aggregate(str, newest_key), "a")

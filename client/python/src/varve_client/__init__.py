@@ -2,7 +2,7 @@
 
 from ._append.types import Appended, ShareCheck
 from ._append_id import AppendId
-from ._blocking.api import Client, Consumer, Context, Decision, Group, Indexes, Log, Logs, Projection, ReadModel
+from ._blocking.api import Client, Consumer, Context, Decision, Group, Indexes, Log, Logs, ReadModel
 from ._blocking.wrappers import ReadStream, Stream
 from ._client import AsyncClient
 from ._conditions import Condition, ConflictError, ExpectedVersion, FailedCondition, Scope, SourceExists
@@ -48,8 +48,6 @@ from ._logs import AsyncLogs, LogChanges, LogInfo
 from ._model.aggregate import Aggregate
 from ._model.tags import EventTag
 from ._personal import Personal
-from ._projection.checkpoints import CHECKPOINT_DDL
-from ._projection.projection import AsyncProjection
 from ._projection.read_model import AsyncReadModel
 from ._projection.tables import READ_MODEL_DDL, ParkedSource
 from ._read.read import AsyncReadStream
@@ -71,11 +69,9 @@ __all__ = [
     "AsyncIndexes",
     "AsyncLog",
     "AsyncLogs",
-    "AsyncProjection",
     "AsyncReadModel",
     "AsyncReadStream",
     "AsyncStream",
-    "CHECKPOINT_DDL",
     "Client",
     "ClientClosedError",
     "Condition",
@@ -122,7 +118,6 @@ __all__ = [
     "PendingTimer",
     "PermissionDeniedError",
     "Personal",
-    "Projection",
     "READ_MODEL_DDL",
     "ReadModel",
     "ReadStream",

@@ -3,25 +3,18 @@
 import asyncio
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractAsyncContextManager
-from dataclasses import replace
 from typing import Any, TypeVar
 from uuid import UUID
 
-from ._deprecation import deprecated
 from ._errors import invalid
-from ._events import ErasureNotice, Event
-from ._filters import Filter, unset_restriction
 from ._groups.groups import AsyncGroup
 from ._log import AsyncLog
 from ._logs import AsyncLogs
 from ._model.states import States
 from ._model.typed_handlers import Sources, TypedHandlers, with_optional_log
-from ._projection.applier import Options
-from ._projection.parking_applier import ParkingApplier
-from ._projection.projection import AsyncProjection
-from ._projection.raw_applier import RawApplier
+from ._projection.definition import Definition
 from ._projection.read_model import AsyncReadModel
-from ._projection.transactions import Executor, Transactions
+from ._projection.transactions import Transactions
 from ._protocol import pb
 from ._read.batches import ReadBatches
 from ._tracing import Tracing
@@ -63,7 +56,7 @@ class AsyncClient(AsyncLog):
         super().__init__(cluster, ReadBatches(cluster), LogState(non_empty("log", log), log_identity), States())
         self.logs = AsyncLogs(cluster)
         self._handles: dict[str, AsyncLog] = {self.name: self}
-        self._running_projections: list[AsyncProjection] = []
+        self._running_read_models: list[AsyncReadModel] = []
 
     def log(self, name: str) -> AsyncLog:
         """Returns the handle of the log `name`, on this client's connections. A missing log shows when it is used."""
@@ -85,35 +78,6 @@ class AsyncClient(AsyncLog):
         )
         return AsyncGroup(self._cluster, self.log, group)
 
-    @deprecated("Use read_model.")
-    def projection(
-        self,
-        name: str,
-        transaction: Callable[[], AbstractAsyncContextManager[C]],
-        handler: Callable[[Event, C, str], object],
-        *,
-        on_erased: Callable[[ErasureNotice, C, str], object] | None = None,
-        on_fields_erased: Callable[[Event, C, str], object] | None = None,
-        on_missing: Callable[[Event, C, str], object] | None = None,
-        filter: Filter | None = None,
-        log: str | None = None,
-        log_prefix: str | None = None,
-        query: Callable[[C, str], Any] | None = None,
-        idempotent: bool = False,
-    ) -> AsyncProjection:
-        """Deprecated: use `read_model`. Returns a projection to `run`, which applies each event exactly once to SQL.
-
-        The `handler` gets an event that matches `filter` (by default, any), the connection and the log's name.
-        `on_erased` and `on_missing` get erasure notices and gap markers in the same way, and `on_fields_erased` each
-        event whose fields were erased, whatever its tags. The checkpoint commits with their writes, under the `name`,
-        in the table of `CHECKPOINT_DDL`.
-
-        A failing event is retried until it succeeds, and holds up only its log; so do expired events without
-        `on_missing`. `transaction`, `log`, `log_prefix`, `query` and `idempotent` are as in `read_model`.
-        """
-        options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
-        return self._projection(options, handler, on_fields_erased, filter, log, log_prefix)
-
     def read_model(
         self,
         name: str,
@@ -133,6 +97,7 @@ class AsyncClient(AsyncLog):
         log_prefix: str | None = None,
         query: Callable[[C, str], Any] | None = None,
         idempotent: bool = False,
+        adopt_checkpoints: bool = False,
     ) -> AsyncReadModel:
         """Returns a read model to `run`: typed `handlers` that write to PostgreSQL or SQLite, exactly once.
 
@@ -152,62 +117,35 @@ class AsyncClient(AsyncLog):
         Raise the `generation` to rebuild, as other sources or a handler for skipped events need. `on_reset(connection)`
         then empties the tables, as it does at the first start under this `name`, which warns without it.
 
+        With `adopt_checkpoints`, a first start continues from the checkpoints that an untyped projection has stored
+        under this `name`, and keeps the tables. Stop that projection first.
+
         `transaction()` returns a context manager that yields a connection, and then commits, or rolls back after an
         exception; a handler must do neither. For a connection without DB-API cursors, `query(connection, sql)` returns
         a statement's rows. Set `idempotent` if the handlers may repeat their effects, and so need not write on the
         connection. The events are those of the client's log, of another `log`, or of all with a `log_prefix`.
         """
-        options = Options(name, Transactions(transaction, query, Executor()), on_erased, on_missing, idempotent)
-        typed = TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased)
-        return self._read_model(options, typed, generation, on_reset, park, log, log_prefix)
-
-    def _projection(
-        self,
-        options: Options,
-        handler: Callable[[Event, Any, str], object],
-        on_fields_erased: Callable[[Event, Any, str], object] | None,
-        filter: Filter | None,
-        log: str | None,
-        log_prefix: str | None,
-    ) -> AsyncProjection:
         at_most_one(log=log, log_prefix=log_prefix)
-        applier = RawApplier(self._cluster, options, filter, handler, on_fields_erased)
-        self._cluster.warn_of_none(unset_restriction(filter))
-        own = self if log is None else self.log(log)
-        return AsyncProjection(self.log, own, log_prefix, applier, self._running_projections)
-
-    def _read_model(
-        self,
-        options: Options,
-        handlers: TypedHandlers,
-        generation: int,
-        on_reset: Callable[[Any], object] | None,
-        park: bool,
-        log: str | None,
-        log_prefix: str | None,
-    ) -> AsyncReadModel:
-        at_most_one(log=log, log_prefix=log_prefix)
-        own = self if log is None else self.log(log)
-
-        async def current_logs() -> list[AsyncLog]:
-            if log_prefix is None:
-                return [own]
-            return [self.log(one.name) async for one in self.logs.list(log_prefix) if not one.moved_to]
-
-        options = replace(
-            options,
-            on_erased=options.on_erased and with_optional_log("on_erased", options.on_erased, "notice", "connection"),
-            on_missing=options.on_missing
-            and with_optional_log("on_missing", options.on_missing, "marker", "connection"),
+        definition = Definition(
+            name=name,
+            transactions=Transactions(transaction, query),
+            handlers=TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased),
+            generation=generation,
+            park=park,
+            idempotent=idempotent,
+            adopt_checkpoints=adopt_checkpoints,
+            on_reset=on_reset,
+            on_erased=on_erased and with_optional_log("on_erased", on_erased, "notice", "connection"),
+            on_missing=on_missing and with_optional_log("on_missing", on_missing, "marker", "connection"),
+            log=self.name if log is None else log,
+            log_prefix=None if log_prefix is None else text("log_prefix", log_prefix),
         )
-        logs = own.name if log_prefix is None else f"{log_prefix}*"
-        applier = ParkingApplier(
-            self._cluster, options, handlers, generation, logs, park, on_reset, current_logs, self.log
-        )
-        return AsyncReadModel(self.log, own, log_prefix, applier, self._running_projections)
+        if not definition.handlers.handles_any:
+            raise invalid("handlers", "must have at least one function")
+        return AsyncReadModel(self.log, definition, self._running_read_models)
 
     async def close(self) -> None:
-        """Stops consumers and projections gracefully, waits for pending appends, and closes the connections.
+        """Stops consumers and read models gracefully, waits for pending appends, and closes the connections.
 
         Other open calls and later ones raise `ClientClosedError`. Do not call it from a handler, which it waits for.
         """

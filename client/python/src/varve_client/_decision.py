@@ -2,13 +2,11 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
-from dataclasses import replace
 from typing import Any, Literal, TypeAlias, TypeVar
 
 from ._append.types import to_entries
 from ._deciding import Deciding, current_decision
 from ._decision_reads import DecisionReads
-from ._deprecation import deprecated
 from ._errors import Rejection, invalid
 from ._events import Entries, Entry, Event, NewEvent
 from ._filters import Filter
@@ -76,16 +74,6 @@ class AsyncDecision:
         """
         return self._track(lambda own: own._run(command))
 
-    @deprecated("Use load. For undeclared events, annotate the fold's event with Event.")
-    def read(
-        self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
-    ) -> Coroutine[Any, Any, list[Event]]:
-        """Deprecated: use `load`. Returns all events of a `source`, or all that match a `filter`, oldest first.
-
-        Erased or expired events raise `EventsGoneError`; with `include_gone`, their stubs and gap markers are returned.
-        """
-        return self._track(lambda own: own._read(source, filter, include_gone))
-
     def version(self, source: str) -> Coroutine[Any, Any, int]:
         """Returns the version of a `source` without reading its events; 0 if it has none."""
         return self._track(lambda own: own._version(source))
@@ -142,14 +130,6 @@ class AsyncDecision:
         after = fold_pending(loaded, self._pending)
         state: S = loaded.state() if after.reached == loaded.entry.reached else after.state
         return state
-
-    async def _read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
-        events, selected = await self._reads.read(source, filter, include_gone), filter or source or ""
-        require_matchable(selected, self._pending_events())
-        for event in self._pending_events():
-            if selects(selected, event):
-                events.append(replace(event, version=0 if filter else events[-1].version + 1 if events else 1))
-        return events
 
     async def _version(self, source: str) -> int:
         return await self._reads.version(source) + sum(event.source == source for event in self._pending_events())

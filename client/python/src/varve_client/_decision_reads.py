@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from typing import Any, TypeVar
 
 from ._conditions import Condition, ExpectedVersion, Scope
-from ._errors import EventsGoneError, PermissionDeniedError, VarveError, invalid
-from ._events import ERASED, MISSING, Entry, Event, NewEvent
+from ._errors import PermissionDeniedError, VarveError, invalid
+from ._events import Entry, NewEvent
 from ._filters import Filter, index_names, matches_labels
 from ._log_base import LogBase
 from ._model.aggregate import Aggregate
-from ._model.states import AsOf, Loaded, state_name, up_to
+from ._model.states import AsOf, Loaded, state_name
 from ._model.turns import Claims, turn_length
 from ._protocol import pb, rpc
 from ._values import text
@@ -91,31 +91,6 @@ class DecisionReads:
         self._record(loaded.selected, loaded.entry.reached, loaded.entry.head, began)
         self.loads.append(loaded)
         return loaded
-
-    async def read(self, source: str | None, filter: Filter | None, include_gone: bool) -> list[Event]:
-        if source is None and filter is None:
-            raise invalid("source", "a decision reads a source or a filter")
-        began = self._now()
-        read = self.log._read(source, filter, pb.ReadRequest(tell_missing=True), self._timeout)
-        events, position = await read.all(), read.head or 0
-        if self.as_of:
-            events, position = up_to(self.as_of.position, events), self.as_of.position
-        if filter:
-            self._record(filter, position, position, began)
-        elif source is not None:
-            self._record(source, events[-1].version if events else 0, position, began)
-        gone = [event for event in events if event.type in (ERASED, MISSING)]
-        if gone and not include_gone:
-            how = "is erased" if gone[0].is_erased else "has expired"
-            advice = "pass include_gone=True to decide anyway"
-            if filter and gone[0].is_missing:
-                advice += (
-                    ". An expired event may have matched the filter: it had a tag of the same name or a value in the "
-                    "index, or it expired before the index was ready or format level 8 was active"
-                    ". To narrow the filter, add its types, source type or source"
-                )
-            raise EventsGoneError(f"the decision reads position {gone[0].position}, which {how}; {advice}")
-        return events
 
     async def version(self, source: str) -> int:
         began = self._now()

@@ -321,7 +321,7 @@ def _write_timer(field: str, timer: Timer, message: pb.NewEvent) -> None:
     if not isinstance(timer.event, NewEvent):
         raise invalid(f"{field}.event", f"must be a NewEvent, but is {type(timer.event).__name__}")
     _write_event(field, timer.event, message)
-    # Without a source, a node that predates timers rejects the event instead of appending it at once.
+    # The protocol has the source only in the timer.
     message.source = ""
 
 

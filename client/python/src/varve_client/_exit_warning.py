@@ -1,4 +1,4 @@
-"""Warns when a program ends without stopping a consumer or projection."""
+"""Warns when a program ends without stopping a consumer or read model."""
 
 import atexit
 import contextlib
@@ -14,7 +14,7 @@ _armed: list[tuple[int, "ExitWarning"]] = []
 
 
 class ExitWarning:
-    """The warning of one consumer or projection. It is logged at most once."""
+    """The warning of one consumer or read model. It is logged at most once."""
 
     def __init__(self, cluster: Cluster, description: str) -> None:
         self._cluster, self._description = cluster, description
@@ -45,7 +45,7 @@ class ExitWarning:
 
 @atexit.register
 def log_exit_warnings(cluster: Cluster | None = None) -> None:
-    """Names the running consumers and projections of one client, or of all."""
+    """Names the running consumers and read models of one client, or of all."""
     for process, warning in _armed.copy():
         if process == os.getpid() and cluster in (None, warning._cluster):
             warning._log("the process is exiting", getattr(sys, "last_value", None))

@@ -38,7 +38,7 @@ class Filter:
     stream_type: str | None = None
     stream_id: str | None = None
     #: The event has all of these values, 1 to 16, by the names of field indexes; 7 equals "7". Not for subscriptions,
-    #: groups, projections and `matches`.
+    #: groups and `matches`.
     fields: Mapping[str, str | int | UUID] | None = field(default=None, hash=False)
     #: Instead of the fields above: 1 to 16 alternatives, which set only those fields.
     any_of: Sequence["Filter"] | None = None
@@ -150,7 +150,7 @@ def to_filter(filter: object) -> pb.Filter:
     if filter.any_of == []:
         raise invalid("filter.any_of", "has been emptied, and would match any event")
     message = _to_unwrapped(filter)
-    # An older node would ignore the fields and select too much, but it rejects the wrapper.
+    # Nodes accept fields only inside this wrapper.
     return pb.Filter(with_fields=message) if index_names(filter) else message
 
 

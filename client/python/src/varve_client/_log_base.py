@@ -19,11 +19,8 @@ from ._conditions import Condition, ExpectedVersion, FailedCondition, Scope, con
 from ._deciding import current_decision
 from ._errors import (
     DeadlineExceededError,
-    FailedPreconditionError,
-    InvalidArgumentError,
     OutcomeUnknownError,
     ScopeTooWideError,
-    UnimplementedError,
     invalid,
 )
 from ._events import Entries, Entry, Event, PendingTimer, from_new_event, from_recorded
@@ -310,7 +307,7 @@ class LogBase:
             after, more = "", True
             while more:
                 request = pb.ListSharesRequest(under=under, holder=holder, after=after)
-                page = await self._call_shares(rpc.ListShares, request, timeout)
+                page = await self._call(rpc.ListShares, request, timeout)
                 after, more = page.next, bool(page.next)
                 yield list(map(from_share, page.shares))
 
@@ -326,7 +323,7 @@ class LogBase:
         self._warn_if_deciding("check_share")
         holders = to_holders(user=user, client=client)
         request = pb.CheckShareRequest(holders=holders, source=text("source", source))
-        response = await self._call_shares(rpc.CheckShare, request, timeout)
+        response = await self._call(rpc.CheckShare, request, timeout)
         conditions = [ExpectedVersion(one.source, one.exactly) for one in response.conditions]
         return ShareCheck(from_access(response.access), conditions)
 
@@ -382,12 +379,6 @@ class LogBase:
         self._state.learn(response.log_identity, getattr(response, "head", 0))
         return response
 
-    async def _call_shares(self, method: Method[_Query, _Result], request: _Query, timeout: float | None) -> _Result:
-        try:
-            return await self._call(method, request, timeout)
-        except UnimplementedError as error:
-            raise UnimplementedError(predates("shares")) from error
-
     @staticmethod
     def _conditional(
         events: Entries, expected_version: int | None, conditions: Iterable[Condition]
@@ -442,10 +433,6 @@ class LogBase:
                 if error.append_id:
                     error.append_id = replace(error.append_id, traceparent=traceparent)
                 raise
-            except InvalidArgumentError as error:
-                if feature := _unsupported_feature(error, append):
-                    raise FailedPreconditionError(predates(feature)) from error
-                raise
         if response.HasField("appended"):
             return from_appended(response.appended, self.name, self.identity)
         failed = response.conflict.failed
@@ -468,15 +455,3 @@ class LogBase:
                     if not event.is_missing:
                         raise conflict([FailedCondition(scope, 0, event.position)])
             append.conditions[index].concurrency_scope.after = head
-
-
-def _unsupported_feature(error: InvalidArgumentError, append: pb.Append) -> str | None:
-    """A node that predates timers or shares takes one for an event without a source."""
-    for index, entry in enumerate(append.events):
-        if error.field == f"append.events[{index}].source" and "an event needs a source" in str(error):
-            return "shares" if entry.HasField("share") else "timers" if entry.timer.source else None
-    return None
-
-
-def predates(feature: str) -> str:
-    return f"this node predates {feature}: upgrade all nodes, then run 'varve cluster activate'"

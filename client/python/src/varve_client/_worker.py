@@ -1,4 +1,4 @@
-"""What consumers and projections have in common: they run until they are stopped."""
+"""What consumers and read models have in common: they run until they are stopped."""
 
 import asyncio
 

@@ -5,7 +5,7 @@ import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from functools import partial
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias, TypeVar, cast
 from uuid import UUID
 
 from .._append.types import Appended
@@ -13,7 +13,6 @@ from .._append_id import AppendId
 from .._client import AsyncClient
 from .._deciding import Deciding
 from .._decision import AsyncDecider, AsyncDecision, decided_entries
-from .._deprecation import deprecated
 from .._erasure import ErasureReport, copy_positions
 from .._errors import invalid
 from .._events import Entries, Entry, ErasureNotice, Event
@@ -29,12 +28,9 @@ from .._indexes import AsyncIndexes
 from .._log import AsyncLog
 from .._logs import AsyncLogs
 from .._model.aggregate import Aggregate
-from .._model.typed_handlers import Sources, TypedHandlers
-from .._projection.applier import Options
-from .._projection.projection import AsyncProjection
+from .._model.typed_handlers import Sources
 from .._projection.read_model import AsyncReadModel
 from .._projection.tables import ParkedSource
-from .._projection.transactions import Transactions
 from .._tracing import Tracing
 from .._transport.channels import Tls
 from .._waiting import run_handler
@@ -61,13 +57,6 @@ class Decision:
     def run(self, command: "Decider") -> None:
         """As `AsyncDecision.run`. The command runs on the calling thread."""
         run(self._core.run(_on_caller(command) if callable(command) else command))
-
-    @deprecated("Use load. For undeclared events, annotate the fold's event with Event.")
-    def read(
-        self, source: str | None = None, *, filter: Filter | None = None, include_gone: bool = False
-    ) -> list[Event]:
-        """Deprecated: use `load`. As `AsyncDecision.read`."""
-        return run(self._core.read(source, filter=filter, include_gone=include_gone))  # type: ignore[deprecated]
 
     version = blocking(AsyncDecision.version)
     has_share = blocking(AsyncDecision.has_share)
@@ -232,7 +221,7 @@ class Context:
         return run(self._core.decide(_on_caller(decider), log=log, attempts=attempts, timeout=timeout))
 
 
-def _warn_at_exit(worker: AsyncConsumer | AsyncProjection) -> AbstractContextManager[None]:
+def _warn_at_exit(worker: AsyncConsumer | AsyncReadModel) -> AbstractContextManager[None]:
     """Arms the warning on the caller's thread: the process may exit before the background loop starts the worker."""
     at_child_exit(log_exit_warnings)
     return worker._exit_warning.armed()
@@ -274,50 +263,14 @@ class Group:
     def __init__(self, core: AsyncGroup) -> None:
         self._core = core
 
-    @deprecated("Use handle.")
-    def consumer(
-        self,
-        handler: Callable[[Event, Context], object],
-        *,
-        on_erased: Callable[[ErasureNotice, Context], object] | None = None,
-        on_fields_erased: Callable[[Event, Context], object] | None = None,
-        on_missing: Callable[[Event, Context], object] | None = None,
-        concurrency: int = 1,
-        batch_events: int = 1,
-        until_idle: bool = False,
-        name: str | None = None,
-        on_confirmed: Callable[[int], object] | None = None,
-    ) -> Consumer:
-        """Deprecated: use `handle`. As `AsyncGroup.consumer`."""
-        threads, tracing = HandlerThreads(), self._core._cluster.tracing
-
-        def on_thread(function: Callable[[Any, Context], object]) -> Callable[[Any, AsyncContext], object]:
-            if not callable(function) or inspect.iscoroutinefunction(function):
-                raise invalid("handler", "must be a blocking function; use AsyncClient for an async one")
-            return lambda item, context: threads.call(
-                tracing._bind(lambda: run_inline(run_handler(require_blocking(function(item, Context(context))))))
-            )
-
-        core = self._core.consumer(  # type: ignore[deprecated]
-            on_thread(handler),
-            on_erased=on_thread(on_erased) if on_erased else None,
-            on_fields_erased=on_thread(on_fields_erased) if on_fields_erased else None,
-            on_missing=on_thread(on_missing) if on_missing else None,
-            concurrency=concurrency,
-            batch_events=batch_events,
-            until_idle=until_idle,
-            name=name,
-            on_confirmed=on_confirmed,
-        )
-        return Consumer(core, threads)
-
     def handle(
         self,
-        handlers: Iterable[Callable[..., object]],
+        handlers: Iterable[Callable[..., object]] = (),
         *,
         sources: Sources,
         events: object = None,
         ignore: Iterable[object] = (),
+        otherwise: Callable[[Event, Context], object] | None = None,
         on_erased: Callable[[ErasureNotice, Context], object] | None = None,
         on_fields_erased: Callable[..., object] | None = None,
         on_missing: Callable[[Event, Context], object] | None = None,
@@ -325,22 +278,38 @@ class Group:
         batch_events: int = 1,
         until_idle: bool = False,
         name: str | None = None,
+        on_confirmed: Callable[[int], object] | None = None,
         **settings: Any,
     ) -> Consumer:
         """As `AsyncGroup.handle`."""
-        typed = self._core._typed(handlers, sources, events, ignore, on_fields_erased, settings)
-        consumer = self.consumer(  # type: ignore[deprecated]
-            typed.handle,
-            on_erased=on_erased or typed.acknowledge,
-            on_fields_erased=typed.on_fields_erased,
-            on_missing=on_missing or typed.warn_of_gap,
+        # They get a `Context` from `on_thread`.
+        callbacks: dict[str, Any] = {"otherwise": otherwise, "on_erased": on_erased, "on_missing": on_missing}
+        for field, callback in callbacks.items():
+            if inspect.iscoroutinefunction(callback):
+                raise invalid(field, "must be a blocking function; use AsyncClient for an async one")
+        core = self._core.handle(
+            handlers,
+            sources=sources,
+            events=events,
+            ignore=ignore,
+            on_fields_erased=on_fields_erased,
             concurrency=concurrency,
             batch_events=batch_events,
             until_idle=until_idle,
             name=name,
+            on_confirmed=on_confirmed,
+            **callbacks,
+            **settings,
         )
-        consumer._core._use(typed)
-        return consumer
+        threads, tracing = HandlerThreads(), self._core._cluster.tracing
+
+        def on_thread(handler: Callable[[Any, Context], object], item: object, context: AsyncContext) -> object:
+            return threads.call(
+                tracing._bind(lambda: run_inline(run_handler(require_blocking(handler(item, Context(context))))))
+            )
+
+        core._dispatch.invoke = on_thread
+        return Consumer(core, threads)
 
     create = blocking(AsyncGroup.create)
     describe = blocking(AsyncGroup.describe)
@@ -350,10 +319,10 @@ class Group:
     delete = blocking(AsyncGroup.delete)
 
 
-class Projection:
-    """A projection into SQL; see `AsyncProjection`. Transactions and handlers run on the thread that calls `run`."""
+class ReadModel:
+    """Typed handlers that write to SQL; see `AsyncReadModel`. They run on the thread that calls `run`."""
 
-    def __init__(self, core: AsyncProjection) -> None:
+    def __init__(self, core: AsyncReadModel) -> None:
         self._core = core
 
     @property
@@ -364,32 +333,20 @@ class Projection:
     def lag(self) -> Mapping[str, int]:
         return self._core.lag
 
-    def stop(self) -> None:
-        self._core.stop()
-
-    def run(self) -> None:
-        """As `AsyncProjection.run`."""
-        with _warn_at_exit(self._core):
-            run(self._core.run())
-
-    measure_lag = blocking(AsyncProjection.measure_lag)
-    wait_for = blocking(AsyncProjection.wait_for)
-
-
-class ReadModel(Projection):
-    """Typed handlers that write to SQL; see `AsyncReadModel`. They run on the thread that calls `run`."""
-
-    _core: AsyncReadModel
-
     @property
     def parked(self) -> Sequence[ParkedSource]:
         return self._core.parked
 
-    def wait_for(
-        self, position: Appended | int | None, *, log: str | None = None, timeout: float | None = None
-    ) -> None:
-        """As `AsyncReadModel.wait_for`."""
-        run(self._core.wait_for(position, log=log, timeout=timeout))
+    def stop(self) -> None:
+        self._core.stop()
+
+    def run(self) -> None:
+        """As `AsyncReadModel.run`."""
+        with _warn_at_exit(self._core):
+            run(self._core.run())
+
+    measure_lag = blocking(AsyncReadModel.measure_lag)
+    wait_for = blocking(AsyncReadModel.wait_for)
 
 
 class Client(Log):
@@ -436,26 +393,6 @@ class Client(Log):
         """As `AsyncClient.group`."""
         return Group(self._core.group(name, log=log, log_prefix=log_prefix))
 
-    @deprecated("Use read_model.")
-    def projection(
-        self,
-        name: str,
-        transaction: Callable[[], AbstractContextManager[C]],
-        handler: Callable[[Event, C, str], object],
-        *,
-        on_erased: Callable[[ErasureNotice, C, str], object] | None = None,
-        on_fields_erased: Callable[[Event, C, str], object] | None = None,
-        on_missing: Callable[[Event, C, str], object] | None = None,
-        filter: Filter | None = None,
-        log: str | None = None,
-        log_prefix: str | None = None,
-        query: Callable[[C, str], Any] | None = None,
-        idempotent: bool = False,
-    ) -> Projection:
-        """Deprecated: use `read_model`. As `AsyncClient.projection`."""
-        options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
-        return Projection(self._core._projection(options, handler, on_fields_erased, filter, log, log_prefix))
-
     def read_model(
         self,
         name: str,
@@ -475,11 +412,30 @@ class Client(Log):
         log_prefix: str | None = None,
         query: Callable[[C, str], Any] | None = None,
         idempotent: bool = False,
+        adopt_checkpoints: bool = False,
     ) -> ReadModel:
         """As `AsyncClient.read_model`."""
-        options = Options(name, Transactions(transaction, query, BlockingExecutor()), on_erased, on_missing, idempotent)
-        typed = TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased)
-        return ReadModel(self._core._read_model(options, typed, generation, on_reset, park, log, log_prefix))
+        core = self._core.read_model(
+            name,
+            cast(Any, transaction),
+            handlers,
+            sources=sources,
+            events=events,
+            ignore=ignore,
+            generation=generation,
+            on_reset=on_reset,
+            park=park,
+            on_erased=on_erased,
+            on_fields_erased=on_fields_erased,
+            on_missing=on_missing,
+            log=log,
+            log_prefix=log_prefix,
+            query=query,
+            idempotent=idempotent,
+            adopt_checkpoints=adopt_checkpoints,
+        )
+        core._applier.transactions.executor = BlockingExecutor()
+        return ReadModel(core)
 
     def close(self) -> None:
         """As `AsyncClient.close`. In a handler, or a signal handler that interrupts a call, it does not wait."""

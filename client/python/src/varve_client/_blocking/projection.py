@@ -1,4 +1,4 @@
-"""Runs a blocking projection's transactions on the thread that calls `run` or `wait_for`."""
+"""Runs a blocking read model's transactions on the thread that calls `run` or `wait_for`."""
 
 import asyncio
 import threading

@@ -7,9 +7,8 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from .._erasure import MAX_PASSES, TIMER_SET, TIMERS, Erasure, ErasureReport, keeps_growing
-from .._errors import UnimplementedError
 from .._events import Event
-from .._log_base import LogBase, predates
+from .._log_base import LogBase
 from .._protocol import pb, rpc
 
 
@@ -79,10 +78,7 @@ class FieldSteps:
             dry_run=step.dry_run,
             may_match_expired=step.may_match_expired,
         )
-        try:
-            response = await self.log._cluster.call(rpc.EraseFields, request, self.timeout)
-        except UnimplementedError as error:
-            raise UnimplementedError(predates("field erasure")) from error
+        response = await self.log._cluster.call(rpc.EraseFields, request, self.timeout)
         # A dry run precedes each step.
         if step.dry_run:
             self.events += len(response.positions)

@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable
 
 from .._clock import monotonic
-from .._errors import FailedPreconditionError, UnavailableError, UnimplementedError, VarveError
+from .._errors import FailedPreconditionError, UnavailableError, VarveError
 from .._protocol import pb, rpc
 from .._transport.calls import DuplexStream
 from .._transport.cluster import Cluster, logger
@@ -17,7 +17,6 @@ from .._worker import Worker
 from .delivery import Delivery
 from .dispatch import Dispatch
 from .pool import HandlerPool
-from .typed import TypedGroup
 
 # How long the leader holds the deliveries of a disconnected consumer.
 _GRACE = 5
@@ -63,14 +62,12 @@ class AsyncConsumer(Worker):
         self._answers: list[pb.Answer] = []
         self._credit = 0
         self._silence = 0.0
-        #: Set for typed handlers, whose group is prepared before the first join.
-        self._typed: TypedGroup | None = None
         self._parked_check: asyncio.Task[None] | None = None
 
     async def _run(self) -> None:
-        sources_check = asyncio.create_task(self._typed.check_sources()) if self._typed else None
+        sources_check = asyncio.create_task(self._dispatch.typed.check_sources())
         try:
-            with self._typed.running() if self._typed else contextlib.nullcontext():
+            with self._dispatch.typed.running():
                 await self._consume()
             # A group whose only events are parked is idle at once.
             if self._parked_check and self._until_idle:
@@ -82,10 +79,6 @@ class AsyncConsumer(Worker):
     async def _consume(self) -> None:
         try:
             while self._needs_stream() and (failure := await self._prepare() or await self._use_stream()):
-                if failure.field.endswith(".verdict"):
-                    raise UnimplementedError(
-                        "the nodes are too old to leave an event to a newer consumer: upgrade them"
-                    )
                 if not isinstance(failure, RETRIABLE):
                     raise failure
                 address = self._stream.address if self._stream else ""
@@ -109,8 +102,8 @@ class AsyncConsumer(Worker):
     async def _prepare(self) -> VarveError | None:
         """Only once, so that a group stays deleted."""
         try:
-            if self._typed and not self._stream:
-                await self._typed.create_if_missing()
+            if not self._stream:
+                await self._dispatch.typed.create_if_missing()
         except VarveError as failure:
             return failure
         return None
@@ -214,9 +207,6 @@ class AsyncConsumer(Worker):
         if self._is_joined() and self._deliveries.get(delivery.number) is delivery:
             self._answers.append(answer)
             self._wakeup.set()
-
-    def _use(self, typed: TypedGroup) -> None:
-        self._typed, self._dispatch.lacks_replacer = typed, typed.handlers.lacks_replacer
 
     def _receive(self, response: pb.ConsumeResponse) -> None:
         self._silence = 0

@@ -3,44 +3,43 @@
 import asyncio
 import contextlib
 from collections.abc import Callable
-from dataclasses import dataclass, field
 from typing import Any
 
 from .._errors import Rejection, deferral_in, with_causes
-from .._events import Event, FieldErasureNotice, from_recorded
+from .._events import ErasureNotice, Event, FieldErasureNotice, from_recorded
 from .._log import AsyncLog
 from .._protocol import pb
 from .._read.field_notices import FieldNotices
-from .._tracing import Tracing
 from .._transport.cluster import logger
 from .._waiting import run_handler
 from .context import AsyncContext, Refusal
 from .delivery import Delivery
+from .typed import TypedGroup
 
 
-@dataclass
 class Dispatch:
-    group: str
-    tracing: Tracing
-    logs: Callable[[str], AsyncLog]
-    handler: Callable[[Event, AsyncContext], object]
-    on_erased: Callable[[Any, AsyncContext], object] | None
-    on_missing: Callable[[Event, AsyncContext], object] | None
-    on_fields_erased: Callable[[Event, AsyncContext], object] | None
-    #: Whether the consumer handles an event, but has no `on_fields_erased` for it; by default, if it has none at all.
-    lacks_replacer: Callable[[Event], bool] | None = None
-    _warned: set[str] = field(default_factory=set)
-
-    def __post_init__(self) -> None:
+    def __init__(
+        self,
+        typed: TypedGroup,
+        logs: Callable[[str], AsyncLog],
+        on_erased: Callable[[ErasureNotice, AsyncContext], object] | None,
+        on_missing: Callable[[Event, AsyncContext], object] | None,
+    ) -> None:
+        self.typed, self.group, self.logs = typed, typed.name.name, logs
+        self._on_erased, self._on_missing = on_erased, on_missing
         #: Its filter is the group's, as the leader has last named it.
         self.field_notices = FieldNotices(f"a consumer of the group {self.group}", pb.Filter())
+        #: Calls a handler with an item and the context. The blocking client moves that to a thread.
+        self.invoke: Callable[[Callable[[Any, Any], object], object, AsyncContext], object] = (
+            lambda handler, item, context: handler(item, context)
+        )
 
     async def handle_next(self, delivery: Delivery) -> None:
         """Counts the delivery's current event as handled or refuses it, unless the handler is cancelled."""
         event = from_recorded(delivery.message.events[delivery.handled])
         context = AsyncContext(self.logs, delivery, event)
         try:
-            with self.tracing._process(self.group, event, context.log, context.attempt):
+            with self.typed.cluster.tracing._process(self.group, event, context.log, context.attempt):
                 # A retry would only be rejected again.
                 with contextlib.suppress(Rejection):
                     await run_handler(self._call(event, context))
@@ -60,7 +59,7 @@ class Dispatch:
             needed = f"a consumer that knows generation {newer.generation} of {newer.type}"
             delivery.defer(f"needs {needed}")
             remedy = "if none is coming, add the type to events or ignore"
-            self.logs(context.log)._cluster.warn_once(f"the group {self.group} leaves events to {needed}; {remedy}")
+            self.typed.cluster.warn_once(f"the group {self.group} leaves events to {needed}; {remedy}")
             return
         if not delivery.cancelled.is_set() and not isinstance(error, Refusal):
             logger.warning("%s failed in attempt %d", self.describe(delivery), context.attempt, exc_info=error)
@@ -75,34 +74,27 @@ class Dispatch:
         if field_notice := event.field_erasure_notice:
             return self._replace_copies(field_notice, context)
         if notice := event.erasure_notice:
-            if self.on_erased:
-                return self.on_erased(notice, context)
-            self._warn_once("on_erased", event)
-        elif event.is_missing:
-            if self.on_missing:
-                return self.on_missing(event, context)
-            self._warn_once("on_missing", event)
-        return self.handler(event, context)
+            return self._on_erased and self.invoke(self._on_erased, notice, context)
+        if not event.is_missing:
+            return self.invoke(self.typed.handle, event, context)
+        if self._on_missing:
+            return self.invoke(self._on_missing, event, context)
+        message = "events up to position %d of the log %s expired before the group %s handled them"
+        logger.warning(message, event.position, context.log, self.group)
+        return None
 
     async def _replace_copies(self, notice: FieldErasureNotice, context: AsyncContext) -> None:
         notices, read = self.field_notices, self.logs(context.log)._read_source
-        if not self.on_fields_erased:
-            return await notices.warn_if_handled(notice, read, self.lacks_replacer or (lambda _: True))
+        if not self.typed.replaces_any:
+            return await notices.warn_if_handled(notice, read, self.typed.lacks_replacer)
         async for page in notices.changed(notice, read):
             for event in page:
                 if context.cancelled.is_set():
                     return
                 # Each changed event has an ack timeout of its own.
                 context.more_time()
-                if self.lacks_replacer and self.lacks_replacer(event):
+                if self.typed.lacks_replacer(event):
                     notices.warn(notice)
                     continue
                 with contextlib.suppress(Rejection):
-                    await run_handler(self.on_fields_erased(event, context))
-
-    def _warn_once(self, argument: str, event: Event) -> None:
-        if argument not in self._warned:
-            self._warned.add(argument)
-            logger.warning(
-                "a consumer of %s has no %s, so its handler gets %s events", self.group, argument, event.type
-            )
+                    await run_handler(self.invoke(self.typed.replace, event, context))

@@ -8,12 +8,11 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, Literal, TypeAlias
 
-from .._deprecation import deprecated
 from .._errors import invalid
 from .._events import ErasureNotice, Event
 from .._filters import Filter, to_filter, unset_restriction
 from .._log import AsyncLog
-from .._model.typed_handlers import Sources, TypedHandlers
+from .._model.typed_handlers import Sources, TypedHandlers, with_optional_log
 from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 from .._values import integer, text, to_duration, to_timestamp
@@ -109,49 +108,14 @@ class AsyncGroup:
         if result.wider_filter:
             logger.warning("the group %s keeps its wider filter, so its handlers get other events too", self._name.name)
 
-    @deprecated("Use handle.")
-    def consumer(
-        self,
-        handler: Callable[[Event, AsyncContext], object],
-        *,
-        on_erased: Callable[[ErasureNotice, AsyncContext], object] | None = None,
-        on_fields_erased: Callable[[Event, AsyncContext], object] | None = None,
-        on_missing: Callable[[Event, AsyncContext], object] | None = None,
-        concurrency: int = 1,
-        batch_events: int = 1,
-        until_idle: bool = False,
-        name: str | None = None,
-        on_confirmed: Callable[[int], object] | None = None,
-    ) -> AsyncConsumer:
-        """Deprecated: use `handle`. Returns a consumer to `run`, whose `handler` gets each `Event` undecoded.
-
-        `on_erased` and `on_missing` get erasure notices and gap markers; without them, the handler does. `on_confirmed`
-        gets the number of each durably acknowledged delivery; it must not block. `concurrency`, `batch_events`,
-        `until_idle` and `name` are as in `handle`. `on_fields_erased` gets each event whose fields were erased, if the
-        group's filter selects it apart from tags.
-        """
-        if not callable(handler):
-            raise invalid("handler", "must be callable")
-        join = pb.Join(
-            group=self._name,
-            consumer=f"{socket.gethostname()[:100]}:{os.getpid()}" if name is None else text("name", name),
-            batch_events=integer("batch_events", batch_events, 1, 1000),
-            resumable=True,
-            knows_field_erasures=True,
-        )
-        dispatch = Dispatch(
-            self._name.name, self._cluster.tracing, self._logs, handler, on_erased, on_missing, on_fields_erased
-        )
-        concurrency = integer("concurrency", concurrency, 1, 1024)
-        return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
-
     def handle(
         self,
-        handlers: Iterable[Callable[..., object]],
+        handlers: Iterable[Callable[..., object]] = (),
         *,
         sources: Sources,
         events: object = None,
         ignore: Iterable[object] = (),
+        otherwise: Callable[[Event, AsyncContext], object] | None = None,
         on_erased: Callable[[ErasureNotice, AsyncContext], object] | None = None,
         on_fields_erased: Callable[..., object] | None = None,
         on_missing: Callable[[Event, AsyncContext], object] | None = None,
@@ -159,6 +123,7 @@ class AsyncGroup:
         batch_events: int = 1,
         until_idle: bool = False,
         name: str | None = None,
+        on_confirmed: Callable[[int], object] | None = None,
         **settings: Any,
     ) -> AsyncConsumer:
         """Returns a consumer to `run`, whose `handlers` each take `(event, recorded, context)`.
@@ -167,42 +132,45 @@ class AsyncGroup:
         `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
         names in `ignore`, are acknowledged. Any other event is left to a newer instance, and holds up only its source.
 
+        `otherwise` takes `(recorded, context)`, and gets every event that has no handler and is not in `ignore`, so
+        `handlers` may be empty. Only newer generations of declared classes are then left to a newer instance.
+
         It creates the group if that is missing, with `settings` as in `create`, and ends if the group's filter omits
         some of the handlers' events. `on_erased` and `on_missing` get erasure notices and gap markers, which are
         otherwise acknowledged. `on_fields_erased` gets the handled events whose fields were erased, as in `read_model`.
+        With `otherwise`, it gets all changed events that are not in `ignore`, and also takes `(recorded, context)`.
 
         A handler acknowledges its event by returning, and fails it by raising. Up to `concurrency` (1 to 1,024)
         handlers run at a time, each for another source. A delivery has up to `batch_events` (1 to 1,000) events of one
         source. With `until_idle`, it stops once all events are acknowledged or parked. Operators see the `name`.
+        `on_confirmed` gets the number of each durably acknowledged delivery; it must not block.
         """
-        typed = self._typed(handlers, sources, events, ignore, on_fields_erased, settings)
-        consumer = self.consumer(  # type: ignore[deprecated]
-            typed.handle,
-            on_erased=on_erased or typed.acknowledge,
-            on_fields_erased=typed.on_fields_erased,
-            on_missing=on_missing or typed.warn_of_gap,
-            concurrency=concurrency,
-            batch_events=batch_events,
-            until_idle=until_idle,
-            name=name,
-        )
-        consumer._use(typed)
-        return consumer
-
-    def _typed(
-        self,
-        handlers: Iterable[Callable[..., object]],
-        sources: Sources,
-        events: object,
-        ignore: Iterable[object],
-        on_fields_erased: Callable[..., object] | None,
-        settings: dict[str, Any],
-    ) -> TypedGroup:
-        for name in settings.keys() - _SETTINGS:
-            raise invalid(name, f"is unknown; a group's settings are {', '.join(_SETTINGS)}")
-        typed = TypedHandlers(handlers, sources, events, ignore, "context", on_fields_erased)
+        for setting in settings.keys() - _SETTINGS:
+            raise invalid(setting, f"is unknown; a group's settings are {', '.join(_SETTINGS)}")
+        for field, callback in {"on_erased": on_erased, "on_missing": on_missing}.items():
+            if callback is not None and not callable(callback):
+                raise invalid(field, f"must be a function, but is {type(callback).__name__}")
+        raw_handler = raw_replacer = None
+        if otherwise is not None:
+            raw_handler = with_optional_log("otherwise", otherwise, "recorded", "context")
+            if on_fields_erased is not None:
+                raw_replacer = with_optional_log("on_fields_erased", on_fields_erased, "recorded", "context")
+        typed = TypedHandlers(handlers, sources, events, ignore, "context", None if raw_replacer else on_fields_erased)
+        if not typed.handles_any and not raw_handler:
+            raise invalid("handlers", "must have at least one function, unless otherwise is set")
         log = self._logs(self._name.log) if self._name.log else None
-        return TypedGroup(self._cluster, self._name, typed, log, partial(self.create, filter=typed.filter, **settings))
+        create = partial(self.create, filter=typed.filter, **settings)
+        group = TypedGroup(self._cluster, self._name, typed, raw_handler, raw_replacer, log, create)
+        join = pb.Join(
+            group=self._name,
+            consumer=f"{socket.gethostname()[:100]}:{os.getpid()}" if name is None else text("name", name),
+            batch_events=integer("batch_events", batch_events, 1, 1000),
+            resumable=True,
+            knows_field_erasures=True,
+        )
+        dispatch = Dispatch(group, self._logs, on_erased, on_missing)
+        concurrency = integer("concurrency", concurrency, 1, 1024)
+        return AsyncConsumer(self._cluster, join, dispatch, concurrency, until_idle, on_confirmed)
 
     async def describe(self, *, timeout: float | None = None) -> GroupStatus:
         """Returns the group's backlog, consumers and failures."""

@@ -1,21 +1,20 @@
-"""Runs typed handlers on a group's raw events."""
+"""A consumer's handlers, and the group that they need."""
 
 import contextlib
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
-from functools import partial
-from typing import Protocol
+from typing import Protocol, TypeAlias
 from weakref import WeakKeyDictionary
 
 from .._errors import FailedPreconditionError, GroupNotFoundError, invalid
-from .._events import SYSTEM_PREFIXES, ErasureNotice, Event
+from .._events import SYSTEM_PREFIXES, Event
 from .._log import AsyncLog
-from .._model.typed_handlers import TypedHandlers
+from .._model.typed_handlers import TypedHandlers, checked_result
 from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 
-# By client, the group and the handled types of each typed consumer that is running.
-_running: WeakKeyDictionary[Cluster, list[tuple[pb.GroupName, set[str]]]] = WeakKeyDictionary()
+# By client, each running consumer's group, with its handled types and whether it has `otherwise`.
+_running: WeakKeyDictionary[Cluster, list[tuple[pb.GroupName, tuple[set[str], bool]]]] = WeakKeyDictionary()
 
 
 class _Context(Protocol):
@@ -25,37 +24,60 @@ class _Context(Protocol):
     def log(self) -> str: ...
 
 
+#: Takes an undecoded event, the context and the log's name.
+_RawHandler: TypeAlias = Callable[[Event, _Context, str], object]
+
+
 @dataclass(frozen=True)
 class TypedGroup:
     cluster: Cluster
     name: pb.GroupName
     handlers: TypedHandlers
+    otherwise: _RawHandler | None
+    #: The `on_fields_erased` of a consumer with `otherwise`.
+    raw_replacer: _RawHandler | None
     #: None for a group of a prefix.
     log: AsyncLog | None
     create: Callable[[], Awaitable[None]]
 
-    def handle(self, event: Event, context: _Context, is_changed: bool = False) -> object:
-        if event.is_erased or event.source.startswith(SYSTEM_PREFIXES):
-            return None
-        call = self.handlers.call_for(event, is_changed)
-        return call and call(context, context.log)
+    def handle(self, event: Event, context: _Context) -> object:
+        if self._is_typed(event) and (call := self.handlers.call_for(event)):
+            return call(context, context.log)
+        return self._call_raw(self.otherwise, event, context)
+
+    def replace(self, event: Event, context: _Context) -> object:
+        """Calls `on_fields_erased` for a changed event."""
+        if self._is_typed(event) and (call := self.handlers.call_for(event, is_changed=True)):
+            return call(context, context.log)
+        return self._call_raw(self.raw_replacer, event, context)
 
     @property
-    def on_fields_erased(self) -> Callable[[Event, _Context], object] | None:
-        return partial(self.handle, is_changed=True) if self.handlers.replaces_any else None
+    def replaces_any(self) -> bool:
+        return self.raw_replacer is not None or self.handlers.replaces_any
 
-    def acknowledge(self, notice: ErasureNotice, context: _Context) -> None:
-        pass
+    def lacks_replacer(self, event: Event) -> bool:
+        """Whether the consumer handles an event, but has no `on_fields_erased` for it."""
+        if self.otherwise:
+            return not self.raw_replacer and not self._skips(event)
+        return self.handlers.lacks_replacer(event)
 
-    def warn_of_gap(self, marker: Event, context: _Context) -> None:
-        message = "events up to position %d of the log %s expired before the group %s handled them"
-        logger.warning(message, marker.position, context.log, self.name.name)
+    def _is_typed(self, event: Event) -> bool:
+        """A system source's events are never decoded, because a device chooses its intents' types."""
+        if self._skips(event) or event.source.startswith(SYSTEM_PREFIXES):
+            return False
+        return not self.otherwise or event.type in self.handlers.known.by_name
+
+    def _skips(self, event: Event) -> bool:
+        return event.is_erased or event.type in self.handlers.known.ignored
+
+    def _call_raw(self, handler: _RawHandler | None, event: Event, context: _Context) -> object:
+        return None if not handler or self._skips(event) else checked_result(handler(event, context, context.log))
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
         """Refuses other handlers in the same group, because each consumer would acknowledge the other's events."""
         others = _running.setdefault(self.cluster, [])
-        own = self.name, set(self.handlers.names(handled=True))
+        own = self.name, (set(self.handlers.names(handled=True)), self.otherwise is not None)
         if any(name == self.name and handled != own[1] for name, handled in others):
             problem = "is running with other handlers, and each would get only some events: give each its own group"
             raise FailedPreconditionError(f"the group {self.name.name} {problem}")

@@ -28,6 +28,8 @@ _PROCESS_START = datetime.now(timezone.utc)
 
 def with_optional_log(field: str, handler: Callable[..., object], *names: str) -> Callable[..., object]:
     """Checks that a handler takes these parameters, and returns it with a last one for the log, which it may lack."""
+    if not callable(handler):
+        raise invalid(field, f"must be a function, but is {type(handler).__name__}")
     declared = signature(handler)
     takes_log = "log" in declared.parameters
     try:
@@ -37,11 +39,11 @@ def with_optional_log(field: str, handler: Callable[..., object], *names: str) -
     return lambda *arguments: handler(*arguments[:-1], log=arguments[-1]) if takes_log else handler(*arguments[:-1])
 
 
-def _checked(result: object) -> object:
+def checked_result(result: object) -> object:
     """A command returns its events, but a handler's result would be dropped."""
 
     async def later(awaitable: Awaitable[object]) -> object:
-        return _checked(await awaitable)
+        return checked_result(await awaitable)
 
     if inspect.isawaitable(result):
         return later(result)
@@ -78,8 +80,6 @@ class TypedHandlers:
             for kind in classes:
                 if self._handlers.setdefault(kind, call) is not call:
                     raise invalid("handlers", f"has two functions for {kind.__name__}")
-        if not self._handlers:
-            raise invalid("handlers", "must have at least one function")
         self.known = KnownEvents("events", [*self._handlers, *(() if events is None else members(events))], ignore)
         #: By class, the function for changed events.
         self._replacers: dict[object, Callable[..., object]] = {}
@@ -89,6 +89,10 @@ class TypedHandlers:
                 raise invalid("on_fields_erased", f"takes {getattr(kind, '__name__', kind)}, which has no handler")
             call = with_optional_log("on_fields_erased", on_fields_erased, "event", "recorded", last_parameter)
             self._replacers = dict.fromkeys(classes, call)
+
+    @property
+    def handles_any(self) -> bool:
+        return bool(self._handlers)
 
     @property
     def replaces_any(self) -> bool:
@@ -116,10 +120,12 @@ class TypedHandlers:
             return None
         # An older event may have a property that the class has given up on purpose.
         value = declared.decode(event, warns_of_dropped=event.recorded > _PROCESS_START)
-        return lambda last, log: _checked(handler(value, event, last, log))
+        return lambda last, log: checked_result(handler(value, event, last, log))
 
     async def check_sources(self, read: Callable[..., AsyncStream[Event]], reader: str) -> None:
         """Warns if the sources have no events, although others have the handled types."""
+        if not self._handlers:
+            return
         of_types = Filter(types=self.names(handled=True)[:_MAX_FILTER_TYPES])
         # The token may not read that much, or events have expired.
         with contextlib.suppress(VarveError):

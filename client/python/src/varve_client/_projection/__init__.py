@@ -1,1 +1,1 @@
-"""Projections into SQL databases."""
+"""Read models in SQL databases."""

@@ -1,4 +1,4 @@
-"""A projection's checkpoints, in the application's database and transactions."""
+"""A read model's checkpoints, in the application's database and transactions."""
 
 import contextlib
 import re
@@ -9,18 +9,6 @@ from uuid import UUID, uuid4
 from .._errors import FailedPreconditionError, LogIdentityMismatchError, invalid
 from .transactions import Transactions
 
-CHECKPOINT_DDL = """\
-CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
-  projection   VARCHAR(100) NOT NULL,
-  log          VARCHAR(128) NOT NULL,
-  log_identity VARCHAR(36)  NOT NULL,
-  log_position BIGINT       NOT NULL,
-  PRIMARY KEY (projection, log)
-)"""
-#: The projection of the rows whose `log` is a projection's name, and whose identity is the digest of its filter.
-FILTER_ROWS = "$filter"
-#: Matches the row with which a starting instance tests its transactions.
-IS_PROBE = "log_position = -1 AND SUBSTR(log, 1, 1) = '_'"
 #: Stands for a position that confirms no wait, not even for position 0.
 UNKNOWN = -1
 _SELECT = "SELECT log, log_identity, log_position FROM varve_log_checkpoint"
@@ -34,7 +22,7 @@ class Checkpoint(NamedTuple):
         if identity != self.identity:
             raise LogIdentityMismatchError(
                 f"the log {log} was restored or replaced since its checkpoint; delete its rows and its checkpoint,"
-                " or raise a read model's generation"
+                " or raise the read model's generation"
             )
         if self.position < 0:
             raise FailedPreconditionError(
@@ -65,7 +53,7 @@ class Checkpoints:
     """Statements have literals, because drivers differ in their placeholders. No name can contain a quote."""
 
     def __init__(self, projection: str, transactions: Transactions) -> None:
-        #: The projection's name, as a literal.
+        #: The read model's name, as a literal.
         self.projection = _literal("name", projection, 100)
         self._transactions = transactions
 
@@ -97,23 +85,12 @@ class Checkpoints:
     async def poll(self, deadline: float, only: str | None = None) -> dict[str, Checkpoint]:
         return _by_log(await self._transactions.poll(self._select(only), deadline))
 
-    async def record_filter(self, digest: str) -> bool:
-        """Returns False if the checkpoints were made with a filter of another digest."""
-        sql = (
-            "INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)"
-            f" VALUES ('{FILTER_ROWS}', {self.projection}, '{digest}', 0)"
-            " ON CONFLICT (projection, log) DO UPDATE SET log_identity = CASE"
-            f" WHEN EXISTS ({_SELECT} WHERE projection = {self.projection}) THEN varve_log_checkpoint.log_identity"
-            f" ELSE '{digest}' END RETURNING log_identity"
-        )
-        return await self._transactions.run(lambda connection: self._transactions.rows(connection, sql)) == [[digest]]
-
     async def advance(
         self,
         log: str,
         identity: UUID,
         apply: Callable[[Any, int], Awaitable[int]],
-        first: Callable[[Any], Awaitable[object]] | None = None,
+        first: Callable[[Any], Awaitable[object]],
     ) -> int:
         """Calls `apply` with a log's locked checkpoint, and stores the position that it returns.
 
@@ -121,8 +98,7 @@ class Checkpoints:
         """
 
         async def work(connection: Any) -> tuple[int, list[Any]]:
-            if first:
-                await first(connection)
+            await first(connection)
             stored = await self._lock(connection, log, identity)
             position = await apply(connection, stored)
             # Last, so that it fails if a handler has swallowed an error that aborted the transaction.

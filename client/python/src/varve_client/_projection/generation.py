@@ -10,34 +10,35 @@ from contextlib import aclosing
 from .._errors import EventsGoneError, FailedPreconditionError, deferral_in
 from .._event_types import MAX_GENERATION
 from .._events import SYSTEM_PREFIXES, Event
-from .._model.typed_handlers import TypedHandlers
 from .._read.read import Read
 from .._values import integer
+from .adoption import adopts
+from .definition import Definition
 from .tables import Registration, Sql, Tables
 
 
 class Generation:
-    def __init__(self, description: str, number: int, handlers: TypedHandlers, logs: str) -> None:
-        """`logs` is a log's name, or a prefix and an asterisk."""
-        self.number = integer("generation", number, 1, MAX_GENERATION)
-        self._description, self._handlers, self._logs = description, handlers, logs
+    def __init__(self, definition: Definition) -> None:
+        self.number = integer("generation", definition.generation, 1, MAX_GENERATION)
+        self._definition, self._description, self._handlers = definition, definition.description, definition.handlers
+        self._logs = definition.log if definition.log_prefix is None else f"{definition.log_prefix}*"
 
     async def register(
         self, tables: Tables, sql: Sql, on_reset: Callable[[], Awaitable[None]] | None
     ) -> tuple[bool, list[str]]:
-        """Records this release's selection. If its generation is new, it first empties the tables and checkpoints.
+        """Records this release's selection. A new generation first resets the tables, or adopts a projection's.
 
-        Returns whether this is the first start, and the skipped types that have got a handler. If there are any, it has
-        only stopped other instances from skipping more of them: look for their events below the checkpoints, call
-        `settle`, and register again.
+        Returns whether this is the first start from the beginning, and the skipped types that have got a handler. If
+        there are any, it has only stopped other instances from skipping more of them: look for their events below the
+        checkpoints, call `settle`, and register again.
         """
         stored = await tables.lock(sql)
+        initial = Registration(self.number, [f"={self._logs}", *(f"@{prefix}" for prefix in self._handlers.sources)])
+        if await adopts(self._definition, tables, sql):
+            stored = initial
         is_first = not stored.generation
         if stored.generation < self.number:
-            if await tables.reset(sql) and is_first:
-                raise self._refusal(
-                    "has the name of a projection, whose checkpoints it cannot continue: choose another name"
-                )
+            await tables.reset(sql)
             if on_reset:
                 await on_reset()
             elif not is_first:
@@ -45,7 +46,7 @@ class Generation:
                     f"would apply all events again to the tables of generation {stored.generation}:"
                     " empty them in on_reset"
                 )
-            stored = Registration(self.number, [f"={self._logs}", *(f"@{prefix}" for prefix in self._handlers.sources)])
+            stored = initial
         late = stored.having("-?", self._handlers.names(handled=True))
         merged = self.merged(stored.without("-", late))
         claimed = stored._replace(selection=sorted({*stored.selection, *(f"+{name}" for name in late)}))
@@ -97,7 +98,10 @@ class Generation:
         return Registration(self.number, sorted(words))
 
     async def check_replay(self, log: str, read: Read) -> None:
-        """Refuses to empty tables that a rebuild could not fill again. They may hold what has expired."""
+        """Refuses to empty tables that a rebuild could not fill again. They may hold what has expired.
+
+        Adopted checkpoints must not have passed an unknown type either, because a later release could add its handler.
+        """
         try:
             async with aclosing(read.pages()) as pages:
                 async for page in pages:
@@ -118,7 +122,7 @@ class Generation:
         except FailedPreconditionError as error:
             # Any other error parks only its source.
             if deferral_in(error):
-                raise self._refusal(f"cannot be built, and keeps its tables: {error}") from error
+                raise self._refusal(f"cannot start, and keeps its tables: {error}") from error
 
     def _changed(self, how: str) -> FailedPreconditionError:
         return self._refusal(f"{how}, so its tables would be wrong for that selection: raise its generation to rebuild")

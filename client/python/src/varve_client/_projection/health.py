@@ -1,4 +1,4 @@
-"""A projection's current failures, and when to retry them."""
+"""A read model's current failures, and when to retry them."""
 
 import asyncio
 import contextlib

@@ -9,9 +9,10 @@ from .._errors import EventsGoneError
 from .._events import Event
 from .._log import AsyncLog
 from .._protocol import pb
-from .applier import MAX_BATCH
 from .tables import ParkedSource
 
+#: The most events in one transaction.
+MAX_BATCH = 500
 # Per transaction. Each needs a read of its own.
 _MAX_SOURCES = 50
 

@@ -7,12 +7,18 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple, TypeAlias
 
-from .checkpoints import CHECKPOINT_DDL, IS_PROBE
 from .transactions import Transactions
 
 #: The statements that create the tables of all read models' progress. A read model runs them if the tables are missing.
 READ_MODEL_DDL = (
-    CHECKPOINT_DDL,
+    """\
+CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
+  projection   VARCHAR(100) NOT NULL,
+  log          VARCHAR(128) NOT NULL,
+  log_identity VARCHAR(36)  NOT NULL,
+  log_position BIGINT       NOT NULL,
+  PRIMARY KEY (projection, log)
+)""",
     """\
 CREATE TABLE IF NOT EXISTS varve_read_model (
   projection VARCHAR(100) NOT NULL PRIMARY KEY,
@@ -30,6 +36,9 @@ CREATE TABLE IF NOT EXISTS varve_parked_source (
   PRIMARY KEY (projection, log, source)
 )""",
 )
+
+# Matches the row with which a starting instance tests its transactions.
+_IS_PROBE = "log_position = -1 AND SUBSTR(log, 1, 1) = '_'"
 
 #: Runs a statement, and returns its rows.
 Sql: TypeAlias = Callable[[str], Awaitable[list[Any]]]
@@ -68,15 +77,18 @@ class Tables:
     def __init__(self, projection: str) -> None:
         """`projection` is the read model's name, as a literal."""
         self._projection, self._own = projection, f"WHERE projection = {projection}"
+        # A projection has stored the digest of its filter as this row's identity.
+        self._filter_row = f"FROM varve_log_checkpoint WHERE log = {projection} AND projection = '$filter'"
+        self.delete_filter_digest = f"DELETE {self._filter_row}"
 
-    async def create_if_missing(self, transactions: Transactions) -> Registration:
+    async def create_if_missing(self, transactions: Transactions) -> None:
         """Looks first, because the application may lack the privilege to create tables."""
 
-        async def read(connection: Any) -> Registration:
+        async def read(connection: Any) -> None:
             await self.parked(sql := partial(transactions.rows, connection))
-            return await self.registration(sql)
+            await self.registration(sql)
 
-        async def create(connection: Any) -> Registration:
+        async def create(connection: Any) -> None:
             errors = []
             for statement in READ_MODEL_DDL:
                 try:
@@ -84,7 +96,7 @@ class Tables:
                 except Exception as error:  # Some libraries run a statement that has no result, and then raise.
                     errors.append(error)
             try:
-                return await read(connection)
+                await read(connection)
             except Exception as error:
                 raise (errors[0] if errors else error) from None
 
@@ -92,7 +104,7 @@ class Tables:
         for attempt in (read, create):
             with contextlib.suppress(Exception):
                 return await transactions.run(attempt)
-        return await transactions.run(create)
+        await transactions.run(create)
 
     async def registration(self, sql: Sql) -> Registration:
         return _to_registration(await sql(f"SELECT generation, selection FROM varve_read_model {self._own}"))
@@ -112,10 +124,20 @@ class Tables:
         values = f"generation = {registration.generation}, selection = '{words}'"
         await sql(f"UPDATE varve_read_model SET {values} {self._own} RETURNING 1")
 
-    async def reset(self, sql: Sql) -> bool:
-        """Deletes the parked sources and checkpoints, and returns whether there was a checkpoint."""
+    async def reset(self, sql: Sql) -> None:
         await sql(f"DELETE FROM varve_parked_source {self._own} RETURNING 1")
-        return bool(await sql(f"DELETE FROM varve_log_checkpoint {self._own} AND NOT ({IS_PROBE}) RETURNING 1"))
+        await sql(f"DELETE FROM varve_log_checkpoint {self._own} AND NOT ({_IS_PROBE}) RETURNING 1")
+
+    async def projection_logs(self, sql: Sql) -> list[str]:
+        """The logs whose checkpoints belong to no generation."""
+        rows = await sql(
+            f"SELECT log FROM varve_log_checkpoint {self._own} AND NOT ({_IS_PROBE})"
+            f" AND NOT EXISTS (SELECT 1 FROM varve_read_model {self._own} AND generation > 0)"
+        )
+        return [log for (log,) in rows]
+
+    async def filter_digest(self, sql: Sql) -> str | None:
+        return next((digest for (digest,) in await sql(f"SELECT log_identity {self._filter_row}")), None)
 
     async def parked(self, sql: Sql, only: str | None = None) -> list[ParkedSource]:
         where = f"{self._own} AND log = '{_escape(only)}'" if only else self._own

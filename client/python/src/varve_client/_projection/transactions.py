@@ -1,4 +1,4 @@
-"""Runs a projection's work in the application's transactions, and refuses those that cannot be trusted."""
+"""Runs a read model's work in the application's transactions, and refuses those that cannot be trusted."""
 
 import asyncio
 import contextlib
@@ -36,7 +36,7 @@ class _Use:
         return None if self.deadline is None else max(0, self.deadline - monotonic())
 
 
-# The open transactions of this process's projections.
+# The open transactions of this process's read models.
 _open: dict[object, _Use] = {}
 _enclosing: ContextVar[_Use | None] = ContextVar("enclosing", default=None)
 
@@ -57,10 +57,12 @@ class Executor:
 
 
 class Transactions:
-    def __init__(self, begin: Callable[[], Any], query: Callable[[Any, str], Any] | None, executor: Executor) -> None:
+    def __init__(self, begin: Callable[[], Any], query: Callable[[Any, str], Any] | None) -> None:
         if not callable(begin):
             raise invalid("transaction", "must be a function that returns a context manager, such as pool.connection")
-        self._begin, self._query, self._executor = begin, query or drivers.query_cursor, executor
+        self._begin, self._query = begin, query or drivers.query_cursor
+        #: The blocking client replaces it.
+        self.executor = Executor()
         self._polls = 0
         self._poll_ended = Wakeup()
         self._is_postgres: bool | None = None
@@ -76,10 +78,10 @@ class Transactions:
             self.refuse(self._refusal)
 
     async def run(self, work: Callable[[Any], Awaitable[T]]) -> T:
-        """Waits for polls that began before the projection ran, because there may be only one connection."""
+        """Waits for polls that began before the read model ran, because there may be only one connection."""
         while self._polls:
             await self._poll_ended.wait(1)
-        return await self._executor.run(self._transact(work, _Use(self, None)))
+        return await self.executor.run(self._transact(work, _Use(self, None)))
 
     async def poll(self, sql: str, deadline: float) -> list[Any]:
         """Never abandons or cancels its transaction, because the caller may use the same connection next."""
@@ -98,13 +100,13 @@ class Transactions:
 
         self._polls += 1
         try:
-            return await self._executor.run(self._transact(work, _Use(self, deadline)))
+            return await self.executor.run(self._transact(work, _Use(self, deadline)))
         finally:
             self._polls -= 1
             self._poll_ended.set()
 
     def on_loop(self, work: Coroutine[Any, Any, T]) -> Awaitable[T]:
-        return self._executor.on_loop(work)
+        return self.executor.on_loop(work)
 
     async def rows(self, connection: Any, sql: str) -> list[Any]:
         return drivers.to_lists(await resolve(self._query(connection, sql)))
@@ -179,7 +181,7 @@ class Transactions:
         raise FailedPreconditionError("the transaction's context manager has suppressed an exception")
 
     async def _claim(self, connection: Any, use: _Use, after_end: contextlib.ExitStack) -> None:
-        """Refuses a transaction that another projection is in, before anything is written."""
+        """Refuses a transaction that another read model is in, before anything is written."""
         if (key := await self._identify(connection)) is None:
             return
         while (other := _open.setdefault(key, use)) is not use:
@@ -188,13 +190,13 @@ class Transactions:
                 return
             # SQLite's key is the connection, which a pool may hand on while its last user is still returning.
             if self._is_postgres or not other.ending:
-                reason = "shares its connection with another projection; give each its own, or use a pool"
+                reason = "shares its connection with another read model; give each its own, or use a pool"
                 self._refusal = other.owner._refusal = reason
             # Raising now would roll back the other's batch halfway.
-            await self._executor.wait(other.ended, use.time_left())
+            await self.executor.wait(other.ended, use.time_left())
             self.raise_if_refused()
             if not other.ended.done():
-                raise TimeoutError("another projection is using the connection")
+                raise TimeoutError("another read model is using the connection")
         after_end.callback(use.ended.set_result, None)
         after_end.callback(_open.pop, key)
         if use.writes and await self._identify(connection) != key:

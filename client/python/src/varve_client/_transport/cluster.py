@@ -56,7 +56,7 @@ class Cluster:
                 raise invalid("token", "must be a str of printable ASCII without spaces")
             self.headers.append(("authorization", f"Bearer {token}"))
         self.calls: set[Call[Any]] = set()
-        #: For each running consumer and projection, its end and how to stop it.
+        #: For each running consumer and read model, its end and how to stop it.
         self.workers: dict[asyncio.Future[None], Callable[[], None]] = {}
         #: Whether `close` has begun to wait for the pending appends. It would cut off a later one.
         self.draining = False

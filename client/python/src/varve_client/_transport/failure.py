@@ -30,10 +30,7 @@ _BY_STATUS |= {"INVALID_ARGUMENT": InvalidArgumentError, "RESOURCE_EXHAUSTED": O
 def from_detail(detail: pb.Error) -> VarveError:
     names = (_CODE_NAMES.get(detail.precise_code), _CODE_NAMES.get(detail.code))
     kind = next((_BY_CODE[name] for name in names if name in _BY_CODE), VarveError)
-    hint = ": pass tell_missing, or on_missing to a projection" if kind is EventsGoneError else ""
-    # An older node sees no item in a filter with fields.
-    if "a filter needs at least one item" in detail.message:
-        hint = "; if it has fields, the node predates field indexes: upgrade all nodes"
+    hint = ": pass tell_missing, or on_missing to a read model" if kind is EventsGoneError else ""
     error = kind(detail.message + hint)
     error.field, error.retry_after = detail.field, from_duration(detail.retry_after)
     if isinstance(error, LogMovedError):

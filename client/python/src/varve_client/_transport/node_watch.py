@@ -64,7 +64,7 @@ class NodeWatch:
         except UnavailableError:
             self._nodes.failed(address)
         except VarveError:
-            pass  # An older node lacks the method, or the client is closed.
+            pass  # The node has rejected the probe, or the client is closed.
         else:
             if self._nodes.is_lagging(address):
                 await asyncio.gather(*(self._move(address, one) for one in self._nodes.addresses if one != address))

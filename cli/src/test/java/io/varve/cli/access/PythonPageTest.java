@@ -35,7 +35,6 @@ class PythonPageTest {
             .replace("Client(targets)", "Client(targets, timeout=60)")
             .replace("tls=tls", "tls=tls, timeout=60");
     Files.writeString(directory.resolve("page.py"), examples);
-    Files.writeString(directory.resolve("untyped.py"), snippet("python-untyped"));
 
     try (TestCluster cluster =
             TestCluster.whole(directory.resolve("plain"), 3).start().awaitReady();
@@ -44,7 +43,7 @@ class PythonPageTest {
       String printed =
           runAfter(
               snippet("python-install"),
-              "export VARVE_TARGET=%s SECURED_TARGET=%s VARVE_TOKEN=%s DATABASE_URL='%s'; python3 page.py; python3 untyped.py"
+              "export VARVE_TARGET=%s SECURED_TARGET=%s VARVE_TOKEN=%s DATABASE_URL='%s'; python3 page.py"
                   .formatted(
                       cluster.target(),
                       secured.nodes.addresses(),
@@ -79,9 +78,6 @@ class PythonPageTest {
               100 measured
               Measured
               {'invoices/17': 1}
-              {'wallet-1': 1}
-              Paid
-              [('wallet-1',)]
               """);
     }
   }
