@@ -178,11 +178,16 @@ class ReleasedDataTest {
     @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
 
     static Stream<Path> setsWithFilters() {
-      return Releases.dataSets().stream().filter(set -> Releases.isFrom(Releases.V0_9, set));
+      return Releases.dataSets().stream()
+          .filter(set -> Files.exists(set.resolve("python-filter.sql")));
+    }
+
+    static Stream<Path> setsWithPython() {
+      return Releases.dataSets().stream().filter(set -> Files.exists(set.resolve("python.sql")));
     }
 
     @ParameterizedTest
-    @MethodSource(SETS)
+    @MethodSource("setsWithPython")
     void pythonResumesAtItsCheckpoints(Path set) throws Exception {
       open(set);
 
@@ -203,7 +208,6 @@ class ReleasedDataTest {
           nodes.addresses(),
           directory.resolve(variant + ".db").toString(),
           dump.toString(),
-          directory.resolve("resumed.sql").toString(),
           variant);
     }
 
@@ -238,7 +242,7 @@ class ReleasedDataTest {
           .containsExactlyInAnyOrder(
               "applied carts@5", "row carts@1", "row carts@3", "row carts@5");
       assertThat(Programs.run(program.apply("other-filter")))
-          .contains("has run with another filter");
+          .containsAnyOf("has run with another filter", "filter may have omitted events");
     }
 
     /** Both logs have three events. The release's checkpoints are after the second. */

@@ -19,20 +19,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PythonScenariosTest {
   @TempDir Path directory;
 
-  static Stream<Scenario> withoutIntents() throws IOException {
+  /** Python has no intent handlers, and never passes notices to {@code otherwise}. */
+  static Stream<Scenario> scenarios() throws IOException {
     return Scenario.all().stream()
+        .filter(one -> !one.name().contains("go to the main one"))
         .filter(one ->
             one.steps().stream().noneMatch(step -> step.path("call").asString().equals("decide")));
   }
 
   @ParameterizedTest
-  @MethodSource("withoutIntents")
+  @MethodSource("scenarios")
   void blockingApiPasses(Scenario scenario) throws Exception {
     play(scenario, PythonPackage.DEBIAN.command("tests/scenario_driver.py", "blocking"));
   }
 
   @ParameterizedTest
-  @MethodSource("withoutIntents")
+  @MethodSource("scenarios")
   void asyncioApiPasses(Scenario scenario) throws Exception {
     play(scenario, PythonPackage.NEWEST.command("tests/scenario_driver.py", "asyncio"));
   }

@@ -66,7 +66,7 @@ class SqlProjectionsUnderFaultsTest {
       String ddl =
           Programs.run(
               PythonPackage.DEBIAN.command(
-                  "-c", "import varve_client as v; print(v.CHECKPOINT_DDL)"));
+                  "-c", "import varve_client as v; print(*v.READ_MODEL_DDL, sep=';')"));
       JdbcStatements.update(
           connection, ddl + "; CREATE TABLE line (log text, source text, version bigint)");
     }
