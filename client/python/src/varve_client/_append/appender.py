@@ -120,8 +120,8 @@ class Appender:
     def _extend_timeouts(self) -> None:
         """Gives all attempts until the backlog's last deadline.
 
-        Nodes before 0.6 end the stream as soon as an append times out in flight. The oldest append of a backlog always
-        has almost no time left, and would end each new stream in turn.
+        The client leaves a stream once an append has timed out in flight. The oldest append of a backlog always has
+        almost no time left, and would end each new stream in turn.
         """
         last = max((one.deadline for one in (*self._rejected, *self._queue)), default=0.0)
         self._min_deadline = min(max(self._min_deadline, last), monotonic() + _MAX_EXTENSION)
