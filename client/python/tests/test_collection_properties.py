@@ -12,7 +12,7 @@ from uuid import UUID
 
 import pytest
 from bank import Deposited, Frozen, Withdrawn, balance_after
-from print_api import members
+from public_members import members
 
 import varve_client
 from varve_client import (

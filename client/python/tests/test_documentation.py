@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-from print_api import members, parameters
+from public_members import members, parameters
 
 import varve_client
 

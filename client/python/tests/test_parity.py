@@ -1,7 +1,7 @@
 import pickle
 
 import pytest
-from print_api import members, parameters
+from public_members import members, parameters
 
 import varve_client
 

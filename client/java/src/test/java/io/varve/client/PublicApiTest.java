@@ -2,8 +2,9 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.api.JavaApi;
-import java.io.IOException;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import io.varve.testing.PackageCycles;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
@@ -13,7 +14,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,11 +31,17 @@ class PublicApiTest {
   private static List<Class<?>> publicTypes;
 
   @BeforeAll
-  static void loadPublicTypes() throws IOException, ClassNotFoundException {
-    publicTypes = new ArrayList<>();
-    for (String name : JavaApi.ofThisModule().typeNames()) {
-      publicTypes.add(Class.forName(name));
-    }
+  static void loadPublicTypes() {
+    publicTypes =
+        PackageCycles.production("io.varve.client").stream()
+            .filter(type -> !type.getPackageName().contains(".internal") && isExposed(type))
+            .<Class<?>>map(JavaClass::reflect)
+            .toList();
+  }
+
+  private static boolean isExposed(JavaClass type) {
+    return type.getModifiers().contains(JavaModifier.PUBLIC)
+        && type.getEnclosingClass().map(PublicApiTest::isExposed).orElse(true);
   }
 
   private static boolean allowed(Class<?> type) {

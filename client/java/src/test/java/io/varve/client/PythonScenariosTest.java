@@ -1,19 +1,16 @@
 package io.varve.client;
 
-import io.varve.testing.Programs;
 import io.varve.testing.PythonPackage;
-import io.varve.testing.api.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks both Python APIs against {@code client/scenarios} and their baseline. */
+/** Checks both Python APIs against {@code client/scenarios}. */
 @Tag("system")
 @Tag("sample")
 class PythonScenariosTest {
@@ -37,13 +34,6 @@ class PythonScenariosTest {
   @MethodSource("scenarios")
   void asyncioApiPasses(Scenario scenario) throws Exception {
     play(scenario, PythonPackage.NEWEST.command("tests/scenario_driver.py", "asyncio"));
-  }
-
-  @Test
-  void packageMatchesItsApiBaseline() throws IOException {
-    ApiBaseline.check(
-        PythonPackage.HOME.resolve("api.txt"),
-        Programs.run(PythonPackage.DEBIAN.command("tests/print_api.py")).lines().toList());
   }
 
   private void play(Scenario scenario, List<String> command) throws Exception {

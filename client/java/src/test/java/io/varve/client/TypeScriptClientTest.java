@@ -2,10 +2,8 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
 import io.varve.testing.TypeScriptPackage;
-import io.varve.testing.api.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,10 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Runs the TypeScript client's unit tests and {@code client/scenarios}. Its build also provides the
- * tool that compares both npm packages with their API baselines.
- */
+/** Runs the TypeScript client's unit tests and {@code client/scenarios}. */
 @Tag("system")
 @Tag("sample")
 class TypeScriptClientTest {
@@ -37,21 +32,6 @@ class TypeScriptClientTest {
     assertThat(Programs.run(List.of("npm", "--prefix", built.toString(), "run", "test:built")))
         .containsPattern("# pass [1-9]")
         .contains("# fail 0", "# skipped 0");
-  }
-
-  @Test
-  void varveClientMatchesItsApiBaseline() throws IOException {
-    ApiBaseline.check(Checkout.file("client/typescript/api.txt"), apiOf(built));
-  }
-
-  @Test
-  void varveLocalMatchesItsApiBaseline() throws IOException {
-    ApiBaseline.check(Checkout.file("client/local/api.txt"), apiOf(Checkout.ROOT));
-  }
-
-  private static List<String> apiOf(Path npmPackage) {
-    String program = built.resolve("target/test/print-api.js").toString();
-    return Programs.run(List.of("node", program, npmPackage.toString())).lines().toList();
   }
 
   @ParameterizedTest

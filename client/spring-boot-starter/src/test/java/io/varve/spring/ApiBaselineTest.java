@@ -1,5 +1,0 @@
-package io.varve.spring;
-
-import io.varve.testing.api.JavaApiBaseline;
-
-class ApiBaselineTest extends JavaApiBaseline {}

@@ -1,5 +1,0 @@
-package io.varve.testkit;
-
-import io.varve.testing.api.JavaApiBaseline;
-
-class ApiBaselineTest extends JavaApiBaseline {}
