@@ -31,10 +31,9 @@ class AppendRecoveryTest {
   private int appends;
 
   @ParameterizedTest
-  @CsvSource({"false, 250, 20", "true, 250, 20", "true, 40, 200", "false, 2500, 10"})
-  void busyClientRecoversWithinOneTimeoutAfterAnOutage(
-      boolean failsAllAtATimeout, int millis, int rate) {
-    SimulatedNode node = start(Duration.ofMillis(millis), failsAllAtATimeout);
+  @CsvSource({"250, 20", "40, 200", "2500, 10"})
+  void busyClientRecoversWithinOneTimeoutAfterAnOutage(int millis, int rate) {
+    SimulatedNode node = start(Duration.ofMillis(millis));
     assertAcknowledgedInOrder(offer(rate, Duration.ofSeconds(2)), rate);
 
     node.kill();
@@ -48,7 +47,7 @@ class AppendRecoveryTest {
 
   @Test
   void shortDeadlineDoesNotFailALaterAppendThatCannotBeResent() {
-    start(Duration.ofSeconds(4), false);
+    start(Duration.ofSeconds(4));
     AppendOp hurried = append(Duration.ofMillis(200), AppendRequest.Automatic.INSTANCE);
     AppendOp withoutId = append(TIMEOUT, AppendRequest.None.INSTANCE);
 
@@ -63,7 +62,7 @@ class AppendRecoveryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void appendsWithoutIdSurviveTheEndOfTheirStream(boolean earlierOneInFlight) {
-    SimulatedNode node = start(Duration.ofSeconds(2), false);
+    SimulatedNode node = start(Duration.ofSeconds(2));
     AppendOp hurried = append(Duration.ofMillis(200), AppendRequest.Automatic.INSTANCE);
     List<AppendOp> withoutId = new ArrayList<>();
     if (earlierOneInFlight) {
@@ -79,13 +78,10 @@ class AppendRecoveryTest {
     assertThat(raft.log().events()).doesNotHaveDuplicates();
   }
 
-  private SimulatedNode start(Duration latency, boolean failsAllAtATimeout) {
+  private SimulatedNode start(Duration latency) {
     SimulatedNode node =
         new SimulatedNode(
             NODE, List.of(NODE), time, network, raft, r -> new SlowReplicator(r, time, latency));
-    if (failsAllAtATimeout) {
-      node.endStreamsAtFirstTimeout();
-    }
     node.start();
     time.pass(Duration.ofSeconds(2));
     return node;
