@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * @param <S> the state type; immutable, because callers share cached instances, unless it is
  *     declared {@link #mutable}
  */
-public final class Aggregate<S> extends Definition.Holder<S> {
+public interface Aggregate<S> {
   /**
    * A fold that also gets each event as it is stored.
    *
@@ -24,13 +24,9 @@ public final class Aggregate<S> extends Definition.Holder<S> {
    * @param <E> the events' type
    */
   @FunctionalInterface
-  public interface EventStep<S, E> {
+  interface EventStep<S, E> {
     /** Returns the state after an event; never null. */
     S apply(S state, E data, Event event);
-  }
-
-  private Aggregate(Definition<S> definition) {
-    super(definition);
   }
 
   /**
@@ -51,7 +47,7 @@ public final class Aggregate<S> extends Definition.Holder<S> {
    * @param initial creates the state without events
    * @param apply returns the state after an event; never null
    */
-  public static <S, E> Aggregate<S> of(
+  static <S, E> Aggregate<S> of(
       Class<E> events, Supplier<S> initial, BiFunction<? super S, ? super E, ? extends S> apply) {
     return create(
         initial, new Definition.OfData<S, E>(events, Objects.requireNonNull(apply, "apply")));
@@ -63,7 +59,7 @@ public final class Aggregate<S> extends Definition.Holder<S> {
    * version 0. A command therefore reads its source's own last events again, instead of taking the
    * state from the cache alone.
    */
-  public static <S, E> Aggregate<S> withEvents(
+  static <S, E> Aggregate<S> withEvents(
       Class<E> events, Supplier<S> initial, EventStep<S, ? super E> apply) {
     return create(
         initial, new Definition.OfEvent<S, E>(events, Objects.requireNonNull(apply, "apply")));
@@ -72,7 +68,7 @@ public final class Aggregate<S> extends Definition.Holder<S> {
   private static <S> Aggregate<S> create(Supplier<S> initial, Definition.Step<S, ?> step) {
     Objects.requireNonNull(step.events(), "events");
     Objects.requireNonNull(initial, "initial");
-    return new Aggregate<>(new Definition<>(initial, step, null, null, 1, false));
+    return new Definition<>(initial, step, null, null, 1, false);
   }
 
   /**
@@ -80,25 +76,19 @@ public final class Aggregate<S> extends Definition.Holder<S> {
    * reaches one throws {@link EventsGoneException}. An erased event has no type, so the function
    * must be right for any event of the source. Filters by type, tag or field match no erased event.
    */
-  public Aggregate<S> onErased(UnaryOperator<S> erased) {
-    return new Aggregate<>(definition.withErased(Objects.requireNonNull(erased, "erased")));
-  }
+  Aggregate<S> onErased(UnaryOperator<S> erased);
 
   /**
    * Folds each {@linkplain Event#isMissing gap of expired events} with this function. Without it, a
    * load that reaches one throws {@link EventsGoneException}.
    */
-  public Aggregate<S> onMissing(UnaryOperator<S> missing) {
-    return new Aggregate<>(definition.withMissing(Objects.requireNonNull(missing, "missing")));
-  }
+  Aggregate<S> onMissing(UnaryOperator<S> missing);
 
   /**
    * Sets the version of the fold. Raise it whenever the same events would give a different state,
    * so that older snapshots are ignored. Default 1.
    */
-  public Aggregate<S> withFoldVersion(int version) {
-    return new Aggregate<>(definition.withFoldVersion(version));
-  }
+  Aggregate<S> withFoldVersion(int version);
 
   /**
    * Declares that the state changes in place. Every load then folds a state of its own, without the
@@ -107,7 +97,5 @@ public final class Aggregate<S> extends Definition.Holder<S> {
    * <p>Most folds that change their state without declaring it are detected, logged and treated
    * alike. If sources share the changed initial object, loads throw {@link IllegalStateException}.
    */
-  public Aggregate<S> mutable() {
-    return new Aggregate<>(definition.asMutable());
-  }
+  Aggregate<S> mutable();
 }

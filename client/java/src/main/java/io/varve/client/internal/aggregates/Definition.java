@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an {@link Aggregate} consists of. Equal definitions share a cache, so an aggregate that is
+ * The implementation of {@link Aggregate}. Equal definitions share a cache, so an aggregate that is
  * created at each use still has one.
  */
 public record Definition<S>(
@@ -19,20 +19,12 @@ public record Definition<S>(
     @Nullable UnaryOperator<S> erased,
     @Nullable UnaryOperator<S> missing,
     int foldVersion,
-    boolean mutable) {
+    boolean isMutable)
+    implements Aggregate<S> {
 
   private static final String NARROW_THE_FILTER =
       ". An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active"
           + ". To narrow the filter, add its event types, source type or source";
-
-  /** The superclass of {@link Aggregate}, which shows its definition to this package only. */
-  public abstract static class Holder<S> {
-    protected final Definition<S> definition;
-
-    protected Holder(Definition<S> definition) {
-      this.definition = definition;
-    }
-  }
 
   /** The application's fold, and the type of its events. */
   public sealed interface Step<S, E> {
@@ -59,22 +51,32 @@ public record Definition<S>(
   }
 
   static <S> Definition<S> of(Aggregate<S> aggregate) {
-    return Objects.requireNonNull(aggregate, "aggregate").definition;
+    if (Objects.requireNonNull(aggregate, "aggregate") instanceof Definition<S> definition) {
+      return definition;
+    }
+    throw new IllegalArgumentException(
+        aggregate.getClass().getName() + " was not made by Aggregate.of");
   }
 
-  public Definition<S> withErased(UnaryOperator<S> fold) {
-    return new Definition<>(initial, step, fold, missing, foldVersion, mutable);
+  @Override
+  public Definition<S> onErased(UnaryOperator<S> fold) {
+    Objects.requireNonNull(fold, "erased");
+    return new Definition<>(initial, step, fold, missing, foldVersion, isMutable);
   }
 
-  public Definition<S> withMissing(UnaryOperator<S> fold) {
-    return new Definition<>(initial, step, erased, fold, foldVersion, mutable);
+  @Override
+  public Definition<S> onMissing(UnaryOperator<S> fold) {
+    Objects.requireNonNull(fold, "missing");
+    return new Definition<>(initial, step, erased, fold, foldVersion, isMutable);
   }
 
+  @Override
   public Definition<S> withFoldVersion(int version) {
-    return new Definition<>(initial, step, erased, missing, version, mutable);
+    return new Definition<>(initial, step, erased, missing, version, isMutable);
   }
 
-  public Definition<S> asMutable() {
+  @Override
+  public Definition<S> mutable() {
     return new Definition<>(initial, step, erased, missing, foldVersion, true);
   }
 

@@ -46,7 +46,7 @@ public final class MutationGuard<S> {
 
   MutationGuard(Definition<S> definition) {
     this.definition = definition;
-    this.mutable = definition.mutable();
+    this.mutable = definition.isMutable();
   }
 
   /** Taken on first use, because the supplier may need objects that are created later. */
