@@ -1,7 +1,6 @@
 """The service of the model in tests/read-models, whose Instance describes the protocol."""
 
 import contextlib
-import inspect
 import json
 import os
 import sys
@@ -91,8 +90,6 @@ async def keep_copies(*_):
 
 if RELEASE["seededBug"]:
     Tables.reset, Applier._replace_copies = keep_checkpoint, keep_copies
-# It also runs on 0.8.
-erases_fields = "on_fields_erased" in inspect.signature(Client.read_model).parameters
 
 with Client(os.environ["VARVE_TARGET"], timeout=60) as client:
     shop = client.read_model(
@@ -106,7 +103,7 @@ with Client(os.environ["VARVE_TARGET"], timeout=60) as client:
         on_erased=lambda notice, connection: apply(connection, notice, "Erased"),
         on_reset=lambda connection: connection.execute("CALL empty(%s)", [RELEASE["tables"]]),
         on_missing=(lambda marker, connection: None) if RELEASE["skipExpired"] else None,
-        **({"on_fields_erased": keep_buyer} if erases_fields else {}),
+        on_fields_erased=keep_buyer,
     )
     threading.Thread(target=run, args=[shop], daemon=True).start()
     print("> started", flush=True)

@@ -41,7 +41,7 @@ public final class CallersProcess implements AutoCloseable {
         new CallersProcess(command, cluster.directory().resolve("callers.log"));
     release
         .distribution()
-        .ifPresent(there -> assertThat(started.log).content().contains(there.toString()));
+        .ifPresent(_ -> assertThat(started.log).content().contains(release.name() + "/lib/"));
     return started;
   }
 
