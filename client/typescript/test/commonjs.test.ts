@@ -26,7 +26,7 @@ test('a CommonJS project type-checks, and loads the same classes as an ES module
 
   for (const module of ['commonjs --moduleResolution node10 --ignoreDeprecations 6.0 --skipLibCheck', 'node16'])
     node(
-      join(PACKAGE, 'node_modules/typescript/bin/tsc'),
+      join(PACKAGE, 'node_modules/typescript/bin/tsc6'),
       ...`--strict --types node --lib es2022 --module ${module} main.cts`.split(' '),
     );
 
