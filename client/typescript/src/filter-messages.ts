@@ -19,7 +19,7 @@ export function toSelection(selection: Selection) {
 /** @internal */
 export function toFilter(field: string, filter: Filter): pb.Filter {
   const message = toUnwrapped(field, filter);
-  // An older node would ignore the fields and select too much, but it rejects the wrapper.
+  // The protocol requires this wrapper around a filter with fields.
   return indexNames(filter).length > 0 ? { anyOf: [], withFields: message } : message;
 }
 

@@ -5,7 +5,7 @@ import { Rules } from './admin/rules.js';
 import { Schemas } from './admin/schemas.js';
 import { Appender } from './append/appender.js';
 import { type Reaction, withCausation } from './append/causation.js';
-import { toAppend, toAppended, toAppendId, unsupportedFeature } from './append/messages.js';
+import { toAppend, toAppended, toAppendId } from './append/messages.js';
 import type { Appended, AppendId, AppendOptions } from './append/types.js';
 import { narrowScopes } from './append/wide-scopes.js';
 import { text } from './checks.js';
@@ -249,7 +249,7 @@ export class Log {
     let after = '';
     do {
       const request = { ...this.fresh(options), holder, under, after, limit: 0 };
-      const page = await this.call(Service.listShares, request, options).catch(explainMissingShares);
+      const page = await this.call(Service.listShares, request, options);
       after = page.next;
       yield* page.shares.map(toShare);
     } while (after);
@@ -260,7 +260,7 @@ export class Log {
     checkShape('options', options, SHAPES.logCall, { log: this.name });
     this.warnIfDeciding('checkShare');
     const request = { ...this.state.named, holders: toHolders('caller', caller), source: text('source', source) };
-    const check = toShareCheck(await this.call(Service.checkShare, request, options).catch(explainMissingShares));
+    const check = toShareCheck(await this.call(Service.checkShare, request, options));
     const revoked = check.access !== 'none' && (await isRevokedInFirstCluster(this.route, request, options));
     return revoked ? { ...check, access: 'none' } : check;
   }
@@ -314,8 +314,6 @@ export class Log {
       } catch (error) {
         // The caller's retry must send the same metadata.
         if (traceparent && error instanceof OutcomeUnknownError) Object.assign(error.appendId, { traceparent });
-        const feature = unsupportedFeature(error, append);
-        if (feature) throw new VarveError('FAILED_PRECONDITION', predates(feature));
         if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
       }
       const read = (what: ReadOptions) => new Read(this.route, this.state, { ...what, ...remaining() }).events('read');
@@ -376,7 +374,7 @@ export class Log {
   }
 }
 
-/** Revocations stay in the first cluster. False if that has the log, and so has counted them, or is too old to tell. */
+/** Revocations stay in the first cluster. False if that has the log, and so has counted them. */
 async function isRevokedInFirstCluster(
   route: Route,
   request: CheckRevocationRequest,
@@ -384,18 +382,5 @@ async function isRevokedInFirstCluster(
 ): Promise<boolean> {
   const first = route.home;
   if ((await route.locate(first.signals(options), clock.now() + first.timeout(options))) === first) return false;
-  try {
-    return (await callVia(fixedRoute(first), Service.checkRevocation, request, options)).revoked;
-  } catch (error) {
-    if (hasCode(error, 'UNIMPLEMENTED')) return false;
-    throw error;
-  }
-}
-
-function predates(feature: string): string {
-  return `this node predates ${feature}: upgrade all nodes, then run 'varve cluster activate'`;
-}
-
-function explainMissingShares(error: unknown): never {
-  throw hasCode(error, 'UNIMPLEMENTED') ? new VarveError('UNIMPLEMENTED', predates('shares')) : error;
+  return (await callVia(fixedRoute(first), Service.checkRevocation, request, options)).revoked;
 }

@@ -4,7 +4,6 @@ import { MockNode } from './mock-node.js';
 
 test('an update sends only the given settings, including zero durations', async (context) => {
   const [node, client] = await MockNode.start(context);
-  node.formatLevel = 4;
 
   await client.groups.update('g', { attempts: 3, retryParkedMs: 0 });
 
@@ -12,15 +11,11 @@ test('an update sends only the given settings, including zero durations', async 
   assert.deepEqual([attempts, maxBehind, timeToAnswer, retryParked], [3, 0, undefined, { seconds: 0n, nanos: 0 }]);
 });
 
-test('create with retryParkedMs requires format level 5', async (context) => {
+test('create takes a retryParkedMs of at least a second', async (context) => {
   const [node, client] = await MockNode.start(context);
   const call = (retryParkedMs: number) => client.groups.create('g', { retryParkedMs });
   assert.equal((await call(1000)).retryParkedMs, 1000);
   await assert.rejects(call(999), { code: 'INVALID_ARGUMENT', field: 'retryParkedMs' });
-
-  node.formatLevel = 4;
-
-  await assert.rejects(call(1000), { code: 'FAILED_PRECONDITION', message: /level 5, but the cluster is at 4/ });
   assert.equal(node.groups.length, 1);
 });
 

@@ -4,7 +4,6 @@ import { setTimeout } from 'node:timers/promises';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import * as grpc from '@grpc/grpc-js';
 import { type Append, Error as WireError } from '../src/generated/varve/v1/append.js';
-import { ClusterServiceService, DescribeResponse } from '../src/generated/varve/v1/cluster_service.js';
 import type { RecordedEvent, ShareAccess } from '../src/generated/varve/v1/event.js';
 import {
   type ConsumeRequest,
@@ -36,10 +35,8 @@ export class MockNode {
   address = '';
   head = 0n;
   identity = Buffer.alloc(0);
-  formatLevel = 5;
-  /** Undefined plays a node that predates the call. */
   sharedAccess: ShareAccess | undefined;
-  revoked: boolean | undefined;
+  revoked = false;
   logs: DeepPartial<ListLogsResponse>['logs'] = [];
   moves: DeepPartial<ListMovesResponse>['moves'] = {};
   /** The method names of all calls. */
@@ -106,13 +103,8 @@ export class MockNode {
       getHead: (_call: unknown, answer: grpc.sendUnaryData<GetHeadResponse>) =>
         answer(null, GetHeadResponse.create({ head: this.head, logIdentity: this.identity })),
       checkShare: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
-        this.sharedAccess === undefined
-          ? answer({ code: grpc.status.UNIMPLEMENTED })
-          : answer(null, CheckShareResponse.create({ access: this.sharedAccess })),
-      checkRevocation: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
-        this.revoked === undefined
-          ? answer({ code: grpc.status.UNIMPLEMENTED })
-          : answer(null, { revoked: this.revoked }),
+        answer(null, CheckShareResponse.create({ access: this.sharedAccess })),
+      checkRevocation: (_call: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { revoked: this.revoked }),
       listLogs: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
         answer(null, ListLogsResponse.create({ logs: this.logs })),
       appendStream: (call: grpc.ServerDuplexStream<AppendStreamRequest, AppendStreamResponse>) =>
@@ -147,10 +139,6 @@ export class MockNode {
     server.addService(MoveServiceService, {
       listMoves: (_call: unknown, answer: grpc.sendUnaryData<object>) =>
         answer(null, ListMovesResponse.create({ moves: this.moves })),
-    });
-    server.addService(ClusterServiceService, {
-      describe: (_call: unknown, answer: grpc.sendUnaryData<DescribeResponse>) =>
-        answer(null, DescribeResponse.create({ formatLevel: this.formatLevel })),
     });
     return server;
   }

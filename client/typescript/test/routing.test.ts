@@ -300,10 +300,12 @@ test("a share check in another cluster counts the first cluster's revocations", 
   move();
   await client.head();
   set(a, OPEN);
-  for (const revoked of [undefined, false, true]) {
+  for (const revoked of [false, true]) {
     a.revoked = revoked;
     assert.equal(await access(), revoked ? 'none' : 'read');
   }
-  set(a, { code: ErrorCode.ERROR_CODE_PERMISSION_DENIED });
-  await assert.rejects(access(), { code: 'PERMISSION_DENIED' });
+  for (const code of ['PERMISSION_DENIED', 'UNIMPLEMENTED'] as const) {
+    set(a, { code: ErrorCode[`ERROR_CODE_${code}`] });
+    await assert.rejects(access(), { code });
+  }
 });

@@ -1,4 +1,3 @@
-import { hasCode, VarveError } from '../errors.js';
 import {
   type EraseFieldsRequest,
   type EraseFieldsResponse,
@@ -81,11 +80,7 @@ export class FieldErasureSteps {
   /** @param planned gets the response to each dry run, which precedes each step */
   private newSteps(fields: ErasedFields, planned: (response: EraseFieldsResponse) => void): ErasureSteps {
     return new ErasureSteps(this.template, async (request) => {
-      const response = await this.call({ ...request, fields }).catch((error: unknown) => {
-        if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-        const message = "this node predates field erasure: upgrade all nodes, then run 'varve cluster activate'";
-        throw new VarveError('UNIMPLEMENTED', message);
-      });
+      const response = await this.call({ ...request, fields });
       if (request.dryRun) planned(response);
       return response.summary ?? EraseResponse.create();
     });

@@ -1,6 +1,6 @@
 // Converts appends and their answers to and from the wire.
 import { atMostOne, hasProperty, invalid, list, position, text, uuid } from '../checks.js';
-import { ConflictError, VarveError } from '../errors.js';
+import { ConflictError } from '../errors.js';
 import { type NewEvent, toNewEvent } from '../events.js';
 import { toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/append.js';
@@ -23,13 +23,6 @@ export function toAppend(
     appendId: options.appendId && toAppendId(options.appendId),
     reaction,
   };
-}
-
-/** A node that predates timers or shares takes one for an event without a source. */
-export function unsupportedFeature(error: unknown, { events }: pb.Append): 'timers' | 'shares' | undefined {
-  if (!(error instanceof VarveError) || !error.message.includes('an event needs a source')) return undefined;
-  const entry = events.find((_, index) => error.field === `append.events[${index}].source`);
-  return entry?.share ? 'shares' : entry?.timer && 'timers';
 }
 
 export function toAppendId({ id, knownPosition }: AppendId): pb.AppendId {

@@ -89,11 +89,6 @@ export class Consumer {
         throwIfAborted(signals);
         if (!stream.failure) break;
         const failure = this.route.failed(cluster, stream.failure);
-        if (failure instanceof VarveError && failure.field.endsWith('.verdict'))
-          throw new VarveError(
-            'UNIMPLEMENTED',
-            'the nodes are too old to leave an event to a newer consumer: upgrade them',
-          );
         if (!isRetriable(failure)) throw failure;
         cluster.blame(stream.address, failure);
         await cluster.pauseEndless(what, this.backoff, failure, signals);

@@ -2,7 +2,6 @@ import { integer, invalid, MAX_UINT32, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
 import type { FieldErasureHandler } from '../events.js';
-import { ClusterServiceService } from '../generated/varve/v1/cluster_service.js';
 import { type GroupName as WireName, GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { ReadableEventType } from '../model/event-type.js';
 import type { CallOptions } from '../options.js';
@@ -29,8 +28,6 @@ import type {
   UpdateGroupOptions,
 } from './types.js';
 
-const RETRY_PARKED_LEVEL = 5;
-
 /** The consumer groups of a cluster. A call about a group that does not exist is `GROUP_NOT_FOUND`. */
 export class Groups {
   /** @internal */
@@ -48,9 +45,7 @@ export class Groups {
       update: options.update ?? false,
     };
     this.client.cluster.warnIfUnrestricted({ filter: options.filter });
-    const remaining = this.client.cluster.startTimeout(options);
-    await this.checkFormatLevel(name, options);
-    const response = await callVia(this.route(name), Service.createGroup, request, remaining());
+    const response = await callVia(this.route(name), Service.createGroup, request, options);
     if (response.widerFilter) {
       const message = `the group ${name.name} keeps its wider filter, so its handlers get other events too`;
       this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message));
@@ -58,7 +53,7 @@ export class Groups {
     return fromGroup(response.group);
   }
 
-  /** Changes the given settings, and keeps the others. Running consumers adopt them. `UNIMPLEMENTED` on older nodes. */
+  /** Changes the given settings, and keeps the others. Running consumers adopt them. */
   async update(group: GroupName, options: UpdateGroupOptions): Promise<Group> {
     const name = this.named(group, options, SHAPES.updateGroup);
     const request = { group: toGroup(name, options) };
@@ -218,20 +213,6 @@ export class Groups {
   async delete(group: GroupName, options: CallOptions = {}): Promise<boolean> {
     return (await this.call(Service.deleteGroup, { group: this.named(group, options, SHAPES.groupCall) }, options))
       .deleted;
-  }
-
-  /** An older leader would store `retryParkedMs` and ignore it. */
-  private async checkFormatLevel(name: WireName, options: UpdateGroupOptions): Promise<void> {
-    if (!options.retryParkedMs) return;
-    // Listing makes the node catch up, so that it knows of a recent activation.
-    await callVia(this.route(name), Service.listGroups, { ofLog: '', after: '' }, options);
-    const { formatLevel } = await callVia(this.route(name), ClusterServiceService.describe, {}, options);
-    if (formatLevel >= RETRY_PARKED_LEVEL) return;
-    throw new VarveError(
-      'FAILED_PRECONDITION',
-      `retryParkedMs requires format level ${RETRY_PARKED_LEVEL}, but the cluster is at ${formatLevel || 1}; upgrade all nodes and run 'varve cluster activate'`,
-      { field: 'retryParkedMs' },
-    );
   }
 
   private call<Q, R>(method: Method<Q, R>, request: Q & { group: WireName }, options: CallOptions): Promise<R> {

@@ -79,7 +79,7 @@ export interface GroupDescription {
   parked: ParkedSource[];
   /** Logs in which `maxBehind` sources are parked, so that nothing is delivered. */
   stalledLogs: string[];
-  /** How many sources have failed and have attempts left. Older leaders report none. */
+  /** How many sources have failed and have attempts left. */
   failingSources: bigint;
   /** At most 100 of them. */
   failing: FailingSource[];

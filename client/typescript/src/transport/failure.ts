@@ -44,10 +44,6 @@ const HANDSHAKE_FAILURE = /Last error: (Failed to connect|Protocol error|Connect
 const TLS_HINT = 'the node closed the connection; if it uses TLS, check that the option tls is set: ';
 const GATEWAY_HINT = "this is an HTTP server such as a gateway; use a node's client address: ";
 
-/** An older node sees no item in a filter with fields. */
-const NO_ITEM = 'a filter needs at least one item';
-const FIELDS_HINT = '; if it has fields, the node predates field indexes: upgrade all nodes';
-
 const RETRIABLE: readonly ErrorCode[] = ['OVERLOADED', 'UNAVAILABLE', 'OUTCOME_UNKNOWN', 'DEADLINE_EXCEEDED'];
 
 export function isRetriable(error: unknown): boolean {
@@ -61,8 +57,7 @@ export function unavailable(message: string): VarveError {
 export function fromDetail(error: pb.Error): VarveError {
   if (error.preciseCode === pb.ErrorCode.ERROR_CODE_LOG_MOVED) return new LogMovedError(error.message, error.movedTo);
   const code = BY_DETAIL[error.preciseCode] ?? BY_DETAIL[error.code] ?? 'INTERNAL';
-  const hint = error.message.includes(NO_ITEM) ? FIELDS_HINT : '';
-  return new VarveError(code, (error.message || code) + hint, {
+  return new VarveError(code, error.message || code, {
     field: error.field,
     retryAfterMs: toMillis(error.retryAfter),
     violation: error.violation,

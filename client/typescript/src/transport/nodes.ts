@@ -81,7 +81,7 @@ export class Nodes {
     return this.lagging.get(address) === true;
   }
 
-  /** Whether a node has said that it does not lag. One of a release before 0.6 says neither. */
+  /** Whether a node has said that it does not lag. */
   isUpToDate(address: string): boolean {
     return this.lagging.get(address) === false;
   }
