@@ -15,11 +15,6 @@ export default [
       '@typescript-eslint/no-unnecessary-type-annotations': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
-      // The package still implements and tests its older calls.
-      '@typescript-eslint/no-deprecated': [
-        'error',
-        { allow: [{ from: 'file', name: ['Decider', 'Refusal', 'consume', 'projection', 'read'] }] },
-      ],
       '@typescript-eslint/no-floating-promises': [
         'error',
         { allowForKnownSafeCalls: [{ from: 'package', package: 'node:test', name: 'test' }] },

@@ -1,15 +1,12 @@
 import { invalid, text, uuid } from './checks.js';
-import type { FieldErasureHandler } from './events.js';
 import { Groups } from './groups/groups.js';
 import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
 import type { ClientOptions } from './client-options.js';
 import type { ReadableEventType } from './model/event-type.js';
-import { Projection } from './projection/projection.js';
-import { RawApplier } from './projection/raw-applier.js';
 import { ReadModel } from './projection/read-model.js';
-import type { ProjectionOptions, ReadModelOptions } from './projection/types.js';
+import type { ReadModelOptions } from './projection/types.js';
 import { type Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { LogState } from './transport/log-state.js';
@@ -59,20 +56,6 @@ export class VarveClient extends Log {
     const handle = this.handles.get(named) ?? new Log(this.router.newRoute(named), new LogState(named));
     this.handles.set(named, handle);
     return handle;
-  }
-
-  /**
-   * Returns a projection to `run`. Its checkpoints commit with the handlers' writes, in the table of `CHECKPOINT_DDL`.
-   *
-   * @param name identifies its checkpoints: 1 to 100 characters of `A-Za-z0-9._-`
-   * @deprecated Use {@link readModel}, under a new name.
-   */
-  projection<T>(name: string, options: ProjectionOptions<T> & FieldErasureHandler<[T, string]>): Projection<T>;
-  /** @deprecated Use {@link readModel}, under a new name. */
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
-  projection<T>(name: string, options: ProjectionOptions<T>): Projection<T>;
-  projection<T>(name: string, options: ProjectionOptions<T>): Projection<T> {
-    return new Projection(this, this.router.clusters, new RawApplier(this, name, options));
   }
 
   /**

@@ -18,7 +18,7 @@ export type ErrorCode =
   /** The append id is so old that the log may have forgotten it. An earlier attempt may have landed. */
   | 'FATE_UNKNOWN'
   | 'GROUP_NOT_FOUND'
-  /** As a warning: a group's handler or a projection failed with the `cause`. As an error: too many timed-out handlers are still running. */
+  /** As a warning: a group's handler or a read model failed with the `cause`. As an error: too many timed-out handlers are still running. */
   | 'HANDLER_FAILED'
   /** A fault of Varve's own. */
   | 'INTERNAL'

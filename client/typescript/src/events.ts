@@ -62,14 +62,11 @@ export interface RecordedEvent extends Readonly<EventFields> {
   readonly metadata: Buffer;
   /** Which device wrote it, if it is a local-first event. */
   readonly origin: { clientId: string; bufferId: string; sequence: bigint } | undefined;
-  /** Parses the payload as a `T` without rounding: `parseNumber` gets the digits of each number. */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters, @typescript-eslint/unified-signatures -- the released signatures stay
-  json<T>(options: JsonOptions): T;
   /** Parses the payload, rounding numbers to doubles; `null` if there is none. Throws a `SyntaxError` if it is not JSON. */
   json(): unknown;
-  /** Parses the payload as a `T`. The type is not checked at run time: a schema can enforce it. */
+  /** Parses the payload as a `T`, which is not checked at run time. `parseNumber` gets the digits of each number. */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows the type
-  json<T>(): T;
+  json<T>(options?: JsonOptions): T;
 }
 
 /** The event types that are Varve's own. */
@@ -115,15 +112,6 @@ export interface FieldErasureNoticeData {
   readonly reason: string;
   /** The name of the token that was used; may be empty. */
   readonly by: string;
-}
-
-/** An option of untyped projections and consumers. `Arguments` follow the event, as in their handler. */
-export interface FieldErasureHandler<Arguments extends unknown[]> {
-  /**
-   * Replaces your copy of an event whose fields were erased. It gets the event as it is now, in the place of the erasure's
-   * notice, if the filter selects it apart from tags. It must be repeatable. Without it, the first such event is a warning.
-   */
-  onFieldsErased?: (event: RecordedEvent, ...rest: Arguments) => unknown;
 }
 
 /** Whether an event is the notice of a field erasure, which must not make a reader delete its copies. */

@@ -54,7 +54,7 @@ export async function warnIfPendingAtExit<T>(append: Promise<T>): Promise<T> {
   }
 }
 
-/** Reports a consumer or projection at exit, unless one of its signals has aborted. Call the result when it ends. */
+/** Reports a consumer or read model at exit, unless one of its signals has aborted. Call the result when it ends. */
 export function warnIfRunningAtExit(description: string, signals: Signals): () => void {
   const entry = { description, signals };
   if (running.size === 0) process.on('exit', warnOfRunning);

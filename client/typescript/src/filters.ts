@@ -10,7 +10,7 @@ export interface FilterItem {
   tags?: readonly string[];
   /**
    * The event has all of these values, 1 to 16, by the names of field indexes. A number must be a safe integer, and 7
-   * equals '7'. Not for subscriptions, groups and projections.
+   * equals '7'. Not for subscriptions and groups.
    */
   fields?: Readonly<Record<string, string | number | bigint>>;
 }

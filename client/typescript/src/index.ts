@@ -17,7 +17,7 @@ export type { FieldErasureProgress } from './admin/subject-search.js';
 export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';
 export { type ClusterClient, VarveClient } from './client.js';
 export { sequence } from './decisions/running-decision.js';
-export type { Command, CommandDecision, DecideOptions, Decider, Decision } from './decisions/types.js';
+export type { Command, DecideOptions, Decision } from './decisions/types.js';
 export {
   ConflictError,
   type ErrorCode,
@@ -32,7 +32,6 @@ export {
   type ErasureNotice,
   type ErasureNoticeData,
   type EventFields,
-  type FieldErasureHandler,
   type FieldErasureNoticeData,
   isFieldErasureNotice,
   type NewEvent,
@@ -42,15 +41,7 @@ export {
 export type { Filter, FilterItem, Selection } from './filters.js';
 export type { Groups } from './groups/groups.js';
 export type * from './groups/types.js';
-export {
-  type Intent,
-  type IntentCommand,
-  type IntentDecider,
-  type IntentOptions,
-  type Intents,
-  Refusal,
-  typedDecider,
-} from './intents.js';
+export { type Intent, type IntentCommand, type IntentOptions, type Intents, typedDecider } from './intents.js';
 export { JsonNumber, type JsonOptions } from './json-numbers.js';
 export type { Log, SourceState } from './log.js';
 export type { LogChanges, LogDescription, Logs } from './logs.js';
@@ -60,7 +51,6 @@ export {
   aggregate,
   type AggregateOptions,
   type EventOf,
-  type FoldOptions,
   type StateSelection,
   type TagsOf,
 } from './model/aggregate.js';
@@ -78,12 +68,10 @@ export type { PersonalFields } from './model/personal-fields.js';
 export { type Schema, typeOnly } from './model/schema.js';
 export type { TypedEvent, TypedEventOf, TypedHandlerOptions } from './model/typed-handlers.js';
 export type { CallOptions, DryRunOptions, FreshnessOptions } from './options.js';
-export { CHECKPOINT_DDL } from './projection/checkpoints.js';
-export type { Projection } from './projection/projection.js';
 export { pgTransaction } from './projection/pg-transaction.js';
 export type { ReadModel } from './projection/read-model.js';
 export { READ_MODEL_DDL } from './projection/read-model-tables.js';
-export type { ParkedReadModelSource, ProjectionOptions, ReadModelOptions } from './projection/types.js';
+export type { ParkedReadModelSource, ReadModelOptions } from './projection/types.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';
 export { type Caller, Share, type ShareAccess, type ShareCheck, type ShareHolder } from './shares.js';

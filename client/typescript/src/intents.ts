@@ -1,13 +1,12 @@
 import { integer, invalid, record } from './checks.js';
 import type { ClientContext } from './client-context.js';
-import type { Command, CommandDecision, Decision } from './decisions/types.js';
+import type { Command, Decision } from './decisions/types.js';
 import { Rejection, VarveError } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent, SHARE, TIMER, toNewEvent } from './events.js';
 import type { Groups } from './groups/groups.js';
 import type { ConsumeOptions, GroupName, HandlerContext } from './groups/types.js';
 import { MAX_GENERATION, readData, readMetadata } from './event-json.js';
 import type { Log } from './log.js';
-import { recognizeCopies } from './package-copies.js';
 
 const INTENTS = '_varve/intents/';
 const VERDICTS = '_varve/verdicts/';
@@ -36,34 +35,10 @@ export interface Intent {
 }
 
 /**
- * Thrown by an `IntentDecider` to refuse its intent. The device is told the reason and the details, which must fit JSON.
- *
- * @deprecated Use {@link Rejection}, which takes the same arguments. To fail an event in a group's handler, throw an `Error`.
- */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
-
-  constructor(
-    readonly reason: string,
-    readonly details?: unknown,
-  ) {
-    super(reason);
-  }
-}
-
-recognizeCopies(Refusal, 'Refusal');
-
-/**
  * Loads states, and returns the events that fulfil an intent, or throws a `Rejection`. The device is told its message and
  * its details, which must fit JSON. It runs again after a conflict.
  */
-export type IntentCommand = (intent: Intent, decision: CommandDecision) => ReturnType<Command>;
-
-/** An {@link IntentCommand} that does not load. */
-export type IntentDecider = (
-  intent: Intent,
-  decision: Decision,
-) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
+export type IntentCommand = (intent: Intent, decision: Decision) => ReturnType<Command>;
 
 /**
  * Returns a decider whose `intent.data` is the result of `parse`, such as a Zod schema's. If the payload is `null` or
@@ -71,33 +46,22 @@ export type IntentDecider = (
  */
 export function typedDecider<T>(
   parse: (data: unknown) => T | Promise<T>,
-  command: (intent: Intent & { readonly data: T }, decision: CommandDecision) => ReturnType<IntentDecider>,
-): IntentDecider;
-export function typedDecider<T>(
-  parse: (data: unknown) => T | Promise<T>,
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
-  decider: (intent: Intent & { readonly data: T }, decision: Decision) => ReturnType<IntentDecider>,
-): IntentDecider;
-export function typedDecider<T>(
-  parse: (data: unknown) => T | Promise<T>,
-  decider: (intent: Intent & { readonly data: T }, decision: CommandDecision) => ReturnType<IntentDecider>,
+  command: (intent: Intent & { readonly data: T }, decision: Decision) => ReturnType<Command>,
 ): IntentCommand {
   return async (intent, decision) => {
-    if (intent.data === null) throw new Refusal(unreadable(intent.event));
+    if (intent.data === null) throw new Rejection(unreadable(intent.event));
     let data;
     try {
       data = await parse(intent.data);
     } catch {
-      throw new Refusal(unreadable(intent.event));
+      throw new Rejection(unreadable(intent.event));
     }
-    return decider({ ...intent, data }, decision);
+    return command({ ...intent, data }, decision);
   };
 }
 
-/** Without `onErased` and `onMissing`, erasure notices and gap markers are acknowledged silently. */
+/** Without `onMissing`, gap markers are acknowledged silently. */
 export interface IntentOptions extends ConsumeOptions {
-  /** As in `DecideOptions`. */
-  includeGone?: boolean;
   /**
    * By type, the newest generation (`eventGeneration` in the metadata, from 1) that its decider reads. A newer intent
    * gets no verdict and parks its device. The decider of an unlisted type gets all generations, with one warning.
@@ -121,9 +85,6 @@ export class Intents {
    * or is not JSON. If its decider is missing or throws anything but a `Rejection`, or the log rejects the decided events,
    * it is redelivered and finally parks its device.
    */
-  decide(group: GroupName, commands: Readonly<Record<string, IntentCommand>>, options?: IntentOptions): Promise<void>;
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
-  decide(group: GroupName, deciders: Readonly<Record<string, IntentDecider>>, options?: IntentOptions): Promise<void>;
   async decide(
     group: GroupName,
     deciders: Readonly<Record<string, IntentCommand>>,
@@ -131,9 +92,9 @@ export class Intents {
   ): Promise<void> {
     const handler = new IntentHandler(this.client, deciders, options);
     // An intent expires only after its verdict, so gaps can be ignored.
-    const { signal, onErased = () => undefined, onMissing = () => undefined } = options;
+    const { signal, onMissing = () => undefined } = options;
     if (await this.groups.createIfMissing(group, { filter: { sourcePrefixes: [INTENTS] }, signal }))
-      await this.groups.consume(group, handler.handle, { ...options, onErased, onMissing });
+      await this.groups.consumeIntents(group, handler.handle, { ...options, onMissing });
   }
 }
 
@@ -146,7 +107,7 @@ class IntentHandler {
   constructor(
     private readonly client: ClientContext,
     deciders: Readonly<Record<string, IntentCommand>>,
-    private readonly options: IntentOptions,
+    options: IntentOptions,
   ) {
     this.deciders = record('deciders', deciders);
     if (this.deciders.size === 0) throw invalid('deciders', 'must have a function for at least one type');
@@ -168,8 +129,7 @@ class IntentHandler {
     if (buildsOn !== undefined && (await verdicts.find(buildsOn))?.type !== ACCEPTED)
       return verdicts.refuse('builds on an intent that was not accepted');
     const decider = this.deciders.get(event.type);
-    // Outside a decider this refuses the delivery, not the intent.
-    if (!decider) throw new Refusal(`no handler takes intents of the type ${event.type}`);
+    if (!decider) throw new Error(`no handler takes intents of the type ${event.type}`);
     if (generation === undefined) return verdicts.refuse(unreadable(event));
     // Before the payload, because a newer generation may have another format.
     this.checkGeneration(event, generation);
@@ -177,7 +137,7 @@ class IntentHandler {
     if (data === undefined) return verdicts.refuse(unreadable(event));
     const client = event.source.slice(INTENTS.length);
     const intent = { id: event.id, data, client, user, rights, buildsOn, log: context.log, event };
-    await verdicts.decide((decision) => decider(intent, decision), this.options);
+    await verdicts.decide((decision) => decider(intent, decision));
   };
 
   private checkGeneration({ type, position }: RecordedEvent, generation: number): void {
@@ -217,25 +177,23 @@ class Verdicts {
     await this.log.appendFor(this.reaction, this.verdict(REFUSED, key, { reason }), { signal: this.signal });
   }
 
-  async decide(decider: Command, { includeGone }: IntentOptions): Promise<void> {
-    const options = { includeGone, signal: this.signal };
-    await this.log.decideFor(this.reaction, (decision) => this.conclude(decider, decision), options);
+  async decide(decider: Command): Promise<void> {
+    await this.log.decideFor(this.reaction, (decision) => this.conclude(decider, decision), { signal: this.signal });
   }
 
-  private async conclude(decider: Command, decision: CommandDecision): Promise<NewEvent[]> {
+  private async conclude(decider: Command, decision: Decision): Promise<NewEvent[]> {
     const { id } = this.event;
     try {
       const decided = [await decider(decision)].flat().map((event, index) => this.tagged(event, index));
       return [...decided, this.verdict(ACCEPTED, id, { events: decided.filter(isEvent).length })];
     } catch (error) {
-      if (!(error instanceof Refusal || error instanceof Rejection)) throw error;
-      const reason = error instanceof Refusal ? error.reason : error.message;
-      return [this.verdict(REFUSED, id, { reason, details: error.details })];
+      if (!(error instanceof Rejection)) throw error;
+      return [this.verdict(REFUSED, id, { reason: error.message, details: error.details })];
     }
   }
 
   private tagged(event: NewEvent | undefined, index: number): NewEvent {
-    if (event instanceof Refusal || event instanceof Rejection) throw event;
+    if (event instanceof Rejection) throw event;
     if (!event) throw invalid('decider', `returned ${String(event)}; return [] to accept without events`);
     if (!isEvent(event)) return event;
     // Validate first: the added tag would hide a misspelled or malformed `tags`.

@@ -12,7 +12,7 @@ import { text } from './checks.js';
 import { clock } from './clock.js';
 import { decide } from './decisions/decide.js';
 import { currentDecision } from './decisions/running-decision.js';
-import type { Command, DecideOptions, Decider, DecisionLog } from './decisions/types.js';
+import type { Command, DecideOptions, DecisionLog } from './decisions/types.js';
 import { hasCode, OutcomeUnknownError, VarveError } from './errors.js';
 import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
 import { warnIfPendingAtExit } from './exit-warning.js';
@@ -120,13 +120,10 @@ export class Log {
    * decision. After a conflict it runs the command again, in turn with the client's other commands on those states.
    * Returns undefined if the command returns no event, and throws what the command throws.
    */
-  decide(command: Command, options?: DecideOptions): Promise<Appended | undefined>;
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
-  decide(decider: Decider, options?: DecideOptions): Promise<Appended | undefined>;
-  async decide(decider: Command, options: DecideOptions = {}): Promise<Appended | undefined> {
+  async decide(command: Command, options: DecideOptions = {}): Promise<Appended | undefined> {
     checkShape('options', options, SHAPES.decide, { log: this.name });
     this.warnIfDeciding('decide', APPENDS_APART);
-    return this.decideFor(undefined, decider, options);
+    return this.decideFor(undefined, command, options);
   }
 
   /**
@@ -322,9 +319,9 @@ export class Log {
   }
 
   /** @internal */
-  decideFor(reaction: Reaction | undefined, decider: Command, options: DecideOptions): Promise<Appended | undefined> {
+  decideFor(reaction: Reaction | undefined, command: Command, options: DecideOptions): Promise<Appended | undefined> {
     const open = () => this.pinned().decisionLog(reaction, options);
-    return this.cluster.tracing.decide(() => decide(open, decider, options));
+    return this.cluster.tracing.decide(() => decide(open, command, options));
   }
 
   /** This handle, but unaffected by `forgetIdentity`. */

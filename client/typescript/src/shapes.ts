@@ -91,16 +91,11 @@ export const SHAPES = {
     'idempotencyKey knownPosition': 'use appendId',
     'type tags metadata json data': 'pass all events with their fields as the first argument',
   }),
-  decide: call('attempts includeGone appendId', {
+  decide: call('attempts appendId', {
     ...OF_LOG,
     [`conditions ${CONDITIONS}`]: "a decision's conditions are what it reads",
     'idempotencyKey knownPosition': 'use appendId',
     'maxAttempts retries maxRetries': 'use attempts',
-  }),
-  decisionRead: shape('source filter', {
-    ...OF_LOG,
-    'fromPosition fromVersion afterPosition afterVersion backward limit': 'a decision reads all matching events',
-    ...IN_FILTER,
   }),
   read: call(`${SELECTION} local atLeast fromPosition fromVersion backward limit`, {
     ...OF_LOG,
@@ -147,7 +142,7 @@ export const SHAPES = {
   describeGroup: call('parkedOffset', { ...OF_GROUP, offset: 'use parkedOffset' }),
   resume: call('source', { 'prefix sourcePrefix filter': 'use source', ...OF_GROUP }),
   skip: shape('source version', OF_GROUP),
-  consume: call('concurrency batchEvents consumer untilIdle onConfirmed onErased onFieldsErased onMissing', {
+  intents: call('generations concurrency batchEvents consumer untilIdle onConfirmed onErased onMissing', {
     ...OF_GROUP,
     [`source ${LABELS} ${FILTER}`]: 'pass a filter to groups.create',
     'batch batchSize': 'use batchEvents',
@@ -196,23 +191,18 @@ export const SHAPES = {
   }),
   schemaCall: call('', OF_SCHEMAS),
   checkSchemas: call('schema', { ...OF_SCHEMAS, 'type definition': 'use schema' }),
-  projection: shape('transaction handler onErased onFieldsErased onMissing filter log logPrefix query idempotent', {
-    ...IN_FILTER,
-    prefix: 'use logPrefix, or filter.sourcePrefixes',
-    onErasure: 'use onErased',
-    signal: 'pass it to run()',
-    [STARTS]: 'a projection continues from its checkpoint',
-  }),
-  readModel: shape(`${TYPED} transaction query log logPrefix generation onReset park idempotent`, {
+  readModel: shape(`${TYPED} transaction query log logPrefix generation onReset park idempotent adoptCheckpoints`, {
     ...IN_SOURCES,
     'pool database': 'use transaction: pgTransaction(pool)',
     version: 'use generation',
+    otherwise: 'declare each type in events or ignore',
     signal: 'pass it to run()',
   }),
-  handle: shape(`${TYPED} concurrency batchEvents consumer untilIdle onConfirmed signal start ${SETTINGS}`, {
+  handle: shape(`${TYPED} otherwise concurrency batchEvents consumer untilIdle onConfirmed signal start ${SETTINGS}`, {
     ...IN_SOURCES,
     ...OF_GROUP,
     ...SETTING_SYNONYMS,
+    'batch batchSize': 'use batchEvents',
   }),
   eventType: shape('tags personal formerly generation', { version: 'use generation', 'upcast upcaster': 'use next()' }),
   nextGeneration: shape('tags personal formerly dropsTags', {
@@ -240,7 +230,7 @@ export const SHAPES = {
 } as const;
 
 const FLAGS = new Set(
-  'tombstone backward local tellMissing tellErasures includeGone update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase idempotent park'.split(
+  'tombstone backward local tellMissing tellErasures update untilIdle learnAddresses dryRun newestPerKey purge causation ignoreCase idempotent park adoptCheckpoints'.split(
     ' ',
   ),
 );
@@ -280,7 +270,7 @@ function wrongType(name: string, value: unknown): string | undefined {
   // An empty string, or the 0 of `list.length && list`, would pass for an absent restriction.
   if (name === 'filter' && !value) return 'must be an object';
   if ((name === 'sourcePrefixes' || name === 'exceptTypes') && !value && value !== false) return 'must be an array';
-  if (/^on[A-Z]/.test(name) && typeof value !== 'function') return 'must be a function';
+  if (/^(on[A-Z]|otherwise$)/.test(name) && typeof value !== 'function') return 'must be a function';
   if (FLAGS.has(name) && typeof value === 'string' && /^(false|no|off|0)$/i.test(value))
     return `must be a boolean, but is the string "${value}"`;
   return undefined;

@@ -131,7 +131,7 @@ test('bad input is refused by its field, before anything is sent', async (contex
     timeoutMs: () => client.head({ timeoutMs: 0 }),
     limit: () => client.read({ limit: 0 }).next(),
     filter: () => client.subscribe({ source: 's', filter: {} }).next(),
-    concurrency: () => client.groups.consume('g', () => undefined, { concurrency: 0 }),
+    concurrency: () => client.groups.handle('g', { sources: 'all', otherwise: () => undefined, concurrency: 0 }),
     'targets[1]': () => new VarveClient({ targets: `${node.address},nowhere` }),
     token: () => new VarveClient({ targets: node.address, token: 'a b' }),
     'tls.ca': () => new VarveClient({ targets: node.address, tls: { ca: 'ca.crt' } }),

@@ -4,12 +4,14 @@ import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
-import { hasCode, Timer, VarveClient } from '../src/index.js';
+import { aggregate, eventType, hasCode, Timer, VarveClient } from '../src/index.js';
+import { Count } from './counted.js';
 import { MockNode } from './mock-node.js';
 
 const EVENT = { source: 's', type: 'T' };
 const ANY_OF = [{ source: 's' }];
 const INVALID = { code: 'INVALID_ARGUMENT' };
+const Named = aggregate({ events: [eventType('a')], ignore: ['b', 'c'], initial: () => 0, evolve: () => 0 });
 
 /** What JavaScript can pass instead of a dense array of these elements. */
 function lookalikes(elements: unknown[]): never[] {
@@ -47,10 +49,8 @@ const FILTER_CALLS: Record<string, Call> = {
   read: (client, filter) => client.read({ filter }).next(),
   subscribe: (client, filter) => client.subscribe({ filter }).next(),
   scope: (client, filter) => client.append(EVENT, { conditions: [{ filter, after: 0n }] }),
-  decision: (client, filter) => client.decide((decision) => decision.read({ filter })),
+  decision: (client, filter) => client.decide((decision) => decision.load(Named, { filter }).then(() => [])),
   group: (client, filter) => client.groups.create('g', { filter }),
-  projection: (client, filter) =>
-    client.projection('p', { filter, transaction: (work) => work(0), handler: () => 0, onErased: () => 0 }),
   erasure: (client, filter) => erase(client, { filter }),
 };
 const FILTER_PARTS: Record<string, [Element, (values: unknown) => unknown]> = {
@@ -133,7 +133,6 @@ test('fields are rejected unless each is a string or an exact integer, and in an
     for (const filter of [...filters, { anyOf: ANY_OF, fields }, { anyOf: [{ source: 's', field: fields }] }])
       assert.ok(await isRejected(() => call(client, filter as never)), `${use} accepted ${inspect(filter)}`);
   await assert.rejects(erase(client, { source: 's', fields }), INVALID);
-  assert.throws(() => FILTER_CALLS.projection?.(client, { anyOf: [{ fields }] } as never), /field index/);
 });
 
 test('a wide scope with fields keeps its position', async (context) => {
@@ -190,9 +189,9 @@ test('a decider that reuses its filter gets a condition for each read', async (c
   const tags = ['a'];
 
   await client.decide(async (decision) => {
-    await decision.read({ filter: { anyOf: [{ tags }] } });
+    await decision.load(Count, { filter: { anyOf: [{ tags }] } });
     tags[0] = 'b';
-    await decision.read({ filter: { anyOf: [{ tags }] } });
+    await decision.load(Count, { filter: { anyOf: [{ tags }] } });
     return EVENT;
   });
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { RunningDecision } from '../src/decisions/running-decision.js';
 import { Turns } from '../src/decisions/turns.js';
-import { type Command, type CommandDecision, Rejection, sequence } from '../src/index.js';
+import { type Command, type Decision, Rejection, sequence } from '../src/index.js';
 import { ALL, Balance, ModelBank } from './model-bank.js';
 import { Added } from './model-log.js';
 import { seededRandom, Simulation } from './simulation.js';
@@ -62,18 +62,14 @@ function readings(bank: ModelBank) {
   const count = (source: string, length: number) =>
     bank.log.rows.slice(0, length).filter((row) => row.source === source).length;
   const load = (what: string | typeof ALL) => ({
-    read: (decision: CommandDecision) => decision.load(Balance, what),
+    read: (decision: Decision) => decision.load(Balance, what),
     at: (length: number) => bank.balance(what, length),
   });
   return [
     ...[...ACCOUNTS, ALL, ALL].map(load),
     {
-      read: async (decision: CommandDecision) => Number(await decision.version('a')),
+      read: async (decision: Decision) => Number(await decision.version('a')),
       at: (length: number) => count('a', length),
-    },
-    {
-      read: async (decision: CommandDecision) => (await decision.read({ source: 'b' })).length,
-      at: (length: number) => count('b', length),
     },
   ];
 }

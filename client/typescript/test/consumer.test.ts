@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
 import { ErrorCode } from '../src/generated/varve/v1/append.js';
 import { Prefetch } from '../src/groups/prefetch.js';
-import { type Handler, OwnType, Refusal } from '../src/index.js';
+import { type Handler, OwnType } from '../src/index.js';
+import { Count } from './counted.js';
 import { ACKNOWLEDGE, consume, gated, HAND_BACK, MORE_TIME, REFUSE, simulateTime } from './mock-group.js';
 import { until } from './mock-node.js';
 
@@ -123,9 +124,9 @@ test('the confirmation of a renewal is not that of the acknowledgement', async (
   assert.deepEqual(confirmed, [2n]);
 });
 
-test('a failure is reported with its causes, and a Refusal is not logged', async (context) => {
+test('a failure is reported with its causes, even if they form a cycle', async (context) => {
   const error = new Error('fetch failed', { cause: new AggregateError([new Error('ECONNREFUSED')]) });
-  const cyclic = new Refusal('sold out');
+  const cyclic = new Error('sold out');
   cyclic.cause = cyclic;
   const group = await consume(context, ({ source }) => Promise.reject(source === 's1' ? error : cyclic));
 
@@ -138,7 +139,10 @@ test('a failure is reported with its causes, and a Refusal is not logged', async
   );
   assert.deepEqual(
     group.node.warnings.map(({ code, cause }) => [code, cause]),
-    [['HANDLER_FAILED', error]],
+    [
+      ['HANDLER_FAILED', error],
+      ['HANDLER_FAILED', cyclic],
+    ],
   );
   assert.match(String(group.node.warnings[0]), /group g for version 1 of s1 .* attempt 1: fetch failed/);
 });
@@ -161,17 +165,21 @@ test('onErased and onMissing keep notices from the handler', async (context) => 
   assert.deepEqual(group.node.warnings, []);
 });
 
-test('without onErased and onMissing the handler gets notices, with one warning for each', async (context) => {
+test('otherwise gets no notices, gap markers or stubs, and a gap is a warning', async (context) => {
   const seen: string[] = [];
   const group = await consume(context, ({ type }) => seen.push(type));
 
   group.say(WITH_NOTICES);
-  await group.answered(1);
+  group.say({ deliveries: [{ number: 2n, events: [{ source: 'bob', type: OwnType.ERASED }] }] });
 
-  assert.deepEqual(seen, [NOTICE.type, MARKER.type, 'T', NOTICE.type]);
+  assert.deepEqual(await group.answered(2), [
+    [1, ACKNOWLEDGE],
+    [2, ACKNOWLEDGE],
+  ]);
+  assert.deepEqual(seen, ['T']);
   assert.deepEqual(
-    group.node.warnings.map(({ message }) => /has no (\w+)/.exec(message)?.[1]),
-    ['onErased', 'onMissing'],
+    group.node.warnings.map(({ code }) => code),
+    ['EVENTS_GONE'],
   );
 });
 
@@ -223,7 +231,7 @@ test('a reaction that the handler has not awaited still decides the answer', asy
 test('a repeated decision that objects to its own events is done, not refused', async (context) => {
   const group = await consume(context, (_event, { decide }) =>
     decide(async (decision) => {
-      await decision.read({ source: 'out' });
+      await decision.load(Count, 'out');
       throw new Error('exists already');
     }),
   );

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConflictError, type Decision, OwnType } from '../src/index.js';
+import { Count } from './counted.js';
 import { MockNode } from './mock-node.js';
 
 const EVENT = { source: 's', type: 'T' };
@@ -8,15 +9,21 @@ const FILTER = { anyOf: [{ tags: ['x'] }] };
 const CONFLICT = { conflict: { failed: [{ index: 0 }] } };
 
 async function readBoth(decision: Decision) {
-  await decision.read({ source: 's' });
-  await decision.read({ filter: FILTER });
+  await decision.load(Count, 's');
+  await decision.load(Count, { filter: FILTER });
+  return EVENT;
+}
+
+/** Unlike a source's, their states are never guessed. */
+async function loadTwoFilters(decision: Decision) {
+  for (const tag of ['x', 'y']) await decision.load(Count, { filter: { anyOf: [{ tags: [tag] }] } });
   return EVENT;
 }
 
 test('a decision appends under what it has read, and reads again after a conflict', async (context) => {
   const [node, client] = await MockNode.start(context);
   node.head = 10n;
-  node.onRead = ({ source }) => (source ? [{ position: 5n, version: node.head - 7n }] : []);
+  node.onRead = ({ source }) => (source ? [{ ...EVENT, position: 5n, version: node.head - 7n }] : []);
   node.onAppend = () => (++node.head === 11n ? CONFLICT : { appended: { firstPosition: 12n } });
 
   assert.equal((await client.decide(readBoth))?.firstPosition, 12n);
@@ -35,21 +42,19 @@ test('the last conflict is thrown', async (context) => {
   const [node, client] = await MockNode.start(context);
   node.onAppend = () => CONFLICT;
 
-  await assert.rejects(client.decide(readBoth, { attempts: 3 }), ConflictError);
+  await assert.rejects(client.decide(loadTwoFilters, { attempts: 3 }), ConflictError);
 
   assert.equal(node.appends.length, 3);
 });
 
 for (const type of [OwnType.ERASED, OwnType.MISSING]) {
-  test(`a decision stops at ${type} unless it is told otherwise`, async (context) => {
+  test(`a decision stops at ${type}`, async (context) => {
     const [node, client] = await MockNode.start(context);
     node.head = 5n;
     node.onRead = ({ tellMissing }) => (tellMissing ? [{ position: 5n, version: 2n, type }] : []);
 
-    await assert.rejects(client.decide(readBoth), { code: 'EVENTS_GONE', message: /reads s, but .* position 5/ });
+    await assert.rejects(client.decide(readBoth), { code: 'EVENTS_GONE', message: /cannot load s: .* position 5/ });
     assert.equal(node.head, 5n);
-
-    assert.equal((await client.decide(readBoth, { includeGone: true }))?.firstPosition, 6n);
   });
 }
 
@@ -59,7 +64,7 @@ test('a refusal that rests on reads of different moments is decided again, at on
   let runs = 0;
 
   const refusing = client.decide(async (decision) => {
-    await readBoth(decision);
+    await loadTwoFilters(decision);
     throw new Error(`refused in run ${++runs}, attempt ${decision.attempt}`);
   });
 
@@ -69,7 +74,7 @@ test('a refusal that rests on reads of different moments is decided again, at on
     [[]],
   );
   await assert.rejects(
-    client.decide(async (decision) => (await readBoth(decision), []), { attempts: 1 }),
+    client.decide(async (decision) => (await loadTwoFilters(decision), []), { attempts: 1 }),
     ConflictError,
   );
 });
@@ -79,7 +84,7 @@ test('a decider that does not await its read appends nothing', async (context) =
   let reading: Promise<unknown> | undefined;
 
   const hasty = client.decide((decision) => {
-    reading = decision.read({ source: 's' });
+    reading = decision.load(Count, 's');
     return EVENT;
   });
 
@@ -94,7 +99,7 @@ test('a rejected reaction on a busy source is checked for an earlier one, and en
   const message = { groupId: Buffer.alloc(16), log: '', source: 's', version: 1n };
   const reaction = { message, cause: undefined as never, causeLog: '' };
 
-  const result = await client.decideFor(reaction, async (decision) => (await decision.read({ source: 's' }), []), {});
+  const result = await client.decideFor(reaction, async (decision) => (await decision.load(Count, 's'), []), {});
 
   assert.deepEqual([result?.doneBefore, node.appends.length], [true, 2]);
 });

@@ -18,9 +18,9 @@ process.once('SIGTERM', () => {
 });
 
 const client = new VarveClient({ targets });
-await client.groups.consume(
-  group,
-  async ({ source, version, type }, context) => {
+await client.groups.handle(group, {
+  sources: 'all',
+  async otherwise({ source, version, type }, context) {
     print(`started ${source} ${process.hrtime.bigint() / 1000n}`);
     try {
       print(`delivered ${context.delivery} ${source} ${version}`);
@@ -31,12 +31,10 @@ await client.groups.consume(
       print(`ended ${source} ${process.hrtime.bigint() / 1000n}`);
     }
   },
-  {
-    concurrency: 4,
-    signal: stop.signal,
-    onConfirmed: (delivery) => {
-      print(`confirmed ${delivery}`);
-    },
+  concurrency: 4,
+  signal: stop.signal,
+  onConfirmed: (delivery) => {
+    print(`confirmed ${delivery}`);
   },
-);
+});
 client.close();

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { toRecordedEvent } from '../src/events.js';
 import * as pb from '../src/generated/varve/v1/event.js';
 import { type RecordedEvent, VarveClient } from '../src/index.js';
+import { Count, T } from './counted.js';
 import { consume } from './mock-group.js';
 import { MockNode, until } from './mock-node.js';
 
@@ -40,8 +41,8 @@ test('input that would be ignored is refused by its field', async (context) => {
     ['append.events[0].tombstone', () => event({ tombstone: 'false' })],
     ['append.events[0]', () => client.decide(() => untyped(undefined))],
     ['conditions', () => client.decide(() => EVENT, untyped({ conditions: [IS_NEW] }))],
-    ['what.limit', () => client.decide((decision) => decision.read(untyped({ source: 's', limit: 1 })))],
-    ['filter', () => client.decide((decision) => decision.read({ source: 's', filter: FILTER }))],
+    ['selection.limit', () => client.load(Count, untyped({ filter: FILTER, limit: 1 }))],
+    ['selection.source', () => client.load(Count, untyped({ source: 's', filter: FILTER }))],
     ['options', () => read('s')],
     ['afterPosition', () => read({ afterPosition: 1n })],
     ['filter.types', () => read({ filter: { sourcePrefixes: ['s'], types: ['T'] } })],
@@ -58,7 +59,13 @@ test('input that would be ignored is refused by its field', async (context) => {
     ['log', () => groups.rewind({ name: 'g', logPrefix: 't-' }, 'first', untyped({ log: 't-1' }))],
     ['upTo.log', () => groups.skip('g', untyped({ source: 's', version: 1n, log: 'other' }))],
     ['group.prefix', () => groups.delete(untyped({ name: 'g', prefix: 't-' }))],
-    ['onErased', () => groups.consume('g', () => undefined, untyped({ onErased: true }))],
+    ['onErased', () => groups.handle('g', untyped({ otherwise: String, onErased: true }))],
+    ['otherwise', () => groups.handle('g', untyped({ otherwise: true }))],
+    ['filter', () => groups.handle('g', untyped({ otherwise: String, filter: FILTER }))],
+    ['sources', () => groups.handle('g', untyped({ otherwise: String }))],
+    ['events', () => groups.handle('g', untyped({ sources: 'all' }))],
+    ['on', () => groups.handle('g', untyped({ sources: 'all', events: [T] }))],
+    ['otherwise', () => client.readModel('r', untyped({ otherwise: String }))],
     ['ssl', () => new VarveClient(untyped({ targets: node.address, ssl: {} }))],
   ];
 
@@ -92,10 +99,7 @@ test("a reaction's options are checked too", async (context) => {
   assert.equal(group.answers[0]?.error, 'condition: would be ignored; use conditions');
 });
 
-test('consume reports group settings that the group does not have', async (context) => {
-  const filtered = await consume(context, () => undefined, untyped({ filter: FILTER }));
-  await assert.rejects(filtered.done, { code: 'INVALID_ARGUMENT', field: 'filter' });
-
+test('a consumer reports group settings that the group does not have', async (context) => {
   const { node } = await consume(context, () => undefined, untyped({ timeToAnswerMs: 60_000, attempts: 3 }));
   await until(() => node.warnings.length > 0);
   assert.deepEqual(

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClientContext } from '../src/client-context.js';
 import type {
-  Decider,
+  Command,
   DecideOptions,
   Decision,
   Groups,
@@ -11,13 +11,12 @@ import type {
   HandlerContext,
   NewEvent,
   RecordedEvent,
-  VarveClient,
 } from '../src/index.js';
+import { Rejection } from '../src/errors.js';
 import { readData } from '../src/event-json.js';
-import { type IntentDecider, type IntentOptions, Intents, Refusal, typedDecider } from '../src/intents.js';
+import { type IntentCommand, type IntentOptions, Intents, typedDecider } from '../src/intents.js';
 import { Share } from '../src/shares.js';
 import { Timer } from '../src/timers.js';
-import { Account } from './bank.js';
 
 const context = { log: 'default', signal: new AbortController().signal } as HandlerContext;
 
@@ -33,7 +32,7 @@ async function decide(Wish: () => unknown, events = [intent()], options: IntentO
   const signals: unknown[] = [];
   const log = {
     readLatest: () => [].values(),
-    async decideFor(_reaction: unknown, decider: Decider, { signal }: DecideOptions) {
+    async decideFor(_reaction: unknown, decider: Command, { signal }: DecideOptions) {
       signals.push(signal);
       appended.push(...[await decider({} as Decision)].flat());
     },
@@ -41,12 +40,12 @@ async function decide(Wish: () => unknown, events = [intent()], options: IntentO
   const client = { log: () => log, cluster: { warn: ({ message }: Error) => warnings.push(message) } };
   const groups = {
     createIfMissing: () => Promise.resolve({}),
-    async consume(_group: unknown, handler: Handler) {
+    async consumeIntents(_group: unknown, handler: Handler) {
       for (const event of events) await handler(event, context);
     },
   };
   const intents = new Intents(client as unknown as ClientContext, groups as unknown as Groups);
-  await intents.decide('g', { Wish: Wish as IntentDecider }, options);
+  await intents.decide('g', { Wish: Wish as IntentCommand }, options);
   return { payloads: appended.map(({ data }) => data), warnings, signals };
 }
 
@@ -89,7 +88,7 @@ test('a returned refusal discards the events and shares beside it', async () => 
   const { payloads } = await decide(() => [
     { source: 's', type: 'T' },
     Share.read({ user: 'u' }, 'p/'),
-    new Refusal('no'),
+    new Rejection('no'),
   ]);
 
   assert.deepEqual(payloads, ['{"intentPosition":1,"reason":"no"}']);
@@ -100,7 +99,7 @@ test('a result that would lose its meaning gives no verdict', async () => {
     [undefined, /returned undefined; return \[\]/],
     [{ source: 's', type: 'T', tags: 'one' }, /tags: must be an array/],
     [{ source: 's', type: 'T', tag: 'one' }, /use tags/],
-    [new Refusal('no', 2n ** 53n + 1n), /BigInt/],
+    [new Rejection('no', 2n ** 53n + 1n), /BigInt/],
   ] as const)
     await assert.rejects(
       decide(() => result),
@@ -117,9 +116,3 @@ test('the largest payload is read, however many escapes it has', () => {
 
   assert.equal(readData(intent(JSON.stringify(text))), text);
 });
-
-// The build fails unless an intent can load, and a released decider is still accepted.
-export function compilerAccepts({ intents }: VarveClient, released: IntentDecider): Promise<void> {
-  const Typed: IntentDecider = typedDecider(String, async ({ data }, { load }) => (await load(Account, data), []));
-  return intents.decide('g', { released, Typed, Plain: async (_intent, { load }) => (await load(Account, 'a'), []) });
-}

@@ -1,4 +1,4 @@
-// Mistakes of a first service, which the released calls accepted in silence.
+// Mistakes of a first service.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { runInNewContext } from 'node:vm';
 import { buildSync } from 'esbuild';
 import * as varve from '../src/index.js';
 import { Account, Withdrawn } from './bank.js';
+import { Count } from './counted.js';
 import { all, MockNode } from './mock-node.js';
 
 const EVENT = { source: 's', type: 'T' };
@@ -22,7 +23,7 @@ test('a decider that reads or appends through the client is warned of, and other
   const paused = new Promise<void>((resolve) => (resume = resolve));
   let later: Promise<unknown> | undefined;
   const deciding = client.decide(async (decision) => {
-    await decision.read({ source: 's' });
+    await decision.load(Count, 's');
     later = deciding.then(() => all(client.read({ source: 's' })));
     await paused;
     return EVENT;
@@ -159,10 +160,9 @@ test('a state shares nothing with a constant, and may come from another realm', 
   assert.deepEqual(node.warnings, []);
 });
 
-test('a decider must return events, and a released override of decide still compiles', async (t) => {
+test('a decider must return events', async (t) => {
   const [, client] = await MockNode.start(t);
-  const double: Pick<varve.Log, 'decide'> = { decide: (decider: varve.Decider) => client.decide(decider) };
-  await assert.rejects(double.decide((() => undefined) as never), /must return events, or \[\] for none/);
+  await assert.rejects(client.decide((() => undefined) as never), /must return events, or \[\] for none/);
 });
 
 test('a warning is emitted although Node.js rejects its class, as under Jest', (t) => {

@@ -45,7 +45,7 @@ export async function consume(
     });
     call.on('end', () => call.end());
   };
-  const done = client.groups.consume('g', handler, { signal: stop.signal, ...options });
+  const done = client.groups.handle('g', { sources: 'all', otherwise: handler, signal: stop.signal, ...options });
   // The end of the test closes the client, which ends the consumer.
   const ended = done.catch(() => undefined);
   context.after(() => ended);

@@ -44,7 +44,7 @@ export class MockNode {
   readonly tokens = new Set<string>();
   /** Runs first for every call, and can refuse it or leave it unanswered. */
   onCall: (method: string) => DeepPartial<WireError> | 'silence' | undefined = () => undefined;
-  description: DeepPartial<DescribeGroupResponse> = {};
+  description: DeepPartial<DescribeGroupResponse> = { group: { name: { name: 'g' } } };
   /** From the requests to create or update a group. */
   readonly groups: Group[] = [];
   readonly frames: AppendStreamRequest[] = [];

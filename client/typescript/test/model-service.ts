@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import pg from 'pg';
 import { eventType, pgTransaction, typeOnly, VarveClient } from '../src/index.js';
 import { ReadModelTables } from '../src/projection/read-model-tables.js';
+import { FieldNotices } from '../src/read/field-notices.js';
 
 interface Release {
   name: string;
@@ -22,9 +23,9 @@ interface Applied {
 
 const release = JSON.parse(process.env.RELEASE ?? '') as Release;
 if (release.seededBug) {
-  // A rebuild then keeps its checkpoint, and a field erasure its values. 0.8 lacks that module.
-  ReadModelTables.prototype.reset = () => Promise.resolve(false);
-  (await import('../src/read/field-notices.js')).FieldNotices.prototype.handle = () => Promise.resolve();
+  // A rebuild then keeps its checkpoint, and a field erasure its values.
+  ReadModelTables.prototype.reset = () => Promise.resolve();
+  FieldNotices.prototype.handle = () => Promise.resolve();
 }
 
 const client = new VarveClient({ targets: process.env.VARVE_TARGET ?? '', timeoutMs: 60_000 });

@@ -1,13 +1,22 @@
 // A table of lines in the PostgreSQL database at DATABASE_URL.
 import pg from 'pg';
-import { CHECKPOINT_DDL, type ProjectionOptions } from '../src/index.js';
+import { READ_MODEL_DDL, type ReadModelOptions, type TypedEvent } from '../src/index.js';
+import { T } from './counted.js';
 
 export const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, allowExitOnIdle: true });
 const ignore = () => undefined;
 pool.on('error', ignore).on('connect', (connection) => connection.on('error', ignore));
 
-export const intoLines: ProjectionOptions<pg.PoolClient> = {
-  async transaction(work) {
+export function addLine({ source, version }: TypedEvent, connection: pg.PoolClient, log: string) {
+  return connection.query('INSERT INTO line VALUES ($1, $2, $3)', [log, source, version]);
+}
+
+export const intoLines = {
+  sources: 'all',
+  events: [T],
+  on: { T: addLine },
+  park: false,
+  async transaction(work: (connection: pg.PoolClient) => Promise<void>) {
     const connection = await pool.connect();
     try {
       await connection.query('BEGIN');
@@ -19,14 +28,14 @@ export const intoLines: ProjectionOptions<pg.PoolClient> = {
     }
     connection.release();
   },
-  handler: ({ source, version }, connection, log) =>
-    connection.query('INSERT INTO line VALUES ($1, $2, $3)', [log, source, version]),
   onErased: ({ source }, connection, log) =>
     connection.query('DELETE FROM line WHERE log = $1 AND source = $2', [log, source]),
-};
+} satisfies ReadModelOptions<pg.PoolClient, typeof T>;
 
 export async function createTables(): Promise<void> {
-  await pool.query(`${CHECKPOINT_DDL}; CREATE TABLE IF NOT EXISTS line (log text, source text, version bigint)`);
+  await pool.query(
+    `${READ_MODEL_DDL.join(';')}; CREATE TABLE IF NOT EXISTS line (log text, source text, version bigint)`,
+  );
 }
 
 export async function lines(logPrefix: string): Promise<string[]> {

@@ -99,9 +99,10 @@ test("the main thread reports a stopped worker's pending appends once", async (c
 });
 
 for (const [name, start] of Object.entries({
-  'a consumer of the group g': "client.groups.consume('g', () => {}, { signal })",
-  'the projection p':
-    "client.projection('p', { transaction: () => new Promise(() => {}), handler() {} }).run({ signal })",
+  'a consumer of the group g': "client.groups.handle('g', { sources: 'all', otherwise() {}, signal })",
+  'the read model p': `client.readModel('p', {
+    transaction: () => new Promise(() => {}), sources: 'all', events: [require('../src/index.js').eventType('T')], on: { T() {} },
+  }).run({ signal })`,
 })) {
   const started = (node: MockNode) => `${connect(node)}
     const stop = new AbortController(), { signal } = stop;
@@ -132,5 +133,10 @@ test('an exit does not report a consumer that has failed', async (context) => {
   const [node] = await MockNode.start(context);
   node.onConsume = (call) => call.emit('error', { code: status.PERMISSION_DENIED });
 
-  assert.equal(await run(`${connect(node)} client.groups.consume('g', () => {}).catch(() => process.exit());`), '');
+  assert.equal(
+    await run(
+      `${connect(node)} client.groups.handle('g', { sources: 'all', otherwise() {} }).catch(() => process.exit());`,
+    ),
+    '',
+  );
 });

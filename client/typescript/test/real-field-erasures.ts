@@ -7,7 +7,6 @@ import { z } from 'zod';
 import { ClusterServiceService, TrimRequest } from '../src/generated/varve/v1/cluster_service.js';
 import {
   aggregate,
-  CHECKPOINT_DDL,
   eventType,
   type FieldErasureProgress,
   isFieldErasureNotice,
@@ -302,7 +301,7 @@ test('a read model without the callback warns only of an event that it handles',
   assert.equal(await table(), '1=Name7');
 });
 
-test('untyped readers get the changed events that they select apart from tags', async (t) => {
+test('readers get the changed events that they select apart from tags', async (t) => {
   const { client, pool, run, read, erase, trim, warnings } = await bank(t);
   const filter = { anyOf: [{ types: ['Paid'], tags: ['name:ada'] }] };
   // Every third event is another's, so that the changed ones form many runs.
@@ -327,18 +326,21 @@ test('untyped readers get the changed events that they select apart from tags', 
   for await (const event of client.subscribe({ filter, onErased, onMissing, onFieldsErased: collect(followed) }))
     if (event.source === 'last') break;
     else never();
-  await pool.query(CHECKPOINT_DDL);
-  const options = {
+  const model = client.readModel('paid', {
     transaction: pgTransaction(pool),
-    filter,
-    handler: onMissing,
+    sources: 'all',
+    events,
+    on: { Paid: () => undefined },
     idempotent: true,
     onErased,
     onMissing,
-  };
-  await run(client.projection('raw', { ...options, onFieldsErased: collect(projected) })).waitFor(await client.head());
+    onFieldsErased: ({ position, type, data }) => projected.push(`${position} ${type === 'Paid' ? data.name : type}`),
+  });
+  await run(model).waitFor(await client.head());
   await client.groups.create('raw', { filter });
-  await client.groups.consume('raw', ({ source }) => assert.equal(source, 'last'), {
+  await client.groups.handle('raw', {
+    sources: 'all',
+    otherwise: ({ source }) => assert.equal(source, 'last'),
     untilIdle: true,
     onErased,
     onMissing,
@@ -371,11 +373,18 @@ test('a typed consumer gets each changed event, even after a rejection; others w
     [1, null],
     [2, null],
   ]);
+  const types: string[] = [];
+  await client.groups.handle('mixed', {
+    ...options,
+    otherwise: String,
+    onFieldsErased: ({ type }) => types.push(type),
+  });
+  assert.deepEqual(types, ['Paid', 'Paid', 'Noted']);
   assert.equal(warnings.length, 0);
 
   await client.groups.handle('without', options);
-  await client.groups.create('raw');
-  await client.groups.consume('raw', (event) => assert.ok(!isFieldErasureNotice(event)), { untilIdle: true });
+  const otherwise = (event: RecordedEvent) => assert.ok(!isFieldErasureNotice(event));
+  await client.groups.handle('raw', { sources: 'all', otherwise, untilIdle: true });
   const stop = new AbortController();
   const onProgress = () => stop.abort();
   const following = client.subscribe({

@@ -7,6 +7,7 @@ import { EraseResponse } from '../src/generated/varve/v1/cluster_service.js';
 import { LogServiceService } from '../src/generated/varve/v1/log_service.js';
 import { ConflictError, type Index, Share, Timer, VarveClient } from '../src/index.js';
 import { callVia } from '../src/routing/route.js';
+import { Count } from './counted.js';
 import { all } from './mock-node.js';
 
 const CODE = { name: 'code', fields: [{ data: '/code' }] };
@@ -46,7 +47,7 @@ test('a decision conflicts only with its own value', async () => {
   const seen: number[] = [];
 
   await log.decide(async (decision) => {
-    seen.push((await decision.read({ filter: by(7n) })).length);
+    seen.push(await decision.load(Count, { filter: by(7n) }));
     await log.append(event(decision.attempt === 1 ? 7 : 8));
     return event('7');
   });
@@ -60,7 +61,7 @@ test('a decision on an empty log conflicts with a recreated index', async () => 
 
   const decided = log.decide(
     async (decision) => {
-      await decision.read({ filter: by(7) });
+      await decision.load(Count, { filter: by(7) });
       await log.indexes.drop('code');
       await log.indexes.ensure(CODE);
       return event(7);
@@ -126,7 +127,11 @@ test('reactions record their cause, and ignore an unusable correlation id', asyn
   ];
 
   await client.groups.create(group);
-  await client.groups.consume(group, (_, { append }) => append(reaction, { log: 'effects' }), { untilIdle: true });
+  await client.groups.handle(group, {
+    sources: 'all',
+    otherwise: (_, { append }) => append(reaction, { log: 'effects' }),
+    untilIdle: true,
+  });
 
   assert.deepEqual(
     (await all(effects.read({ source: 's' }))).map(({ metadata }) => metadata.toString()),

@@ -2,7 +2,7 @@
 // It needs the nodes and the gateway of "varve demo".
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { type Intent, type IntentDecider, Refusal, VarveClient } from '../src/index.js';
+import { type Intent, type IntentCommand, Rejection, VarveClient } from '../src/index.js';
 
 /** As much of varve-local.js as is used here. */
 interface Device {
@@ -25,7 +25,7 @@ async function openDevice(log: string): Promise<Device> {
   return device;
 }
 
-async function decideAll(log: string, deciders: Record<string, IntentDecider>, ...devices: Device[]): Promise<void> {
+async function decideAll(log: string, deciders: Record<string, IntentCommand>, ...devices: Device[]): Promise<void> {
   await Promise.all(devices.map((device) => device.drained()));
   await client.intents.decide({ name: 'g', log }, deciders, { untilIdle: true, concurrency: 4 });
 }
@@ -33,9 +33,9 @@ async function decideAll(log: string, deciders: Record<string, IntentDecider>, .
 test('of many who want one thing one gets it, and a rewound group decides nothing again', async () => {
   const devices = await Promise.all([1, 2, 3, 4].map(() => openDevice('my-race')));
   const asked: Intent[] = [];
-  const Claim: IntentDecider = async (intent, decision) => {
+  const Claim: IntentCommand = async (intent, decision) => {
     asked.push(intent);
-    if ((await decision.version('job')) > 0n) throw new Refusal('Taken', { job: intent.data });
+    if ((await decision.version('job')) > 0n) throw new Rejection('Taken', { job: intent.data });
     return { source: 'job', type: 'Claimed' };
   };
   const wishes = await Promise.all(devices.map((device) => device.intend({ type: 'Claim', data: 7 })));
@@ -62,7 +62,7 @@ test('what builds on a refusal, or is no JSON, is refused unasked', async () => 
   const yes = await device.intend({ type: 'Yes', data: {} });
   const onYes = await device.intend({ type: 'Yes', data: {}, buildsOn: yes.id });
 
-  await decideAll('my-chain', { Yes: () => [], No: () => Promise.reject(new Refusal('no')) }, device);
+  await decideAll('my-chain', { Yes: () => [], No: () => Promise.reject(new Rejection('no')) }, device);
 
   const verdicts = await Promise.all([no, onNo, bytes, yes, onYes].map(({ id }) => device.verdict(id)));
   assert.deepEqual(

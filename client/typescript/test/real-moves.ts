@@ -4,9 +4,9 @@ import { execFile } from 'node:child_process';
 import { after, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { type Handler, VarveClient } from '../src/index.js';
+import { eventType, type Handler, typeOnly, VarveClient } from '../src/index.js';
 import { all, until } from './mock-node.js';
-import { createTables, intoLines, lines } from './postgres.js';
+import { addLine, createTables, intoLines, lines } from './postgres.js';
 
 const [first = '', second = '', program = '', ...programArguments] = process.argv.slice(2);
 const client = new VarveClient({
@@ -31,14 +31,20 @@ function reactIn(source: string): Handler {
   return (event, context) => context.append({ source, type: 'Reacted', json: event.json() });
 }
 
-test('writers, a subscription, consumers and a projection follow a log there and back', async () => {
+test('writers, a subscription, consumers and a read model follow a log there and back', async () => {
   const orders = { filter: { anyOf: [{ source: 'orders' }] } };
   const prefixGroup = { name: 'all', logPrefix: 'tenant-' };
   await client.logs.create('tenant-a');
   await client.groups.create('own', orders);
   for (const { groups } of client.clusters) await groups.create(prefixGroup, orders);
   await createTables();
-  const projection = client.projection('orders', { ...intoLines, ...orders, logPrefix: '' });
+  const model = client.readModel('orders', {
+    ...intoLines,
+    sources: ['orders'],
+    events: [eventType('Ordered', typeOnly<number>())],
+    on: { Ordered: addLine },
+    logPrefix: '',
+  });
   const seen: Record<string, number[]> = { orders: [], own: [], prefix: [] };
   const written: number[] = [];
   const stop = new AbortController();
@@ -82,8 +88,8 @@ test('writers, a subscription, consumers and a projection follow a log there and
     await allSeen(written.length + 3);
     stopWriting.abort();
     await allSeen(written.length);
-    await projection.waitFor(await client.head());
-    assert.deepEqual(projection.failures, new Map());
+    await model.waitFor(await client.head(), { log: client.name });
+    assert.deepEqual(model.failures, new Map());
     stop.abort();
     await client.append({ source: 'end', type: 'Ended' });
   }
@@ -93,10 +99,12 @@ test('writers, a subscription, consumers and a projection follow a log there and
     write(),
     follow(),
     operate(),
-    projection.run(stop),
-    client.groups.consume('own', reactIn('own'), options),
+    model.run(stop),
+    client.groups.handle('own', { sources: 'all', ...options, otherwise: reactIn('own') }),
     client.intents.decide('intents', { Wish: () => [] }, options),
-    ...client.clusters.map(({ groups }) => groups.consume(prefixGroup, reactIn('prefix'), options)),
+    ...client.clusters.map(({ groups }) =>
+      groups.handle(prefixGroup, { sources: 'all', ...options, otherwise: reactIn('prefix') }),
+    ),
   ]);
 
   assert.deepEqual(seen, { orders: written, own: written, prefix: written });

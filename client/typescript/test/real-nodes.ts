@@ -14,6 +14,7 @@ import {
   typeOnly,
   VarveClient,
 } from '../src/index.js';
+import { Count } from './counted.js';
 import { all } from './mock-node.js';
 
 const targets = process.argv[2] ?? '';
@@ -102,8 +103,8 @@ test('decisions that race all count, and one with a stored id counts once', asyn
   const appendId = await log.newAppendId();
   const count = (options: object) =>
     log.decide(async (decision) => {
-      const { length } = await decision.read({ filter: { anyOf: [{ tags: ['counted'] }] } });
-      return { source: `count-${length + 1}`, type: 'T', tags: ['counted'] };
+      const counted = await decision.load(Count, { filter: { anyOf: [{ tags: ['counted'] }] } });
+      return { source: `count-${counted + 1}`, type: 'T', tags: ['counted'] };
     }, options);
 
   await Promise.all([{}, {}, {}, {}, { appendId }, { appendId }].map(count));
@@ -173,7 +174,13 @@ test('a group parks, resumes, skips and rewinds, and its reactions land once', a
     });
   };
   async function parkedAfterConsuming() {
-    await client.groups.consume(group, handler, { concurrency: 2, batchEvents: 2, untilIdle: true });
+    await client.groups.handle(group, {
+      sources: 'all',
+      otherwise: handler,
+      concurrency: 2,
+      batchEvents: 2,
+      untilIdle: true,
+    });
     return (await client.groups.describe(group)).parked.map(
       ({ source, version, error }) => `${source} ${version}: ${error}`,
     );
@@ -192,7 +199,7 @@ test('a group parks, resumes, skips and rewinds, and its reactions land once', a
   assert.deepEqual(await client.groups.create(group, group), group);
   assert.deepEqual(await client.groups.update(group, { retryParkedMs: 5000 }), { ...group, retryParkedMs: 5000 });
   assert.equal(await client.groups.delete(group), true);
-  await assert.rejects(client.groups.consume(group, handler), { code: 'GROUP_NOT_FOUND' });
+  await assert.rejects(client.groups.describe(group), { code: 'GROUP_NOT_FOUND' });
 });
 
 test('a consumer that is stopped has all its acknowledgements confirmed, and the next takes the rest in order', async () => {
@@ -208,9 +215,15 @@ test('a consumer that is stopped has all its acknowledgements confirmed, and the
     if (++handled === 1000) stop.abort();
   };
 
-  await client.groups.consume(group, handler, { concurrency: 4, signal: stop.signal, onConfirmed: () => confirmed++ });
+  await client.groups.handle(group, {
+    sources: 'all',
+    otherwise: handler,
+    concurrency: 4,
+    signal: stop.signal,
+    onConfirmed: () => confirmed++,
+  });
   assert.equal(confirmed, handled);
-  await client.groups.consume(group, handler, { concurrency: 4, untilIdle: true });
+  await client.groups.handle(group, { sources: 'all', otherwise: handler, concurrency: 4, untilIdle: true });
 
   assert.equal(handled, 3000);
   assert.deepEqual([...versions.values()], Array<bigint>(500).fill(6n));

@@ -6,14 +6,15 @@ import pg from 'pg';
 import { withOrigin } from '../src/append/origins.js';
 import {
   type Appended,
-  CHECKPOINT_DDL,
   eventType,
   type Log,
   NewerEventError,
   pgTransaction,
   type ReadModelOptions,
+  type RecordedEvent,
   VarveClient,
 } from '../src/index.js';
+import { CHECKPOINT_DDL } from '../src/projection/checkpoints.js';
 import { given } from '../src/testing/index.js';
 import { Account, Deposited, events, NotEnoughMoney, redeem, Redeemed, withdraw, Withdrawn } from './bank.js';
 import { until } from './mock-node.js';
@@ -504,30 +505,85 @@ for (const [mistake, handler] of [
     assert.equal(await table(), '');
   });
 
-test('a raw projection warns of a changed filter, a shared name, a missing await and an unused connection', async (t) => {
-  const { client, pool, run, warnings, warned } = await shop(t);
-  await pool.query(CHECKPOINT_DDL);
-  const { lastPosition } = await client.append(Array.from({ length: 20 }, () => Deposited('a', { amount: 1 })));
-  const start = (name: string, types: string[], handler: (event: unknown, sql: pg.PoolClient) => unknown) =>
-    run(client.projection(name, { transaction: pgTransaction(pool), filter: { anyOf: [{ types }] }, handler }));
-  for (const types of [
-    ['Deposited', 'B'],
-    ['B', 'Deposited'],
-  ]) {
-    const projection = start('p', types, (_event, sql) => sql.query('SAVEPOINT s; ROLLBACK TO s; DELETE FROM entry'));
-    await projection.waitFor(lastPosition);
-    await projection.stop();
-  }
+test('handlers that write nothing on their connection are warned of', async (t) => {
+  const { client, pool, start, warnings, warned } = await shop(t);
+  const appendMany = () => client.append(Array.from({ length: 20 }, () => Deposited('account/a', { amount: 1 })));
+  const writing = start({
+    onReset: empty,
+    on: { Deposited: (_event, sql) => sql.query('SAVEPOINT s; ROLLBACK TO s; DELETE FROM entry') },
+  });
+  await writing.waitFor(await appendMany());
+  await writing.stop();
   assert.deepEqual(warnings, []);
 
-  start('p', ['Deposited'], () => undefined);
-  await warned(/the projection p has run with another filter/);
-  start('p', ['Deposited'], () => 'other');
-  await warned(/two projections are named p/);
-  start('q', ['Deposited'], (_event, sql) => void sql.query('SELECT 1'));
-  await warned(/projection q has returned before its statement/);
-  start('r', ['Deposited'], () => pool.query('SELECT 1'));
-  await warned(/projection r writes nothing on its connection/);
+  start({ on: { Deposited: () => pool.query('SELECT 1') } });
+  await appendMany();
+  await warned(/read model entries writes nothing on its connection/);
+});
+
+/** As a projection has recorded them. The last two select the prefix `account/`. */
+const FILTER_DIGESTS = {
+  none: '6d53203fe6fa4ee077e1a3b0c8408d02',
+  prefix: '5120588f75db2cecc38a7ad12d6902a5',
+  handledTypes: 'da72beaa309ca922d73d3e8a28fe9060',
+};
+
+/** Leaves what a projection leaves after the log's current events. */
+async function projected({ client, pool }: Awaited<ReturnType<typeof shop>>, digest?: string): Promise<void> {
+  const head = await client.head();
+  const add = (...row: unknown[]) => pool.query('INSERT INTO varve_log_checkpoint VALUES ($1, $2, $3, $4)', row);
+  await pool.query(`${CHECKPOINT_DDL}; INSERT INTO entry VALUES ('account/old', 100)`);
+  await add('entries', client.name, client.identity, head);
+  if (digest) await add('$filter', 'entries', digest, 0);
+}
+
+for (const filter of ['unrecorded', 'none', 'prefix', 'handledTypes'] as const)
+  test(`a projection's checkpoints are adopted once, with its tables; filter: ${filter}`, async (t) => {
+    const fixture = await shop(t);
+    const { client, define, start, deposit, table, warnings } = fixture;
+    for (const amount of [60, 40]) await deposit('old', amount);
+    await client.rules.trim('account/old', 1n);
+    await projected(fixture, filter === 'unrecorded' ? undefined : FILTER_DIGESTS[filter]);
+    const adopting = { adoptCheckpoints: true, onReset: empty };
+    await assert.rejects(define({ onReset: empty }).run(), /set adoptCheckpoints/);
+
+    const last = await deposit('ada', 1);
+    const instances = [start(adopting), start(adopting)];
+    for (const model of instances) await model.waitFor(last);
+    assert.deepEqual([await table(), warnings], ['ada=1 old=100', []]);
+
+    await start().waitFor(await deposit('ada', 2));
+    await assert.rejects(define({ ...adopting, sources: 'all' }).run(), /has run with the sources account/);
+    for (const model of instances) await model.stop();
+    await start({ ...adopting, generation: 2, onMissing: () => undefined }).waitFor(undefined);
+    assert.equal(await table(), 'ada=1+2 old=40');
+  });
+
+test('checkpoints are not adopted if the projection may have passed events that the read model needs', async (t) => {
+  const fixture = await shop(t);
+  const { client, pool, define, start, deposit, table } = fixture;
+  const refused = (options: Options, why: RegExp) =>
+    assert.rejects(define({ adoptCheckpoints: true, onReset: empty, ...options }).run(), why);
+  await client.append(Frozen('account/old'));
+  await projected(fixture, FILTER_DIGESTS.handledTypes);
+
+  await refused({ log: 'default' }, /a projection of the log t/);
+  await refused({ sources: 'all' }, /filter may have omitted/);
+  await refused({ on: both }, /filter may have omitted/);
+  await refused({}, /cannot adopt its checkpoints: .*Frozen/);
+
+  await pool.query("DELETE FROM varve_log_checkpoint WHERE projection = '$filter'");
+  const known = { events: [...events, Frozen], on: both };
+  await start({ ...known, adoptCheckpoints: true }).waitFor(await deposit('ada', 1));
+  assert.equal(await table(), 'ada=1 old=100');
+  await refused({ ...known, on: { ...both, Frozen: () => undefined } }, /has skipped a 'Frozen'/);
+});
+
+test('without checkpoints, adoptCheckpoints has no effect', async (t) => {
+  const { pool, start, deposit, table } = await shop(t);
+  await pool.query("INSERT INTO entry VALUES ('account/old', 100)");
+  await start({ adoptCheckpoints: true, onReset: empty }).waitFor(await deposit('ada', 1));
+  assert.equal(await table(), 'ada=1');
 });
 
 test('a read model parks and retries on SQLite', async (t) => {
@@ -596,13 +652,55 @@ test('a typed consumer refuses returned events, and other handlers in its group'
   );
 });
 
+test('beside typed handlers, otherwise gets the events that are neither ignored nor deferred', async (t) => {
+  const { client, deposit } = await shop(t);
+  await deposit('ada', 1);
+  await client.append([Withdrawn('account/ada', { amount: 1 }), { source: 'account/ada', type: 'Viewed' }]);
+  await client.append([Frozen('account/ada'), Withdrawn('other', { amount: 2 })]);
+  await client.append({ source: 'account/ada', type: 'Withdrawn', metadata: '{"eventGeneration":2}' });
+  const seen: unknown[] = [];
+
+  await client.groups.handle('g', {
+    sources: ['account/'],
+    events,
+    ignore: ['Viewed'],
+    on: { Deposited: ({ data }) => seen.push(data.amount) },
+    otherwise: (event) => seen.push(`${event.type} ${event.data.toString()}`),
+    untilIdle: true,
+  });
+
+  assert.deepEqual(seen, [1, 'Withdrawn {"amount":1}', 'Frozen {}']);
+  assert.match((await client.groups.describe('g')).failing[0]?.error ?? '', /knows generation 2 of Withdrawn/);
+});
+
+test('otherwise alone gets any type of its sources, or continues an existing group with its filter', async (t) => {
+  const { client, deposit } = await shop(t);
+  const seen: string[] = [];
+  const otherwise = ({ source, type }: RecordedEvent) => seen.push(`${source} ${type}`);
+  const handle = (group: string, sources: string[] | 'all') =>
+    client.groups.handle(group, { sources, otherwise, untilIdle: true });
+  await client.append([Frozen('account/ada'), Frozen('other')]);
+  await handle('new', ['account/']);
+  assert.deepEqual(seen.splice(0), ['account/ada Frozen']);
+  await assert.rejects(handle('new', 'all'), /widen it first/);
+
+  await client.groups.create('existing', { filter: { anyOf: [{ types: ['Frozen'] }] }, start: 1n });
+  await deposit('bob', 1);
+  await handle('existing', 'all');
+  assert.deepEqual(seen, ['other Frozen']);
+});
+
 test('a consumer reports parked sources when it starts', async (t) => {
   const { client, deposit, warnings } = await shop(t);
   await deposit('ada', 1);
   await client.groups.create('mail', { attempts: 1 });
-  await client.groups.consume('mail', () => Promise.reject(new Error('a typo')), { untilIdle: true });
+  await client.groups.handle('mail', {
+    sources: 'all',
+    otherwise: () => Promise.reject(new Error('a typo')),
+    untilIdle: true,
+  });
   warnings.length = 0;
-  await client.groups.consume('mail', () => undefined, { untilIdle: true });
+  await client.groups.handle('mail', { sources: 'all', otherwise: () => undefined, untilIdle: true });
   assert.match(warnings.join(), /has parked sources .1.* 'varve group resume mail'; account.ada failed with: a typo/);
 });
 

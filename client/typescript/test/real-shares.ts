@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { Append } from '../src/generated/varve/v1/append.js';
 import { LogServiceService } from '../src/generated/varve/v1/log_service.js';
-import { type IntentDecider, type Log, Refusal, Share, Timer, VarveClient } from '../src/index.js';
+import { type IntentCommand, type Log, Rejection, Share, Timer, VarveClient } from '../src/index.js';
 import { callVia } from '../src/routing/route.js';
 import { all } from './mock-node.js';
 
@@ -70,10 +70,10 @@ for (const [before, meanwhile, verdict, invited] of [
     const log = await freshLog(meanwhile.toLowerCase());
     await pushInvite(log);
     await log.append(Share[before](ADA, 'p/1/'));
-    const Invite: IntentDecider = async (intent, decision) => {
+    const Invite: IntentCommand = async (intent, decision) => {
       const allowed = await decision.hasShare(intent, 'p/1/', 'readAndAppend');
       if (decision.attempt === 1) await log.append(Share[meanwhile](ADA, 'p/1/'));
-      if (!allowed) throw new Refusal('no');
+      if (!allowed) throw new Rejection('no');
       return [EVENT, Share.read(BOB, 'p/1/')];
     };
 

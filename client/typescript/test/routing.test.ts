@@ -119,7 +119,7 @@ for (const [name, target] of [
       client.groups.create('g'),
     ]);
     const stop = new AbortController();
-    const consuming = client.groups.consume('g', () => undefined, { signal: stop.signal });
+    const consuming = client.groups.handle('g', { sources: 'all', otherwise: () => undefined, signal: stop.signal });
     const aborted = assert.rejects(client.head({ signal: stop.signal }), { code: 'ABORTED' });
 
     await until(() => b.calls.filter((method) => method === 'ListMoves').length >= 3);
@@ -165,7 +165,7 @@ test('a consumer follows without its deliveries, and cancels their handlers', as
   const [atA, atB] = [deliverOnJoin(a, 1n), deliverOnJoin(b, 2n)];
   const { handler, contexts, finish } = gated();
   const stop = new AbortController();
-  const consuming = client.groups.consume('g', handler, { signal: stop.signal });
+  const consuming = client.groups.handle('g', { sources: 'all', otherwise: handler, signal: stop.signal });
   await until(() => contexts[0]);
 
   atA[0]?.call.emit('error', statusOf(move()));
@@ -183,19 +183,20 @@ test('a consumer follows without its deliveries, and cancels their handlers', as
 test('a prefix consumer stays in its cluster, and its reactions follow the log', async (context) => {
   const { a, b, client } = await twoClusters(context);
   const group = { name: 'g', logPrefix: 't-' };
-  b.onCall = (method) => (method === 'Consume' ? OPEN : MOVED);
+  b.onCall = (method) => (['DescribeGroup', 'Consume'].includes(method) ? OPEN : MOVED);
   deliverOnJoin(b, 1n);
   const stop = new AbortController();
 
-  await client.clusters[1]?.groups.consume(group, (_event, { append }) => append(EVENT).finally(() => stop.abort()), {
+  await client.clusters[1]?.groups.handle(group, {
+    sources: 'all',
+    otherwise: (_event, { append }) => append(EVENT).finally(() => stop.abort()),
     signal: stop.signal,
   });
 
   assert.equal(a.appends[0]?.reaction?.log, 'tenant');
-  await assert.rejects(
-    client.groups.consume(group, () => undefined),
-    { field: 'group.logPrefix' },
-  );
+  await assert.rejects(client.groups.handle(group, { sources: 'all', otherwise: () => undefined }), {
+    field: 'group.logPrefix',
+  });
 });
 
 test('a name that is open in two clusters is refused, except default', async (context) => {

@@ -1,6 +1,6 @@
 // The group and intent handlers that ../../scenarios/README.md specifies.
 import assert from 'node:assert/strict';
-import { type ConsumeOptions, type Handler, Refusal, type VarveClient } from '../src/index.js';
+import { aggregate, type ConsumeOptions, eventType, type Handler, Rejection, type VarveClient } from '../src/index.js';
 import { typedDecider } from '../src/intents.js';
 import { handle } from './scenario-model.js';
 
@@ -19,13 +19,15 @@ function actionOf(data: unknown): string {
   return data.action;
 }
 
+const Occupied = aggregate({ events: [eventType('Taken'), eventType('T0')], initial: () => false, evolve: () => true });
+
 const Wish = typedDecider(actionOf, async ({ data: action, id, client, user, rights, buildsOn, log }, decision) => {
-  if (action === 'echo') throw new Refusal('Asker', { id, client, user, rights, buildsOn, log });
-  if (action === 'refuse') throw new Refusal('sold out');
+  if (action === 'echo') throw new Rejection('Asker', { id, client, user, rights, buildsOn, log });
+  if (action === 'refuse') throw new Rejection('sold out');
   if (action === 'fail') throw failure();
   if (action !== 'take') return [];
-  const last = (await decision.read({ source: 'seat' })).at(-1);
-  if (last) throw new Refusal('Occupied', { version: last.version });
+  if (await decision.load(Occupied, 'seat'))
+    throw new Rejection('Occupied', { version: await decision.version('seat') });
   return { source: 'seat', type: 'Taken', tags: ['own'], json: { by: client } };
 });
 
@@ -46,7 +48,9 @@ export class ScenarioWorker {
   perform(client: VarveClient, call: WorkerCall, results: string[]): void {
     const { signal } = this.stopping;
     if (call.call === 'consume')
-      this.watch(client.groups.consume('g', this.handle, { ...this.optionsOf(call), signal }));
+      this.watch(
+        client.groups.handle('g', { sources: 'all', ...this.optionsOf(call), otherwise: this.handle, signal }),
+      );
     if (call.call === 'decide')
       this.watch(client.intents.decide('g', { Wish, Ping }, { generations: { Wish: 1 }, signal }));
     if (call.call === 'handle') this.watch(handle(client, (text) => this.reports.push(text), signal));
@@ -65,7 +69,7 @@ export class ScenarioWorker {
       batchEvents: 10,
       onConfirmed: (number) => this.reports.push(`confirmed ${number}`),
       onErased: notices ? ({ source, reason }) => this.reports.push(`erased ${source} ${reason}`) : undefined,
-      onMissing: notices ? ({ position }) => this.reports.push(`missing ${position}`) : undefined,
+      onMissing: notices ? ({ position }) => this.reports.push(`missing ${position}`) : this.handle,
     };
   }
 
@@ -82,7 +86,7 @@ export class ScenarioWorker {
     const outcome = await new Promise((resolve) => this.waiting.set(name, resolve));
     signal.removeEventListener('abort', cancelled);
     if (outcome === 'failing') throw failure();
-    if (outcome === 'refusing') throw new Refusal('not now');
+    if (outcome === 'refusing') throw new Error('not now');
     if (outcome === 'reacting') await append({ source: 'out', type: 'Reacted' });
   };
 }

@@ -1,6 +1,5 @@
-// An in-memory SQLite database with the checkpoint table.
+// An in-memory SQLite database.
 import { DatabaseSync } from 'node:sqlite';
-import { CHECKPOINT_DDL } from '../src/index.js';
 
 export interface Sqlite {
   query(sql: string): Promise<{ rows: object[] }>;
@@ -15,7 +14,6 @@ export async function withSqlite(use: (connection: Sqlite) => Promise<void>): Pr
       .all()
       .map((row) => ({ ...row }));
   try {
-    database.exec(CHECKPOINT_DDL);
     await use({ query: (sql) => Promise.resolve().then(() => ({ rows: rows(sql) })) });
   } finally {
     database.close();

@@ -61,11 +61,11 @@ test('an acknowledgement is sent before the next handler blocks the process', as
   await run(
     node.address,
     `import { existsSync } from 'node:fs';
-     await client.groups.consume('g', ({ source }) => {
+     await client.groups.handle('g', { sources: 'all', otherwise({ source }) {
        if (source === 's1') return;
        while (existsSync(${JSON.stringify(gate)}));
        process.exit();
-     });`,
+     } });`,
   );
 });
 
@@ -90,7 +90,7 @@ test('close() lets the process end, with streams of every kind open', async (con
 
   const printed = await run(
     node.address,
-    `const consuming = client.groups.consume('g', () => {}).catch((error) => error.code);
+    `const consuming = client.groups.handle('g', { sources: 'all', otherwise() {} }).catch((error) => error.code);
      await client.subscribe().next();
      await client.append({ source: 's', type: 'T' });
      client.close();

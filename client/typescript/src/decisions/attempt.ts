@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Condition } from '../append/types.js';
 import { clock } from '../clock.js';
-import { VarveError } from '../errors.js';
-import { type NewEvent, OwnType, type RecordedEvent } from '../events.js';
+import type { NewEvent } from '../events.js';
 import { indexNames } from '../filter-messages.js';
 import type { Filter } from '../filters.js';
 import type { Aggregate } from '../model/aggregate.js';
@@ -11,7 +10,7 @@ import type { Caller, ShareCheck } from '../shares.js';
 import { isFailedCall } from './failures.js';
 import { snapshotOf } from './snapshot.js';
 import { turnLength } from './turns.js';
-import type { DecideOptions, DecisionLog } from './types.js';
+import type { DecisionLog } from './types.js';
 
 /**
  * How a run reads: states that may be stale, current ones, or all at one position, to repeat an earlier run.
@@ -41,7 +40,6 @@ export class Attempt {
     readonly number: number,
     private readonly reading: Reading,
     log: DecisionLog,
-    private readonly options: DecideOptions,
   ) {
     this.log = this.repeated ? snapshotOf(log) : log;
   }
@@ -75,32 +73,6 @@ export class Attempt {
     this.observe(loaded.selected, loaded.reached, began);
     this.loads.push(loaded as Loaded<unknown>);
     return loaded;
-  }
-
-  async read(selection: Selected): Promise<RecordedEvent[]> {
-    const began = clock.now();
-    const read = this.log.read({ ...selection, tellMissing: true });
-    const events = [];
-    for await (const event of read.events()) events.push(event);
-    this.observe(selection, (selection.filter ? read.head : events.at(-1)?.version) ?? 0n, began);
-    const gone = this.options.includeGone
-      ? undefined
-      : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
-    if (gone) {
-      const how =
-        gone.type === OwnType.ERASED
-          ? `the event at position ${gone.position} is erased`
-          : `events up to position ${gone.position} have expired`;
-      const narrow =
-        selection.source === undefined && gone.type === OwnType.MISSING
-          ? '. An expired event may have matched the filter: it had a tag of the same name or a value in the index, or it expired before the index was ready or format level 8 was active. To narrow the filter, add its event types, source type or source'
-          : '';
-      throw new VarveError(
-        'EVENTS_GONE',
-        `the decision reads ${selection.source ?? 'a filter'}, but ${how}; set includeGone to decide all the same${narrow}`,
-      );
-    }
-    return events;
   }
 
   async version(source: string): Promise<bigint> {

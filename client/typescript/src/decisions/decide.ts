@@ -59,7 +59,7 @@ class Execution {
 
   async runOnce(log: DecisionLog): Promise<Outcome> {
     const { appendId } = this.options;
-    const attempt = new Attempt(this.number, this.nextReading, log, this.options);
+    const attempt = new Attempt(this.number, this.nextReading, log);
     this.nextReading = 'current';
     try {
       return (appendId && (await log.getAppend(appendId))) ?? (await this.decideAndAppend(attempt));

@@ -1,15 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { atMostOne, invalid } from '../checks.js';
+import { invalid } from '../checks.js';
 import { Rejection, VarveError } from '../errors.js';
-import type { NewEvent, RecordedEvent } from '../events.js';
-import { copyFilter } from '../filter-messages.js';
-import type { Filter, Selection } from '../filters.js';
+import type { NewEvent } from '../events.js';
 import { checkCanMatch, foldPending, type PendingEvent, pendingIn, toPending } from '../model/new-events.js';
 import type { Loaded, Selected, StateLog } from '../model/state-loader.js';
-import { checkShape, SHAPES } from '../shapes.js';
 import type { Caller } from '../shares.js';
 import type { Attempt } from './attempt.js';
-import type { Command, CommandDecision } from './types.js';
+import type { Command, Decision } from './types.js';
 
 /** The decision whose command has started the current code. */
 const deciding = new AsyncLocalStorage<RunningDecision | undefined>();
@@ -19,7 +16,7 @@ const deciding = new AsyncLocalStorage<RunningDecision | undefined>();
  *
  * @internal
  */
-export function currentDecision(): (CommandDecision & { readonly log: StateLog }) | undefined {
+export function currentDecision(): (Decision & { readonly log: StateLog }) | undefined {
   const decision = deciding.getStore();
   return decision?.isDeciding ? decision : undefined;
 }
@@ -43,7 +40,7 @@ export function sequence(...commands: readonly Command[]): Command {
  *
  * @internal
  */
-export class RunningDecision implements CommandDecision {
+export class RunningDecision implements Decision {
   readonly attempt: number;
   private readonly loads: Loaded<unknown>[] = [];
   /** The events of each sequence that the command has run. */
@@ -102,24 +99,12 @@ export class RunningDecision implements CommandDecision {
   }
 
   /** Bound, so that a command can destructure it. */
-  readonly load: CommandDecision['load'] = (aggregate, what) =>
+  readonly load: Decision['load'] = (aggregate, what) =>
     this.track(async (own) => {
       const loaded = await this.reads.load(aggregate, what);
       own.loads.push(loaded as Loaded<unknown>);
       return foldPending(loaded, loaded.state, own.pendingIn(loaded.selected, loaded.reached)).state;
     });
-
-  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
-    return this.track(async (own) => {
-      checkShape('what', what, SHAPES.decisionRead);
-      atMostOne(what as Selection, 'source', 'filter');
-      const selected = 'filter' in what ? { filter: copyFilter(what.filter) } : { source: what.source };
-      if (!selected.filter && !selected.source) throw invalid('source', 'a decision reads a source or a filter');
-      this.log.cluster.warnIfUnrestricted(what);
-      const events = await this.reads.read(selected);
-      return [...events, ...own.pendingIn(selected, events.at(-1)?.version ?? 0n).map(({ event }) => event)];
-    });
-  }
 
   version(source: string): Promise<bigint> {
     return this.track(async (own) => {

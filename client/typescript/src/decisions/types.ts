@@ -1,6 +1,5 @@
 import type { Appended, AppendId, AppendOptions } from '../append/types.js';
-import type { NewEvent, RecordedEvent } from '../events.js';
-import type { Filter } from '../filters.js';
+import type { NewEvent } from '../events.js';
 import type { Aggregate, StateSelection } from '../model/aggregate.js';
 import type { ReadableEventType } from '../model/event-type.js';
 import type { StateLog } from '../model/state-loader.js';
@@ -15,27 +14,6 @@ export interface Decision {
   /** Counts the attempts, from 1. */
   readonly attempt: number;
   /**
-   * All events of a source, or all that match a filter of `anyOf`, oldest first.
-   *
-   * @deprecated Use {@link CommandDecision.load}, whose fold also gets each event's record.
-   */
-  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]>;
-  /** A source's version, without reading its events; `0n` if it has none. */
-  version(source: string): Promise<bigint>;
-  /** Whether the shares of a caller, such as an intent, give at least this access. See `Log.checkShare`. */
-  hasShare(caller: Caller, source: string, access: 'read' | 'readAndAppend'): Promise<boolean>;
-}
-
-/**
- * Reads, and returns the events to append, or none.
- *
- * @deprecated Use {@link Command}, whose decision can also load aggregates.
- */
-export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
-
-/** A decision that can also load aggregates. */
-export interface CommandDecision extends Decision {
-  /**
    * Returns the current state of a source, or of the events with declared tags or of a filter. The state is the
    * caller's own copy. In a `sequence`, it includes the events of the earlier commands. In a command's first run, a
    * source's state may be stale. Unless that run commits, it is repeated on current states.
@@ -43,24 +21,22 @@ export interface CommandDecision extends Decision {
    * @throws NewerEventError at a type or generation that the aggregate does not know
    */
   readonly load: <S, E extends ReadableEventType>(aggregate: Aggregate<S, E>, what: StateSelection<E>) => Promise<S>;
+  /** A source's version, without reading its events; `0n` if it has none. */
+  version(source: string): Promise<bigint>;
+  /** Whether the shares of a caller, such as an intent, give at least this access. See `Log.checkShare`. */
+  hasShare(caller: Caller, source: string, access: 'read' | 'readAndAppend'): Promise<boolean>;
 }
 
 /**
  * Loads states, and returns the events to append, or none. It rejects by throwing a `Rejection`. It runs again after a
  * conflict, so it must have no other effect.
  */
-export interface Command {
-  (decision: CommandDecision): ReturnType<Decider>;
-  /** As of any function. With a property, a method that takes only a `Decider` can still override `decide`. */
-  readonly name: string;
-}
+export type Command = (decision: Decision) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
 
 /** Here `timeoutMs` holds for each read, each append, and each wait for a turn, after which the command runs anyway. */
 export interface DecideOptions extends CallOptions {
   /** How often to decide before the last `ConflictError` is thrown, 1 to 1,000,000. Default: 20. */
   attempts?: number;
-  /** Whether `read` returns events of the types `OwnType.ERASED` and `OwnType.MISSING`. Otherwise it throws `EVENTS_GONE`. */
-  includeGone?: boolean;
   /** If an append with this id has landed, its answer is returned and nothing is decided. */
   appendId?: AppendId;
 }

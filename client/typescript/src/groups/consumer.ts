@@ -57,7 +57,6 @@ export class Consumer {
     handler: Handler,
     private readonly options: DispatchOptions,
   ) {
-    if (typeof handler !== 'function') throw invalid('handler', 'must be a function');
     this.dispatch = new HandlerDispatch(client, group.name, handler, options);
     this.pool = new HandlerPool(integer('concurrency', options.concurrency ?? 1, 1, 1024), {
       handle: (delivery) => this.handle(delivery),

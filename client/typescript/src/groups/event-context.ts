@@ -5,10 +5,10 @@ import type { RecordedEvent } from '../events.js';
 import type { Log } from '../log.js';
 import { checkShape, type Shape, SHAPES } from '../shapes.js';
 import type { OpenDelivery } from './open-delivery.js';
-import type { CommandContext, ReactionOptions } from './types.js';
+import type { HandlerContext, ReactionOptions } from './types.js';
 
 /** The context of one call of a handler. Its functions are bound, so that handlers can destructure it. */
-export class EventContext implements CommandContext {
+export class EventContext implements HandlerContext {
   readonly log: string;
   readonly delivery: bigint;
   /** The logs in which a reaction is under way, has landed, or may have. */
@@ -34,11 +34,11 @@ export class EventContext implements CommandContext {
     if (!this.over) this.open.moreTime();
   };
 
-  readonly append: CommandContext['append'] = (events, options = {}) =>
+  readonly append: HandlerContext['append'] = (events, options = {}) =>
     this.react(options, SHAPES.append, (log, reaction) => log.appendFor(reaction, events, options));
 
-  readonly decide: CommandContext['decide'] = (decider, options = {}) =>
-    this.react(options, SHAPES.decide, (log, reaction) => log.decideFor(reaction, decider, options));
+  readonly decide: HandlerContext['decide'] = (command, options = {}) =>
+    this.react(options, SHAPES.decide, (log, reaction) => log.decideFor(reaction, command, options));
 
   /** Waits for reactions that the handler has not awaited, and throws if one fails: the event must come again then. */
   async finish(): Promise<void> {

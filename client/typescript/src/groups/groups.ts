@@ -1,7 +1,7 @@
 import { integer, invalid, MAX_UINT32, position, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
-import type { FieldErasureHandler } from '../events.js';
+import { warnIfRunningAtExit } from '../exit-warning.js';
 import { type GroupName as WireName, GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { ReadableEventType } from '../model/event-type.js';
 import type { CallOptions } from '../options.js';
@@ -13,8 +13,8 @@ import { isRetriable } from '../transport/failure.js';
 import { Backoff } from '../waiting.js';
 import { toDate } from '../wire.js';
 import { Consumer } from './consumer.js';
+import { GroupHandlers } from './group-handlers.js';
 import { fromGroup, toGroup, toGroupName, toGroupStart } from './messages.js';
-import { TypedConsumer } from './typed-consumer.js';
 import type {
   ConsumeOptions,
   CreateGroupOptions,
@@ -24,7 +24,7 @@ import type {
   GroupStart,
   HandleOptions,
   Handler,
-  HandlerContext,
+  OtherwiseOptions,
   UpdateGroupOptions,
 } from './types.js';
 
@@ -60,52 +60,39 @@ export class Groups {
     return fromGroup((await callVia(this.route(name), Service.updateGroup, request, options)).group);
   }
 
+  /** Like the other signature, with a handler for events of any type. */
+  handle<E extends ReadableEventType = never>(group: GroupName, options: OtherwiseOptions<E>): Promise<void>;
   /**
-   * Hands an existing group's undecoded events to a handler. It runs and ends as {@link handle} does.
-   *
-   * @deprecated Use {@link handle}.
-   */
-  consume(
-    group: GroupName,
-    handler: Handler,
-    options?: ConsumeOptions & FieldErasureHandler<[HandlerContext]>,
-  ): Promise<void>;
-  /** @deprecated Use {@link handle}. */
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
-  consume(group: GroupName, handler: Handler, options?: ConsumeOptions): Promise<void>;
-  async consume(group: GroupName, handler: Handler, options: ConsumeOptions = {}): Promise<void> {
-    const name = this.named(group, options, SHAPES.consume);
-    await new Consumer(this.client, this.route(name), name, handler, options).run();
-  }
-
-  /**
-   * Hands a group's events to typed handlers until the options' signal aborts or, with `untilIdle`, none is left. It
-   * creates the group if it is missing. Each source's events come in order, one at a time, and at least once. An event of
-   * an unknown type or generation is left to a newer instance, and holds up only its source.
+   * Hands a group's events to handlers until the options' signal aborts or, with `untilIdle`, none is left. It creates
+   * the group if it is missing. Each source's events come in order, one at a time, and at least once. An event of an
+   * unknown type or generation is left to a newer instance, and holds up only its source.
    *
    * The consumer outlasts any outage; it rejects if the group is deleted, its rights end, its log is replaced, the client
    * is closed, or more than `concurrency` + 64 timed-out handlers are still running.
    *
    * @throws VarveError `INVALID_ARGUMENT` if the group exists with a filter that omits some of the handlers' events
    */
-  async handle<E extends ReadableEventType>(group: GroupName, options: HandleOptions<E>): Promise<void> {
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- a union would not infer the event of onFieldsErased
+  handle<E extends ReadableEventType>(group: GroupName, options: HandleOptions<E>): Promise<void>;
+  async handle<E extends ReadableEventType>(
+    group: GroupName,
+    options: HandleOptions<E> | OtherwiseOptions<E>,
+  ): Promise<void> {
     const name = this.named(group, options, SHAPES.handle);
-    const consumer = new TypedConsumer(this.client, name.name, options);
+    const handlers = new GroupHandlers(this.client, name, options);
+    const consumer = new Consumer(this.client, this.route(name), name, handlers.handle, handlers.dispatchOptions());
     const { start, signal, timeToAnswerMs, attempts, backoffMs, maxBackoffMs, maxBehind, retryParkedMs } = options;
     const settings = { timeToAnswerMs, attempts, backoffMs, maxBackoffMs, maxBehind, retryParkedMs };
-    const existing = await this.createIfMissing(group, {
-      ...settings,
-      filter: consumer.handlers.filter,
-      start,
-      signal,
-    });
+    const existing = await this.createIfMissing(group, { ...settings, filter: handlers.typed.filter, start, signal });
     if (!existing) return;
-    consumer.checkFilter(existing);
-    const over = new AbortController();
-    if (name.log) void consumer.handlers.checkSources(this.client.log(name.log), `the group ${name.name}`, over.signal);
-    const run = () =>
-      new Consumer(this.client, this.route(name), name, consumer.handle, consumer.consumeOptions()).run();
-    await consumer.runAlone(name, run).finally(() => over.abort());
+    handlers.checkFilter(existing);
+    await handlers.runAlone(() => consumer.run());
+  }
+
+  /** @internal */
+  async consumeIntents(group: GroupName, handler: Handler, options: ConsumeOptions): Promise<void> {
+    const name = this.named(group, options, SHAPES.intents);
+    await new Consumer(this.client, this.route(name), name, handler, options).run();
   }
 
   /**
@@ -130,6 +117,8 @@ export class Groups {
       await cluster.pauseEndless('a consumer', backoff, error as VarveError, cluster.signals({ signal }));
       return undefined;
     };
+    const what = `a consumer of the group ${toGroupName(group, this.client.name).name}`;
+    const cancelExitWarning = warnIfRunningAtExit(what, cluster.signals({ signal }));
     try {
       for (;;) {
         const existing = await attempt().catch(pause);
@@ -138,6 +127,8 @@ export class Groups {
     } catch (error) {
       if (hasCode(error, 'ABORTED')) return undefined;
       throw error;
+    } finally {
+      cancelExitWarning();
     }
   }
 

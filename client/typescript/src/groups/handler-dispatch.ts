@@ -2,31 +2,24 @@ import { types } from 'node:util';
 import { deferralIn, withCauses } from '../causes.js';
 import type { ClientContext } from '../client-context.js';
 import { Rejection, VarveError } from '../errors.js';
-import {
-  type FieldErasureHandler,
-  isFieldErasureNotice,
-  OwnType,
-  type RecordedEvent,
-  toErasureNotice,
-} from '../events.js';
+import { isFieldErasureNotice, OwnType, type RecordedEvent, toErasureNotice } from '../events.js';
 import type { Filter } from '../filters.js';
 import { type Copies, FieldNotices } from '../read/field-notices.js';
 import { Read } from '../read/read.js';
 import { EventContext } from './event-context.js';
 import type { OpenDelivery } from './open-delivery.js';
-import type { ConsumeOptions, Handler, HandlerContext } from './types.js';
+import type { ConsumeOptions, Handler } from './types.js';
 
 /** Nodes keep 400 bytes of an error. */
 const MAX_ERROR_LENGTH = 400;
 
 /** @internal */
-export type DispatchOptions = ConsumeOptions & FieldErasureHandler<[HandlerContext]> & Pick<Copies, 'handles'>;
+export type DispatchOptions = ConsumeOptions & Pick<Copies, 'handles'> & { onFieldsErased?: Handler };
 
 /** Passes each event to the application's handler for it, and reports failures. */
 export class HandlerDispatch {
   /** The group's filter, as the leader has last named it. */
   filter: Filter | undefined;
-  private readonly warnedOptions = new Set<string>();
   private readonly fieldNotices: FieldNotices;
 
   constructor(
@@ -69,7 +62,6 @@ export class HandlerDispatch {
     const reason = withCauses(cause);
     delivery.refuse(reason.slice(0, MAX_ERROR_LENGTH).toWellFormed());
     const error = cause instanceof Error ? cause : undefined;
-    if (error?.name === 'Refusal') return;
     const message = `${this.describe(delivery)} failed in attempt ${attempt}: ${reason}`;
     // process.emitWarning prints `detail`, but no cause.
     cluster.warn(Object.assign(new VarveError('HANDLER_FAILED', message, { cause }), { detail: error?.stack }));
@@ -82,13 +74,8 @@ export class HandlerDispatch {
 
   private call(event: RecordedEvent, context: EventContext): unknown {
     if (isFieldErasureNotice(event)) return this.replaceCopies(event, context);
-    if (event.type === OwnType.ERASURE_NOTICE) {
-      if (this.options.onErased) return this.options.onErased(toErasureNotice(event), context);
-      this.warnOnce('onErased', event);
-    } else if (event.type === OwnType.MISSING) {
-      if (this.options.onMissing) return this.options.onMissing(event, context);
-      this.warnOnce('onMissing', event);
-    }
+    if (event.type === OwnType.ERASURE_NOTICE) return this.options.onErased?.(toErasureNotice(event), context);
+    if (event.type === OwnType.MISSING) return (this.options.onMissing ?? this.warnOfGap)(event, context);
     return this.handler(event, context);
   }
 
@@ -109,12 +96,10 @@ export class HandlerDispatch {
     });
   }
 
-  private warnOnce(option: string, { type }: RecordedEvent): void {
-    if (this.warnedOptions.has(option)) return;
-    this.warnedOptions.add(option);
-    const message = `a consumer of the group ${this.group} has no ${option}, so its handler gets ${type} events`;
+  private readonly warnOfGap: Handler = ({ position }, { log }) => {
+    const message = `events up to position ${position} of the log ${log} expired before the group ${this.group} handled them`;
     this.client.cluster.warn(new VarveError('EVENTS_GONE', message));
-  }
+  };
 
   private describe({ message: { events, log }, handled }: OpenDelivery): string {
     const { source = '', version = 0n } = events[handled] ?? {};

@@ -62,7 +62,7 @@ export function fromGroup(group: pb.Group | undefined): Group {
   };
 }
 
-/** Callers may share one object between `create` and `consume`, but `consume` alone applies no group setting. */
+/** Callers may share one object between `create` and a consumer, which applies no setting to an existing group. */
 export function unappliedSettings(options: object, group: pb.Group): string[] {
   const { filter, ...given } = options as Partial<GroupSettings>;
   if (filter && toFilter('filter', filter).withFields)

@@ -1,5 +1,5 @@
 import type { Appended, AppendOptions } from '../append/types.js';
-import type { Command, DecideOptions, Decider } from '../decisions/types.js';
+import type { Command, DecideOptions } from '../decisions/types.js';
 import type { ErasureNotice, NewEvent, RecordedEvent } from '../events.js';
 import type { Filter } from '../filters.js';
 import type { ReadableEventType } from '../model/event-type.js';
@@ -138,31 +138,28 @@ export interface HandlerContext {
   ) => Promise<Appended>;
   /** Reacts as `Log.decide` does, reading the log that it appends to. */
   readonly decide: (
-    decider: Decider,
-    options?: Omit<DecideOptions, 'appendId'> & ReactionOptions,
-  ) => Promise<Appended | undefined>;
-}
-
-/** The context of a typed handler, whose `decide` takes a command. */
-export interface CommandContext extends HandlerContext {
-  readonly decide: (
     command: Command,
     options?: Omit<DecideOptions, 'appendId'> & ReactionOptions,
   ) => Promise<Appended | undefined>;
 }
 
-/** A typed consumer. The group's settings and `start` apply only if the group is missing. */
+/** A consumer of declared types. The group's settings and `start` apply only if the group is missing. */
 export interface HandleOptions<E extends ReadableEventType>
-  extends
-    TypedHandlerOptions<E, [context: CommandContext]>,
-    Omit<ConsumeOptions, 'onErased' | 'onMissing'>,
-    Partial<Omit<GroupSettings, 'filter'>> {
+  extends TypedHandlerOptions<E, [context: HandlerContext]>, ConsumeOptions, Partial<Omit<GroupSettings, 'filter'>> {
   /** Default: `'first'`. */
   start?: GroupStart;
-  /** Handles the erasure notices of its sources. Default: they are acknowledged. */
-  onErased?: (notice: ErasureNotice, context: CommandContext) => unknown;
-  /** Handles gap markers for events that expired unacknowledged. Default: they are acknowledged with a warning. */
-  onMissing?: (marker: RecordedEvent, context: CommandContext) => unknown;
+}
+
+/** A consumer that also takes undeclared types, and so needs neither `events` nor `on`. */
+export interface OtherwiseOptions<E extends ReadableEventType>
+  extends Partial<Omit<HandleOptions<E>, 'sources' | 'onFieldsErased'>>, Pick<HandleOptions<E>, 'sources'> {
+  /**
+   * Gets the undecoded events that have no handler in `on`, and are not in `ignore`. Only newer generations of the
+   * `events` are left to a newer instance.
+   */
+  otherwise: Handler;
+  /** As in {@link HandleOptions}, but it gets each changed event undecoded, unless its type is in `ignore`. */
+  onFieldsErased?: Handler;
 }
 
 export interface ConsumeOptions {
@@ -176,9 +173,9 @@ export interface ConsumeOptions {
   untilIdle?: boolean;
   /** Stops the consumer: running handlers get one ack timeout at most, and all other deliveries are handed back. */
   signal?: AbortSignal;
-  /** Handles erasure notices, of the sources that the filter can match. Default: the main handler gets them, with one warning. */
+  /** Handles erasure notices, of the sources that the filter can match. Default: they are acknowledged. */
   onErased?: (notice: ErasureNotice, context: HandlerContext) => unknown;
-  /** Handles gap markers for events that expired unacknowledged. Default: the main handler gets them, with one warning. */
+  /** Handles gap markers for events that expired unacknowledged. Default: they are acknowledged with a warning. */
   onMissing?: Handler;
   /** Hears the number of each delivery whose acknowledgement is durable: its events never come again. Must not throw. */
   onConfirmed?: (delivery: bigint) => void;

@@ -28,8 +28,12 @@ export type StateSelection<E extends ReadableEventType> =
 export interface AggregateOptions<S, E extends ReadableEventType> extends EventSelection<E> {
   /** Returns the state before the first event. */
   initial: () => S;
-  /** Returns the state after an event. It may change and return `state`, but must depend only on its arguments. */
-  evolve: (state: Uninferred<S>, event: EventOf<E>) => Uninferred<S>;
+  /**
+   * Returns the state after an event. It may change and return `state`, but must depend only on its arguments.
+   *
+   * @param record has the event's key, times and other fields. Before its commit, its position is 0.
+   */
+  evolve: (state: Uninferred<S>, event: EventOf<E>, record: RecordedEvent) => Uninferred<S>;
   /** Returns the state after the stub of an erased event. Default: the load fails with `EVENTS_GONE`. */
   onErased?: (state: Uninferred<S>, stub: RecordedEvent) => Uninferred<S>;
   /** Returns the state after a gap marker for expired events. Default: the load fails with `EVENTS_GONE`. */
@@ -43,21 +47,8 @@ export interface AggregateOptions<S, E extends ReadableEventType> extends EventS
   cacheSize?: number;
 }
 
-/** The options of an aggregate whose fold also takes each event's record. */
-export interface FoldOptions<S, E extends ReadableEventType> extends Omit<AggregateOptions<S, E>, 'evolve'> {
-  /**
-   * Returns the state after an event. It may change and return `state`, but must depend only on its arguments.
-   *
-   * @param record has the event's key, times and other fields. Before its commit, its position is 0.
-   */
-  evolve: (state: Uninferred<S>, event: EventOf<E>, record: RecordedEvent) => Uninferred<S>;
-}
-
 /** Defines a state as a fold of events. Make it a constant: a client's cache belongs to this object. */
-export function aggregate<S, E extends ReadableEventType>(options: FoldOptions<S, E>): Aggregate<S, E>;
-// eslint-disable-next-line @typescript-eslint/unified-signatures -- the released signature stays
-export function aggregate<S, E extends ReadableEventType>(options: AggregateOptions<S, E>): Aggregate<S, E>;
-export function aggregate<S, E extends ReadableEventType>(options: FoldOptions<S, E>): Aggregate<S, E> {
+export function aggregate<S, E extends ReadableEventType>(options: AggregateOptions<S, E>): Aggregate<S, E> {
   return new Aggregate(options);
 }
 
@@ -73,7 +64,7 @@ export class Aggregate<S, E extends ReadableEventType = ReadableEventType> {
   private original?: S;
 
   /** @internal */
-  constructor(private readonly options: FoldOptions<S, E>) {
+  constructor(private readonly options: AggregateOptions<S, E>) {
     checkShape('options', options, SHAPES.aggregate);
     for (const field of ['initial', 'evolve'] as const)
       if (typeof options[field] !== 'function') throw invalid(field, 'must be a function');

@@ -17,14 +17,14 @@ export class KnownEvents {
   readonly byName = new Map<string, ReadableEventType>();
   readonly ignored = new Set<string>();
 
-  constructor({ events, ignore = [] }: EventSelection<ReadableEventType>) {
+  constructor({ events, ignore = [] }: EventSelection<ReadableEventType>, mayBeEmpty = false) {
     for (const type of list('events', events, checkDeclared))
       for (const name of type.names) {
         if ((this.byName.get(name) ?? type) !== type)
           throw invalid('events', `has two declarations of '${name}': list only the newest generation`);
         this.byName.set(name, type);
       }
-    if (this.byName.size === 0) throw invalid('events', 'must have at least 1 entry');
+    if (this.byName.size === 0 && !mayBeEmpty) throw invalid('events', 'must have at least 1 entry');
     const namesOf = (field: string, type: ReadableEventType | string) =>
       typeof type === 'string' ? [required(field, type)] : checkDeclared(field, type).names;
     for (const name of list('ignore', ignore, namesOf).flat()) {

@@ -59,14 +59,22 @@ export class TypedHandlers<Arguments extends unknown[]> {
   readonly known: KnownEvents;
   private readonly handlers: Map<string, AnyHandler<Arguments>>;
 
-  constructor(options: EventSelection<ReadableEventType> & { sources: readonly string[] | 'all'; on: object }) {
-    const { sources } = options;
+  /** @param mayBeEmpty whether the reader has another handler, and so needs no types */
+  constructor(
+    {
+      sources,
+      events = [],
+      ignore,
+      on = {},
+    }: Partial<EventSelection<ReadableEventType>> & { sources: readonly string[] | 'all'; on?: object },
+    mayBeEmpty = false,
+  ) {
     if (sources !== 'all' && !(Array.isArray(sources) && sources.length > 0))
       throw invalid('sources', "must be a list of source prefixes, such as ['account/'], or 'all'");
     this.sources = sources === 'all' ? [] : [...new Set(list('sources', sources, required))].sort();
-    this.known = new KnownEvents(options);
-    this.handlers = record('on', options.on as Record<string, AnyHandler<Arguments>>);
-    if (this.handlers.size === 0) throw invalid('on', 'must have a function for at least one type');
+    this.known = new KnownEvents({ events, ignore }, mayBeEmpty);
+    this.handlers = record('on', on as Record<string, AnyHandler<Arguments>>);
+    if (this.handlers.size === 0 && !mayBeEmpty) throw invalid('on', 'must have a function for at least one type');
     for (const [name, handler] of this.handlers) {
       if (this.known.byName.get(name)?.type !== name)
         throw invalid(`on.${name}`, 'is not the name of one of the events');

@@ -1,87 +1,81 @@
-import { isGeneratorObject } from 'node:util/types';
+import { deferralIn, withCauses } from '../causes.js';
 import { atMostOne, invalid } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
-import { nextTurn } from '../clock.js';
-import { VarveError } from '../errors.js';
-import { isFieldErasureNotice, OwnType, type RecordedEvent, SYSTEM_SOURCE, toErasureNotice } from '../events.js';
-import type { Filter } from '../filters.js';
-import { FieldNotices } from '../read/field-notices.js';
-import type { Read, ReadOptions } from '../read/read.js';
+import { hasCode, VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent } from '../events.js';
+import { TypedHandlers } from '../model/typed-handlers.js';
+import type { ReadOptions } from '../read/read.js';
+import { checkShape, SHAPES } from '../shapes.js';
+import { isRetriable } from '../transport/failure.js';
+import { sleep, throwIfAborted } from '../waiting.js';
+import { checkAdoption } from './adoption.js';
+import { type Attempt, Attempts } from './attempts.js';
+import type { Batch, ProjectedLog } from './batch.js';
 import { type Checkpoint, Checkpoints } from './checkpoints.js';
-import { ENDS_ITS_TRANSACTION, guardConnection } from './connection-guard.js';
-import { driverOf } from './pg-transaction.js';
+import { checkReplay, Generation } from './generation.js';
+import { HandlerCalls } from './handler-calls.js';
+import { findPassed } from './late-handlers.js';
+import { type Page, readParked, rowAfter } from './parked-events.js';
+import { ParkedSources } from './parked-sources.js';
+import { ReadModelTables, type Sql } from './read-model-tables.js';
 import { type Transaction, Transactions } from './transactions.js';
-import type { ProjectionOptions } from './types.js';
+import type { ParkedReadModelSource as Parked, ReadModelOptions } from './types.js';
 
-export const MAX_BATCH = 500;
-/** A handler may have nothing to write for some events. */
-const MAX_UNWRITTEN = 20;
+/** Per log. So many failures have a common cause. */
+const MAX_PARKED = 1_000;
+const MAX_ERROR_LENGTH = 400;
 /** Unlike a plain read of the whole log, this has no gaps where system records have expired. */
 const ALL_BUT_TIMERS = { exceptTypes: ['_varve/TimerSet', '_varve/TimerCancelled', '_varve/TimerFired'] };
-
-/**
- * A log as a runner knows it, which the client's handle may not.
- *
- * @internal
- */
-export interface ProjectedLog {
-  readonly name: string;
-  readonly identity: string;
-  read(options: ReadOptions): Read;
-}
-
-/**
- * The selected events after one position, and up to another.
- *
- * @internal
- */
-export interface Batch {
-  readonly log: ProjectedLog;
-  readonly events: readonly RecordedEvent[];
-  readonly after: bigint;
-  readonly to: bigint;
-}
-
-/** @internal */
-export type Call<T> = (connection: T, log: string) => unknown;
-
-/**
- * `onFieldsErased`, typed or not.
- *
- * @internal
- */
-export type Replace<T> = (event: never, connection: T, log: string) => unknown;
 
 /** Runs work, and reports it as stuck if it takes too long. */
 export type Watched = <R>(work: () => Promise<R>) => Promise<R>;
 
+/** A transaction that has locked a log's checkpoint. */
+interface Step extends Omit<Attempt, 'track'> {
+  readonly stored: bigint;
+  /** The log's parked sources by name. Changes are stored. */
+  readonly parked: Map<string, Parked>;
+  readonly handle: (event: RecordedEvent, heldFrom?: bigint) => Promise<void>;
+  /** Adds or updates a parked source that has just failed. */
+  readonly park: (row: Omit<Parked, 'error'>, cause: unknown) => void;
+}
+
 /**
- * Writes a projection's batches to its database. The runner decides which batch is next.
+ * Writes a read model's batches to its database, and parks the source of an event that keeps failing. The runner decides
+ * which batch is next.
  *
  * @internal
  */
-export abstract class Applier<T> {
-  /** For messages, such as `the projection orders`. */
-  abstract readonly description: string;
-  /** For messages: the tables of the runner's own. */
-  abstract readonly tables: string;
+export class Applier<T> {
+  /** For messages, such as `the read model orders`. */
+  readonly description: string;
+  readonly handlers: TypedHandlers<[T, string]>;
   readonly transactions: Transactions<T>;
-  readonly checkpoints: Checkpoints<T>;
-  /** For how many more events the handler may write nothing; 0 once that is no longer checked. */
-  private unwrittenLeft: number;
-  private fieldNotices?: FieldNotices;
+  readonly sql: ReadModelTables;
+  readonly parked = new ParkedSources();
+  readonly generation: Generation;
+  private readonly checkpoints: Checkpoints<T>;
+  private readonly calls: HandlerCalls<T>;
+  private readonly parks: boolean;
+  private readonly attempts = new Attempts((millis) => sleep(millis, this.client.cluster.signals()));
 
   constructor(
-    protected readonly client: ClientContext,
+    private readonly client: ClientContext,
     readonly name: string,
-    readonly options: Omit<ProjectionOptions<T>, 'handler' | 'filter'> & { onFieldsErased?: Replace<T> },
-    protected readonly filter: Filter | undefined,
+    readonly options: ReadModelOptions<T, never>,
   ) {
+    checkShape('options', options, SHAPES.readModel);
+    this.handlers = new TypedHandlers(options);
     atMostOne(options, 'log', 'logPrefix');
     if (typeof options.transaction !== 'function') throw invalid('transaction', 'must be a function');
+    this.description = `the read model ${name}`;
     this.transactions = new Transactions(options);
     this.checkpoints = new Checkpoints(name, this.transactions);
-    this.unwrittenLeft = options.idempotent ? 0 : MAX_UNWRITTEN;
+    this.sql = new ReadModelTables(this.checkpoints.projection);
+    this.calls = new HandlerCalls(client, name, options, this.handlers, this.transactions);
+    this.parks = options.park !== false;
+    const logs = options.logPrefix === undefined ? this.logName : `${options.logPrefix}*`;
+    this.generation = new Generation(this.description, options.generation ?? 1, this.handlers, logs);
   }
 
   get logName(): string {
@@ -90,136 +84,203 @@ export abstract class Applier<T> {
 
   /** What to read of each log. */
   get selection(): ReadOptions {
-    return { filter: this.filter ?? ALL_BUT_TIMERS, tellErasures: true, tellMissing: !!this.options.onMissing };
+    return {
+      filter: this.handlers.filter ?? ALL_BUT_TIMERS,
+      tellErasures: true,
+      tellMissing: !!this.options.onMissing,
+    };
   }
 
-  /** Reacts to another projection of this client that runs under the same name. */
-  abstract shareNameWith(other: Applier<unknown>): void;
+  covers(log: string): boolean {
+    const { logPrefix } = this.options;
+    return logPrefix === undefined ? log === this.logName : log.startsWith(logPrefix);
+  }
 
   /** Prepares a run. A `VarveError` that is not retriable ends it. */
-  abstract open(watched: Watched, signal: AbortSignal): Promise<void>;
-
-  /** Applies a batch or its first events, and returns the stored checkpoint. */
-  abstract apply(batch: Batch): Promise<bigint>;
+  async open(watched: Watched, signal: AbortSignal): Promise<void> {
+    const { transactions, sql, generation } = this;
+    const { onReset } = this.options;
+    const write = <R>(work: (transaction: Transaction<T>) => Promise<R>) => watched(() => transactions.run(work));
+    await watched(() => sql.createIfMissing(transactions));
+    await watched(() => this.checkpoints.checkTransactions());
+    const adopts = (transaction: Transaction<T>) => checkAdoption(this, transaction);
+    // The projection may have passed unknown events, which a release that adds their handler could not notice.
+    if (await write(adopts)) await checkReplay(this, this.client, signal, 'adopt');
+    // A renamed read model finds its tables filled too.
+    else if (onReset && (await write((transaction) => sql.registration(transaction))).generation < generation.number)
+      await checkReplay(this, this.client, signal, 'rebuild');
+    const reset = onReset && ((transaction: Transaction<T>) => this.calls.invoke(transaction, onReset));
+    for (;;) {
+      const { isFirst, late } = await write((transaction) => generation.register(sql, transaction, adopts, reset));
+      if (isFirst && !onReset && !this.options.idempotent) {
+        const message = `${this.description} starts from the beginning without onReset, so any rows that its tables already have count twice: empty them in onReset`;
+        this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message, { field: 'onReset' }));
+      }
+      if (late.length === 0) break;
+      const checkpoints = await watched(() => this.checkpoints.load());
+      const passed = await findPassed(this.client, checkpoints, this.handlers.filter, late, signal);
+      const refusal = await write((transaction) => generation.settle(sql, transaction, late, passed));
+      if (refusal) throw refusal;
+    }
+    this.parked.replace([]);
+  }
 
   /** Reads the checkpoints of all logs, or of one, for the run. */
-  load(only?: string): Promise<Map<string, Checkpoint>> {
-    return this.checkpoints.load(only);
+  async load(only?: string): Promise<Map<string, Checkpoint>> {
+    const checkpoints = await this.checkpoints.load(only);
+    // Afterwards, so that no checkpoint has passed a source that is parked unnoticed.
+    this.parked.replace(await this.transactions.run((transaction) => this.sql.parked(transaction, only)), only);
+    return checkpoints;
   }
 
   /** Reads how far the tables are complete, for an object that does not run. */
-  poll(deadline: number, only?: string): Promise<Map<string, Checkpoint>> {
-    return this.checkpoints.poll(deadline, only);
+  async poll(deadline: number, only?: string): Promise<Map<string, Checkpoint>> {
+    const checkpoints = await this.checkpoints.poll(deadline, only);
+    for (const { log, position } of this.parks ? [] : await this.sql.parked(this.polled(deadline), only)) {
+      const stored = checkpoints.get(log);
+      if (stored && stored.position >= position) checkpoints.set(log, { ...stored, position: position - 1n });
+    }
+    return checkpoints;
   }
 
   /** Whether the stored checkpoints say anything about this object's tables. */
-  hasStarted?(deadline: number): Promise<boolean>;
+  async hasStarted(deadline: number): Promise<boolean> {
+    const stored = await this.sql.registration(this.polled(deadline));
+    if (stored.generation === this.generation.number) this.generation.merged(stored);
+    return stored.generation >= this.generation.number;
+  }
+
+  polled(deadline: number): Sql {
+    return { rows: (statement) => this.transactions.poll(statement, deadline) };
+  }
 
   /** The position from which `resume` must apply events below a log's checkpoint, before any batch. */
-  heldAt?(log: string): bigint | undefined;
+  heldAt(log: string): bigint | undefined {
+    return this.parks ? undefined : this.parked.pending(log)[0]?.position;
+  }
+
+  /** Applies a batch or its first events, and returns the stored checkpoint. */
+  apply(batch: Batch): Promise<bigint> {
+    // A notice's changed events cannot be read during an outage, which is no fault of its source.
+    const mayPark = ({ type }: RecordedEvent, cause: unknown) =>
+      type !== OwnType.MISSING && !deferralIn(cause) && !(type === OwnType.ERASURE_NOTICE && isRetriable(cause));
+    return this.commitLeading(batch.log, batch.events, mayPark, (step) => this.inOrder(batch, step));
+  }
+
+  private async inOrder(batch: Batch, { events, failed, stored, parked, handle, park }: Step): Promise<bigint> {
+    const to = events.length < batch.events.length ? (events.at(-1) as RecordedEvent).position : batch.to;
+    // The database has lost transactions, or another instance is ahead, or has parked a source that must come first.
+    if (stored < batch.after || stored >= to || (!this.parks && parked.size > 0)) return stored;
+    for (const event of events.filter(({ position }) => position > stored)) {
+      const { source, version, position } = event;
+      // An erasure must not wait for a fix, and may have removed the failing event.
+      const isUrgent = event.type === OwnType.ERASURE_NOTICE || event.type === OwnType.MISSING;
+      if (isUrgent) this.parked.retryNow(batch.log.name, source);
+      if (parked.has(source) && (!isUrgent || failed.has(event))) continue;
+      if (!failed.has(event)) await handle(event, parked.get(source)?.version);
+      else if (parked.size < MAX_PARKED) park({ log: batch.log.name, source, version, position }, failed.get(event));
+      else if (position - 1n > stored) return position - 1n;
+      else throw new Error(`${MAX_PARKED} sources are parked already`, { cause: failed.get(event) });
+    }
+    return to;
+  }
+
+  /** Retries the parked sources of one log, and returns whether any were due. */
+  async retry(logs: (name: string) => ProjectedLog | undefined, signal: AbortSignal): Promise<boolean> {
+    const name = this.parks ? this.parked.due((one) => logs(one) !== undefined) : undefined;
+    if (name === undefined) return false;
+    try {
+      await this.resume(logs(name) as ProjectedLog, signal);
+      if (this.parked.pending(name).length > 0) return true;
+    } catch (cause) {
+      throwIfAborted(this.client.cluster.signals({ signal }));
+      this.warn(`cannot resume the parked sources of the log ${name}, and keeps trying`, cause);
+    }
+    this.parked.endRound(name);
+    return true;
+  }
 
   /** Applies the next events of a log's parked sources, in log order. */
-  resume?(log: ProjectedLog, signal: AbortSignal): Promise<void>;
-
-  /** Does one piece of work besides batches, and returns whether any was due. */
-  retry?(logs: (name: string) => ProjectedLog | undefined, signal: AbortSignal): Promise<boolean>;
-
-  /** Returns the call of an ordinary event's handler, or of another function `instead`, if it has a handler. */
-  protected abstract callFor(event: RecordedEvent, instead?: Replace<T>): Call<T> | undefined;
-
-  protected abstract handles(event: RecordedEvent): boolean;
-
-  /** Reacts to a handler that misuses its connection. */
-  protected abstract misuse(what: string): void;
-
-  protected warnOnce(problem: string): void {
-    this.client.cluster.warnOnce(new VarveError('HANDLER_FAILED', `a handler of ${this.description} ${problem}`));
-  }
-
-  /** @param heldFrom the first version of the event's source that is not applied, if that is parked */
-  protected async handle(
-    event: RecordedEvent,
-    transaction: Transaction<T>,
-    log: ProjectedLog,
-    heldFrom?: bigint,
-  ): Promise<void> {
-    if (isFieldErasureNotice(event)) return this.replaceCopies(event, transaction, log, heldFrom);
-    const call = this.anyCallFor(event);
-    if (!call) return;
-    const counts = this.unwrittenLeft > 0 && event.type !== OwnType.ERASURE_NOTICE && event.type !== OwnType.MISSING;
-    const before = counts ? await this.transactions.countWrites(transaction) : 0;
-    await this.invoke(transaction, (connection) => call(connection, log.name));
-    if (!counts) return;
-    if ((await this.transactions.countWrites(transaction)) > before) this.unwrittenLeft = 0;
-    else if (--this.unwrittenLeft === 0)
-      this.warnOnce(
-        `writes nothing on its connection for ${MAX_UNWRITTEN} events; any writes elsewhere can be repeated: use the connection, or set idempotent`,
-      );
-  }
-
-  protected invoke(transaction: Transaction<T>, call: (connection: T) => unknown): Promise<void> {
-    const connection = transaction.connection();
-    const driver = driverOf(connection);
-    const handle = async () => {
-      const result = await call(connection);
-      // Calling a generator function runs none of its code.
-      if (isGeneratorObject(result)) throw new TypeError('a handler must not be a generator');
-      if (result !== connection && typeof (result as { execute?: unknown } | undefined)?.execute === 'function')
-        this.misuse('has returned a statement that it has not executed: call its execute()');
-      // A query builder sends a statement a few promises after its call.
-      if (driver !== connection) await nextTurn();
+  async resume(log: ProjectedLog, signal: AbortSignal): Promise<void> {
+    const { tellMissing } = this.selection;
+    const { pages, merged } = await readParked(log, this.parked.pending(log.name), { tellMissing, signal });
+    if (!this.parks) for (const { gone } of pages) if (gone) throw gone;
+    const work = async ({ events, failed, stored, parked, handle, park }: Step) => {
+      // Another instance has resumed them meanwhile.
+      if (pages.some((page) => parked.get(page.parked.source)?.version !== page.parked.version)) return stored;
+      const applied = new Map<Page, number>();
+      const causes = new Map<Page, unknown>(pages.filter(({ gone }) => gone).map((page) => [page, page.gone]));
+      for (const event of events.filter(({ position }) => position <= stored)) {
+        const page = merged.get(event) as Page;
+        if (causes.has(page)) continue;
+        if (failed.has(event)) causes.set(page, failed.get(event));
+        else await handle(event).then(() => applied.set(page, (applied.get(page) ?? 0) + 1));
+      }
+      for (const page of pages) {
+        const row = rowAfter(page, applied.get(page) ?? 0);
+        if (causes.has(page)) park(row, causes.get(page));
+        else if (row.position > stored) parked.delete(row.source);
+        else parked.set(row.source, row);
+      }
+      return stored;
     };
-    return guardConnection(Object(driver) as object, handle, (what) => this.misuse(what));
+    await this.commitLeading(log, [...merged.keys()], () => true, work);
   }
 
-  /** With the option `query`, the guard may not see a handler's statements. */
-  protected async warnIfEnded(transaction: Transaction<T>): Promise<void> {
-    if (this.options.query && (await this.transactions.hasEnded(transaction))) this.warnOnce(ENDS_ITS_TRANSACTION);
-  }
-
-  private async replaceCopies(
-    notice: RecordedEvent,
-    transaction: Transaction<T>,
+  private commitLeading(
     log: ProjectedLog,
-    heldFrom: bigint | undefined,
-  ): Promise<void> {
-    if (!this.selects(notice.source)) return;
-    const { onFieldsErased } = this.options;
-    const replace = async (event: RecordedEvent) => {
-      const call = this.callFor(event, onFieldsErased);
-      if (call) await this.invoke(transaction, (connection) => call(connection, log.name));
+    all: readonly RecordedEvent[],
+    mayPark: (event: RecordedEvent, cause: unknown) => boolean,
+    work: (step: Step) => Promise<bigint>,
+  ): Promise<bigint> {
+    const mayLeaveOut = (event: RecordedEvent, cause: unknown) => this.parks && mayPark(event, cause);
+    return this.attempts.commitLeading(all, mayLeaveOut, (attempt) => this.locked(log, attempt, work));
+  }
+
+  private async locked(
+    log: ProjectedLog,
+    { events, failed, track }: Attempt,
+    work: (step: Step) => Promise<bigint>,
+  ): Promise<bigint> {
+    const { name, identity } = log;
+    let [before, parked, causes] = [new Map<string, Parked>(), new Map<string, Parked>(), new Map<string, unknown>()];
+    const withParked = async (transaction: Transaction<T>, stored: bigint) => {
+      before = new Map((await this.sql.parked(transaction, name)).map((row) => [row.source, row]));
+      // Otherwise an operator has deleted the checkpoint.
+      parked = new Map([...before].filter(([, { position }]) => position <= stored));
+      causes = new Map();
+      const handle: Step['handle'] = (event, heldFrom) =>
+        track(event, transaction, () => this.calls.handle(event, transaction, log, heldFrom));
+      const park: Step['park'] = (row, cause) => {
+        parked.set(row.source, { ...row, error: describe(cause) });
+        causes.set(row.source, cause);
+      };
+      const position = await work({ events, failed, stored, parked, handle, park });
+      await this.calls.warnIfEnded(transaction);
+      await this.sql.replaceParked(transaction, before, parked);
+      return position;
     };
-    this.fieldNotices ??= new FieldNotices(this.client.cluster, this.description);
-    await this.fieldNotices.handle(notice, {
-      read: (options) => log.read(options).events(),
-      filter: this.filter,
-      handles: (event) => this.handles(event),
-      heldFrom,
-      replace: onFieldsErased && replace,
+    const position = await this.checkpoints.advance(name, identity, withParked, async (transaction) => {
+      this.calls.words = this.generation.merged(await this.sql.lock(transaction)).selection;
     });
-  }
-
-  private anyCallFor(event: RecordedEvent): Call<T> | undefined {
-    const { onErased, onMissing } = this.options;
-    const { cluster } = this.client;
-    if (event.type === OwnType.MISSING) return onMissing && ((connection, log) => onMissing(event, connection, log));
-    if (event.type === OwnType.ERASED || !this.selects(event.source)) return undefined;
-    if (event.type !== OwnType.ERASURE_NOTICE) {
-      const call = this.callFor(event);
-      return call && ((connection, log) => cluster.tracing.project(this.name, event, () => call(connection, log)));
+    this.parked.replace(parked.values(), name);
+    for (const [source, cause] of causes) {
+      if (before.has(source)) this.parked.dropOut(name, source);
+      if (this.parked.isFirstFailure(name, source))
+        this.warn(`has parked ${source} of the log ${name}, and retries it while other sources continue`, cause);
     }
-    if (onErased) return (connection, log) => onErased(toErasureNotice(event), connection, log);
-    cluster.warnOnce(
-      new VarveError('EVENTS_GONE', `${this.description} has no onErased, so its tables may keep erased data`),
-    );
-    return undefined;
+    return position;
   }
 
-  /** As in groups, system sources are selected only by name: a device chooses its intents' types. */
-  private selects(source: string): boolean {
-    if (!SYSTEM_SOURCE.test(source)) return true;
-    const { anyOf = [], sourcePrefixes = [] } = this.filter ?? {};
-    const named = [...anyOf.map((item) => item.source ?? ''), ...sourcePrefixes];
-    return named.some((name) => SYSTEM_SOURCE.test(name) && source.startsWith(name));
+  private warn(problem: string, cause: unknown): void {
+    const warning = new VarveError('HANDLER_FAILED', `${this.description} ${problem}: ${withCauses(cause)}`, { cause });
+    this.client.cluster.warn(Object.assign(warning, { detail: cause instanceof Error ? cause.stack : undefined }));
   }
+}
+
+function describe(error: unknown): string {
+  const remedy = hasCode(error, 'EVENTS_GONE')
+    ? 'its events have expired; to continue without them, set onMissing: '
+    : '';
+  return `${remedy}${withCauses(error)}`.slice(0, MAX_ERROR_LENGTH).toWellFormed();
 }

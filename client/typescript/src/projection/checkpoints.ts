@@ -3,7 +3,7 @@ import { invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
 import type { Transaction, Transactions } from './transactions.js';
 
-/** Creates the table of all projections' checkpoints, in PostgreSQL or SQLite. */
+/** Creates the table of all read models' checkpoints, in PostgreSQL or SQLite. */
 export const CHECKPOINT_DDL = `CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
   projection   VARCHAR(100) NOT NULL,
   log          VARCHAR(128) NOT NULL,
@@ -11,8 +11,6 @@ export const CHECKPOINT_DDL = `CREATE TABLE IF NOT EXISTS varve_log_checkpoint (
   log_position BIGINT       NOT NULL,
   PRIMARY KEY (projection, log)
 )`;
-/** The projection of the rows whose `log` is a projection's name, and whose identity is the digest of its filter. */
-export const FILTER_ROWS = '$filter';
 /** Matches the row with which a starting instance tests its transactions. */
 export const IS_PROBE = "log_position = -1 AND SUBSTR(log, 1, 1) = '_'";
 const SELECT = 'SELECT log, log_identity, log_position FROM varve_log_checkpoint';
@@ -26,7 +24,7 @@ export interface Checkpoint {
 /** @internal */
 export function positionIn(log: string, identity: string, stored: Checkpoint | undefined): bigint {
   if (stored && stored.identity !== identity) {
-    const message = `the log ${log} was restored or replaced since its checkpoint; delete its rows and its checkpoint, or raise a read model's generation`;
+    const message = `the log ${log} was restored or replaced since its checkpoint; delete its rows and its checkpoint, or raise the read model's generation`;
     throw new VarveError('LOG_IDENTITY_MISMATCH', message);
   }
   if (stored && stored.position < 0n) {
@@ -61,13 +59,13 @@ export function lagOf(head: bigint, applied: bigint): bigint {
 }
 
 /**
- * A projection's checkpoints, in the application's transactions. Statements have literals, because drivers differ in
+ * A read model's checkpoints, in the application's transactions. Statements have literals, because drivers differ in
  * their placeholders.
  *
  * @internal
  */
 export class Checkpoints<T> {
-  /** The projection's name, as a literal. */
+  /** The read model's name, as a literal. */
   readonly projection: string;
 
   constructor(
@@ -103,21 +101,6 @@ export class Checkpoints<T> {
 
   async poll(deadline: number, only?: string): Promise<Map<string, Checkpoint>> {
     return byLog(await this.transactions.poll(this.select(only), deadline));
-  }
-
-  /** Records the digest of a filter, and returns false if the checkpoints were made with another. */
-  recordFilter(digest: string): Promise<boolean> {
-    return this.transactions.run(async (transaction) => {
-      const [row] = await transaction.rows(
-        `INSERT INTO varve_log_checkpoint (projection, log, log_identity, log_position)
-         VALUES ('${FILTER_ROWS}', ${this.projection}, '${digest}', 0)
-         ON CONFLICT (projection, log) DO UPDATE SET log_identity = CASE
-           WHEN EXISTS (${SELECT} WHERE projection = ${this.projection}) THEN varve_log_checkpoint.log_identity
-           ELSE '${digest}' END
-         RETURNING log_identity`,
-      );
-      return row?.[0] === digest;
-    });
   }
 
   /**

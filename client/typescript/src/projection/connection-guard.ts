@@ -8,12 +8,12 @@ export const ENDS_ITS_TRANSACTION = "commits or rolls back its checkpoint's tran
  * Calls a handler, and watches what it does with a connection that is like those of `pg`. This replaces methods during
  * the call, because a proxy would not be the application's object.
  *
- * @param misuse hears of what can corrupt the tables; if it throws, the handler fails
+ * @param misuse fails the handler, for what could corrupt the tables
  */
 export async function guardConnection(
   connection: object,
   handle: () => Promise<void>,
-  misuse: (what: string) => void,
+  misuse: (what: string) => never,
 ): Promise<void> {
   const pending = new Set<Promise<unknown>>();
 
@@ -30,11 +30,7 @@ export async function guardConnection(
     return result;
   }
 
-  const closing = (name: string) =>
-    intercept(connection, name, (close) => {
-      misuse(`calls ${name}() on its connection`);
-      return close();
-    });
+  const closing = (name: string) => intercept(connection, name, () => misuse(`calls ${name}() on its connection`));
   const restore = [intercept(connection, 'query', query), closing('release'), closing('end')];
   try {
     await handle();

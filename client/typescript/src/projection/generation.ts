@@ -7,7 +7,7 @@ import { checkGeneration } from '../model/event-type.js';
 import type { KnownEvents } from '../model/known-events.js';
 import { MAX_GENERATION } from '../event-json.js';
 import type { TypedHandlers } from '../model/typed-handlers.js';
-import type { Applier } from './applier.js';
+import type { ReadOptions } from '../read/read.js';
 import type { ReadModelTables, Registration, Sql } from './read-model-tables.js';
 import type { Transaction } from './transactions.js';
 
@@ -31,7 +31,8 @@ export class Generation {
   }
 
   /**
-   * Records this release's selection. If its generation is new, it first empties the tables and the checkpoints.
+   * Records this release's selection. If its generation is new, it first empties the tables and the checkpoints,
+   * unless it `adopts` them.
    *
    * @returns in `late`, the skipped types that have got a handler. Then it has only stopped other instances from skipping
    *   more of them: look for their events below the checkpoints, call `settle`, and register again
@@ -39,18 +40,21 @@ export class Generation {
   async register<T>(
     tables: ReadModelTables,
     transaction: Transaction<T>,
+    adopts: (transaction: Transaction<T>) => Promise<boolean>,
     onReset: ((transaction: Transaction<T>) => Promise<unknown>) | undefined,
   ): Promise<{ isFirst: boolean; late: string[] }> {
     let stored = await tables.lock(transaction);
-    const isFirst = stored.generation === 0;
+    let isFirst = false;
     if (stored.generation < this.number) {
-      if ((await tables.reset(transaction)) && isFirst)
-        throw this.refusal('has the name of a projection, whose checkpoints it cannot continue: choose another name');
-      if (!onReset && !isFirst)
-        throw this.refusal(
-          `would apply all events again to the tables of generation ${stored.generation}: empty them in onReset`,
-        );
-      await onReset?.(transaction);
+      if (!(await adopts(transaction))) {
+        isFirst = stored.generation === 0;
+        if (!onReset && !isFirst)
+          throw this.refusal(
+            `would apply all events again to the tables of generation ${stored.generation}: empty them in onReset`,
+          );
+        await tables.reset(transaction);
+        await onReset?.(transaction);
+      }
       stored = {
         generation: this.number,
         selection: [`=${this.logs}`, ...this.handlers.sources.map((prefix) => `@${prefix}`)],
@@ -131,25 +135,36 @@ function without({ generation, selection }: Registration, mark: string, names: s
   return { generation, selection: selection.filter((word) => !names.some((name) => word === mark + name)) };
 }
 
+/** @internal */
+export interface Replayed {
+  readonly description: string;
+  readonly options: { logPrefix?: string };
+  readonly logName: string;
+  readonly selection: ReadOptions;
+  readonly handlers: { known: KnownEvents };
+}
+
 /**
- * Refuses to empty tables that a rebuild could not fill again. They may hold the only trace of expired events.
+ * Refuses unknown events. Before a rebuild it also refuses expired ones, whose only trace the tables may hold.
  *
  * @internal
  */
-export async function checkReplay<T>(
-  applier: Applier<T>,
-  known: KnownEvents,
+export async function checkReplay(
+  model: Replayed,
   client: ClientContext,
   signal: AbortSignal,
+  purpose: 'rebuild' | 'adopt',
 ): Promise<void> {
-  const { logPrefix: prefix } = applier.options;
-  const logs = prefix === undefined ? [{ name: applier.logName, movedTo: '' }] : client.logs.list({ prefix, signal });
+  const { logPrefix: prefix } = model.options;
+  const logs = prefix === undefined ? [{ name: model.logName, movedTo: '' }] : client.logs.list({ prefix, signal });
+  const read = { ...model.selection, ...(purpose === 'adopt' && { tellMissing: true }), signal };
+  const problem = purpose === 'adopt' ? 'cannot adopt its checkpoints' : 'cannot be built, and keeps its tables';
   const refusal = (code: ErrorCode, why: string, cause: unknown) =>
-    new VarveError(code, `${applier.description} cannot be built, and keeps its tables: ${why}`, { cause });
+    new VarveError(code, `${model.description} ${problem}: ${why}`, { cause });
   for await (const { name, movedTo } of logs) {
     if (movedTo) continue;
     try {
-      for await (const event of client.log(name).read({ ...applier.selection, signal })) requireKnown(known, event);
+      for await (const event of client.log(name).read(read)) requireKnown(model.handlers.known, event);
     } catch (cause) {
       if (cause instanceof NewerEventError) throw refusal(cause.code, cause.message, cause);
       if (prefix !== undefined && (hasCode(cause, 'LOG_NOT_FOUND') || hasCode(cause, 'LOG_MOVED'))) continue;

@@ -14,7 +14,7 @@ const STUCK_MS = 10_000;
 const PROBE_INTERVAL_MS = 5_000;
 
 /**
- * A projection's current failures, and when to retry them.
+ * A read model's current failures, and when to retry them.
  *
  * @internal
  */

@@ -1,7 +1,7 @@
 import { hasCode, type VarveError } from '../errors.js';
 import type { RecordedEvent } from '../events.js';
 import type { ReadOptions } from '../read/read.js';
-import { MAX_BATCH, type ProjectedLog } from './applier.js';
+import { MAX_BATCH, type ProjectedLog } from './batch.js';
 import type { ParkedReadModelSource } from './types.js';
 
 /** Per transaction. Each needs a read of its own. */

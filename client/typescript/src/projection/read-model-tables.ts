@@ -54,14 +54,14 @@ export class ReadModelTables {
   }
 
   /** Looks first, because the application may lack the privilege to create tables. */
-  async createIfMissing<T>(transactions: Transactions<T>): Promise<Registration> {
+  async createIfMissing<T>(transactions: Transactions<T>): Promise<void> {
     const read = (sql: Sql) => this.parked(sql).then(() => this.registration(sql));
     const create = async (sql: Sql) => {
       for (const statement of READ_MODEL_DDL) await sql.rows(statement);
       return read(sql);
     };
     // Twice, because PostgreSQL fails a creation that overlaps another.
-    return transactions
+    await transactions
       .run(read)
       .catch(() => transactions.run(create))
       .catch(() => transactions.run(create));
@@ -89,12 +89,27 @@ export class ReadModelTables {
     );
   }
 
-  /** Deletes the parked sources and checkpoints, and returns whether there was a checkpoint. */
-  async reset(sql: Sql): Promise<boolean> {
+  /** Deletes the parked sources and checkpoints. */
+  async reset(sql: Sql): Promise<void> {
     await sql.rows(`DELETE FROM varve_parked_source ${this.own} RETURNING 1`);
-    return (
-      (await sql.rows(`DELETE FROM varve_log_checkpoint ${this.own} AND NOT (${IS_PROBE}) RETURNING 1`)).length > 0
+    await sql.rows(`DELETE FROM varve_log_checkpoint ${this.own} AND NOT (${IS_PROBE}) RETURNING 1`);
+  }
+
+  /** The logs of checkpoints that belong to no generation. One statement, because another instance may be starting. */
+  async projectionLogs(sql: Sql): Promise<string[]> {
+    const rows = await sql.rows(
+      `SELECT log FROM varve_log_checkpoint ${this.own} AND NOT (${IS_PROBE})
+       AND NOT EXISTS (SELECT 1 FROM varve_read_model ${this.own} AND generation > 0)`,
     );
+    return rows.flat();
+  }
+
+  /** The digest of a projection's filter, if it has recorded one. */
+  async projectionFilter(sql: Sql): Promise<string | undefined> {
+    const rows = await sql.rows(
+      `SELECT log_identity FROM varve_log_checkpoint WHERE projection = '$filter' AND log = ${this.projection}`,
+    );
+    return rows[0]?.[0];
   }
 
   async parked(sql: Sql, only?: string): Promise<ParkedReadModelSource[]> {

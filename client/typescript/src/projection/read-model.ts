@@ -1,6 +1,6 @@
 import { originOf } from '../append/origins.js';
 import type { Appended } from '../append/types.js';
-import { invalid } from '../checks.js';
+import { invalid, text } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
 import { VarveError } from '../errors.js';
@@ -9,15 +9,15 @@ import { checkShape, SHAPES } from '../shapes.js';
 import type { Cluster } from '../transport/cluster.js';
 import { sleep } from '../waiting.js';
 import { formatUuid } from '../wire.js';
+import { Applier } from './applier.js';
 import { ALL_LOGS } from './health.js';
-import { ParkingApplier } from './parking-applier.js';
-import { POLL_MS, Projection } from './projection.js';
+import { POLL_MS, Runner } from './runner.js';
 import type { ParkedReadModelSource, ReadModelOptions } from './types.js';
 
 /** Applies each event exactly once to SQL tables, through typed handlers. Any number of instances may run. */
 export class ReadModel<T> {
-  private readonly applier: ParkingApplier<T>;
-  private readonly runner: Projection<T>;
+  private readonly applier: Applier<T>;
+  private readonly runner: Runner<T>;
 
   /** @internal */
   constructor(
@@ -26,24 +26,31 @@ export class ReadModel<T> {
     name: string,
     options: ReadModelOptions<T, never>,
   ) {
-    this.applier = ParkingApplier.of(client, name, options);
-    this.runner = new Projection(client, clusters, this.applier);
+    this.applier = new Applier(client, name, options);
+    this.runner = new Runner(client, clusters, this.applier);
   }
 
   /**
-   * The errors that hold up a whole log, by its name; empty when healthy. The key `''` is for all logs. A
-   * `NewerEventError` lasts until a newer instance has passed its event.
+   * The errors that hold up a whole log, by its name; empty when healthy. The key `''` is for all logs: the database
+   * fails or hangs, a cluster is unreachable, or `run` has rejected. A `NewerEventError` lasts until a newer instance has
+   * passed its event.
    */
   get failures(): ReadonlyMap<string, unknown> {
     return this.runner.failures;
   }
 
-  /** As `Projection.lag`. It counts parked sources only if `park` is false. */
+  /**
+   * By log, how many positions the tables are behind the last known head. It has entries only while this object runs,
+   * and shows the work of other instances within five seconds. It counts parked sources only if `park` is false.
+   */
   get lag(): ReadonlyMap<string, bigint> {
     return this.runner.lag;
   }
 
-  /** As `Projection.measureLag`. The checkpoints of a lower generation do not count. */
+  /**
+   * Reads the lag from the cluster and the database, whether this object runs, has ended or has never run. The
+   * checkpoints of a lower generation do not count.
+   */
   measureLag(options: CallOptions = {}): Promise<ReadonlyMap<string, bigint>> {
     return this.runner.measureLag(options);
   }
@@ -56,8 +63,9 @@ export class ReadModel<T> {
   }
 
   /**
-   * Runs until the signal aborts, as `Projection.run` does. At its start, it also rejects if the tables were built from
-   * another selection of events, or by a higher generation.
+   * Runs until the signal aborts, and then finishes its current transaction. It retries failures, and reports them to
+   * `onWarning`. It rejects if `transaction` is not one, its rights end, its only log is gone, or the client is closed. At
+   * its start, it also rejects if the tables were built from another selection of events, or by a higher generation.
    */
   async run(options: { signal?: AbortSignal } = {}): Promise<void> {
     const { applier } = this;
@@ -70,7 +78,7 @@ export class ReadModel<T> {
   /**
    * Waits until the tables show the result of `decide` or `append`, or all events up to a position. For a result without
    * events, it waits for the log's head. A read model of a prefix needs the `log`. If this object is not running, it polls
-   * the database.
+   * the database, and always finishes a poll, so set the driver's timeouts.
    *
    * @throws VarveError `DEADLINE_EXCEEDED` after the timeout, or `HANDLER_FAILED` if a source of the result is parked. The
    *   append has committed all the same
@@ -83,14 +91,15 @@ export class ReadModel<T> {
     const { cluster } = this.client;
     const remaining = cluster.startTimeout(options);
     const deadline = clock.now() + cluster.timeout(options);
-    const log = options.log ?? this.applier.logName;
+    const log = text('log', options.log ?? this.applier.logName);
     const origin = typeof result === 'object' ? originOf(result) : undefined;
     if (origin && origin.log !== log)
       throw invalid('result', `is of the log ${origin.log}, but this wait is for the log ${log}`);
+    if (!this.applier.covers(log)) throw invalid('log', `${this.applier.description} does not cover the log ${log}`);
     const position =
       typeof result === 'bigint' ? result : result?.lastPosition || (await this.client.log(log).head(remaining()));
     await this.waitForGeneration(deadline, options);
-    await this.runner.waitFor(position, { ...remaining(), log });
+    await this.runner.waitFor(log, position, remaining());
     // The run may have been refused meanwhile.
     await this.waitForGeneration(deadline, options);
     if (typeof result !== 'object') return;

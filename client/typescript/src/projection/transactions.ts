@@ -3,7 +3,7 @@ import { clock } from '../clock.js';
 import type { VarveError } from '../errors.js';
 import { driverOf } from './pg-transaction.js';
 import { type Database, inTurn, type Turn, waitForEnd, writes } from './turns.js';
-import type { ProjectionOptions } from './types.js';
+import type { ReadModelOptions } from './types.js';
 
 /** @internal */
 export interface Transaction<T> {
@@ -15,11 +15,11 @@ export interface Transaction<T> {
   key?: string;
 }
 
-/** The open PostgreSQL transactions of this process's projections. */
+/** The open PostgreSQL transactions of this process's read models. */
 const open = new Map<string, { owner: { refusal?: VarveError }; turn: Turn }>();
 
 /**
- * Runs a projection's work in the application's transactions, and refuses those that cannot be trusted.
+ * Runs a read model's work in the application's transactions, and refuses those that cannot be trusted.
  *
  * @internal
  */
@@ -28,7 +28,7 @@ export class Transactions<T> {
   refusal?: VarveError;
   private readonly database: Database;
 
-  constructor(private readonly options: Pick<ProjectionOptions<T>, 'transaction' | 'query'>) {
+  constructor(private readonly options: Pick<ReadModelOptions<T, never>, 'transaction' | 'query'>) {
     this.database = { transaction: options.transaction };
   }
 
@@ -101,7 +101,7 @@ export class Transactions<T> {
         await attempt(`PRAGMA defer_foreign_keys = ${value}`);
         return before?.[0]?.[0] ?? value;
       });
-    // One turn, so that no other projection changes the setting in between.
+    // One turn, so that no other read model changes the setting in between.
     return inTurn(this.database, undefined, async () => {
       await swap('1');
       // Both values must survive, because the application may set one itself.
@@ -148,7 +148,7 @@ export class Transactions<T> {
     };
   }
 
-  /** Refuses a transaction that another projection is in, before anything is written. */
+  /** Refuses a transaction that another read model is in, before anything is written. */
   private async claim(transaction: Transaction<T>, turn: Turn): Promise<void> {
     this.database.connection = transaction.connection();
     this.database.isPostgres ??= (await select(transaction, 'CAST(1 = 1 AS TEXT)')) === 'true';
@@ -160,7 +160,7 @@ export class Transactions<T> {
       open.set(key, { owner: this, turn });
       void turn.ended.then(() => open.delete(key));
     } else if (other.owner !== this && (writes(turn) || writes(other.turn))) {
-      const refusal = this.refuse('shares its connection with another projection; give each its own, or use a pool');
+      const refusal = this.refuse('shares its connection with another read model; give each its own, or use a pool');
       other.owner.refusal = refusal;
       // Throwing now would roll back the owner's batch halfway.
       await waitForEnd(other.turn, turn.deadline);

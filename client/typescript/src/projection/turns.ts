@@ -1,9 +1,9 @@
-// Orders the transactions of this process's projections that may be on one connection. On SQLite, a check inside the
-// transaction would be too late: a second BEGIN fails, and the ROLLBACK after it ends the other projection's batch.
+// Orders the transactions of this process's read models that may be on one connection. On SQLite, a check inside the
+// transaction would be too late: a second BEGIN fails, and the ROLLBACK after it ends the other read model's batch.
 import { clock } from '../clock.js';
 import { sleep } from '../waiting.js';
 
-/** What a projection knows of its database. Its first transaction supplies the optional fields. */
+/** What a read model knows of its database. Its first transaction supplies the optional fields. */
 export interface Database {
   readonly transaction: unknown;
   isPostgres?: boolean;
@@ -18,7 +18,7 @@ export interface Turn {
   readonly ended: Promise<unknown>;
 }
 
-/** How long a starting projection and the others wait for each other, although they may share nothing. */
+/** How long a starting read model and the others wait for each other, although they may share nothing. */
 const UNKNOWN_DATABASE_MS = 5_000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 const turns = new Set<Turn>();

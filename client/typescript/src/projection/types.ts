@@ -1,39 +1,30 @@
 import type { ErasureNotice, RecordedEvent } from '../events.js';
-import type { Filter } from '../filters.js';
 import type { ReadableEventType } from '../model/event-type.js';
 import type { Uninferred } from '../model/schema.js';
 import type { TypedHandlerOptions } from '../model/typed-handlers.js';
 
-/** What a projection reads and writes. `T` is the connection or transaction object of your database library. */
-export interface ProjectionOptions<T> {
+/**
+ * What a read model reads and writes. `T` is the connection or transaction object of your database library. Handlers
+ * must write on the connection that they get, and await each statement. They must not commit or roll back.
+ */
+export interface ReadModelOptions<T, E extends ReadableEventType> extends TypedHandlerOptions<
+  E,
+  [connection: Uninferred<T>, log: string]
+> {
   /** Runs `work` in a new transaction, on a connection that nothing else is using, and commits; if `work` rejects, it rolls back and rejects too. */
   transaction: (work: (connection: T) => Promise<void>) => Promise<unknown>;
-  /** Applies an event on the connection, without committing or rolling back. If it throws, the event is retried, and holds up its log. */
-  handler: (event: RecordedEvent, connection: T, log: string) => unknown;
   /** Deletes your copies of erased events. Without it, the first notice is a warning. */
   onErased?: (notice: ErasureNotice, connection: T, log: string) => unknown;
   /** Gets gap markers for events that expired before they were applied. Without it, their log fails with `EVENTS_GONE`. */
   onMissing?: (marker: RecordedEvent, connection: T, log: string) => unknown;
-  /** Default: all events. System sources are selected only by a filter that names them. */
-  filter?: Filter;
   /** The log to project. Default: the client's. */
   log?: string;
   /** Instead, all current and future logs with this prefix, in all of the client's clusters. */
   logPrefix?: string;
   /** Runs a statement, and returns its rows as objects. Default: `(await connection.query(sql)).rows`, as with `pg`. */
   query?: (connection: T, sql: string) => Promise<readonly object[]> | readonly object[];
-  /** Declares that the handler may repeat its effects, and so need not use the connection. Default: false. */
+  /** Declares that the handlers may repeat their effects, and so need not use the connection. Default: false. */
   idempotent?: boolean;
-}
-
-/**
- * What a read model reads and writes. Its handlers must write on the connection that they get, and await each statement.
- * They must not commit or roll back.
- */
-export interface ReadModelOptions<T, E extends ReadableEventType>
-  extends
-    TypedHandlerOptions<E, [connection: Uninferred<T>, log: string]>,
-    Omit<ProjectionOptions<T>, 'handler' | 'filter'> {
   /**
    * Raise it to rebuild: `onReset` runs, and all events are applied again. Other `sources`, a removed handler, or a
    * handler for events that were skipped need that. Default: 1.
@@ -46,6 +37,11 @@ export interface ReadModelOptions<T, E extends ReadableEventType>
    * parked, and other sources overtake it, which suits only tables whose sources are independent. Default: true.
    */
   park?: boolean;
+  /**
+   * At the first start under this name, continues from the checkpoints of a projection of that name, and keeps its
+   * tables. Stop all instances of the projection first. Default: false, which refuses to start on such checkpoints.
+   */
+  adoptCheckpoints?: boolean;
 }
 
 /** A source whose events a read model holds back, because one keeps failing. */

@@ -60,10 +60,9 @@ class TypeScriptPageTest {
         .doesNotExist();
     // The default timeout is for a machine that is not shared with seven nodes and their tests.
     String examples =
-        (String.join("\n", Manual.blocks(PAGE, "ts")) + "\nawait import('./untyped.mjs');")
+        String.join("\n", Manual.blocks(PAGE, "ts"))
             .replace("new VarveClient({", "new VarveClient({ timeoutMs: 60_000,");
     Files.writeString(directory.resolve("page.mts"), examples);
-    Files.writeString(directory.resolve("untyped.mts"), snippet("typescript-untyped"));
     String compiler = packed.resolve("node_modules/.bin/tsc").toString();
     // The page has Node.js run the file, which only strips types.
     String flags =
@@ -114,9 +113,6 @@ class TypeScriptPageTest {
               1 erased; 0 not covered
               committed at \\d+
               Opened in tenant-a
-              version 1
-              Paid
-              wallet-1
               """);
     }
   }
@@ -153,7 +149,7 @@ class TypeScriptPageTest {
   @ValueSource(
       strings = {
         "nodes",
-        "projections",
+        "transactions",
         "read-models",
         "builders",
         "shares",

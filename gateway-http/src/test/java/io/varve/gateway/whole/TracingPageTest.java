@@ -132,10 +132,10 @@ class TracingPageTest extends WholeGatewayTest {
                       });
                       await varve.close();
                       await client.groups.create('tickets', { filter: { anyOf: [{ types: ['SeatTaken'] }] } });
-                      await client.groups.consume('tickets', async (event, { decide, attempt }) => {
+                      await client.groups.handle('tickets', { sources: 'all', untilIdle: true, async otherwise(event, { decide, attempt }) {
                         await decide(() => ({ source: 'tickets', type: 'TicketSent' }));
                         if (attempt === 1) throw new Error('the printer is jammed');
-                      }, { untilIdle: true });
+                      } });
                       await provider.forceFlush();
                       console.log(JSON.stringify(exporter.getFinishedSpans().map((span) => ({
                         trace: span.spanContext().traceId,

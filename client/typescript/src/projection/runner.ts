@@ -1,5 +1,5 @@
 import { withCauses } from '../causes.js';
-import { invalid, position, text } from '../checks.js';
+import { position } from '../checks.js';
 import type { ClientContext } from '../client-context.js';
 import { clock } from '../clock.js';
 import { hasCode, VarveError } from '../errors.js';
@@ -15,7 +15,8 @@ import { isRetriable } from '../transport/failure.js';
 import { LogState } from '../transport/log-state.js';
 import { onAbort, throwIfAborted } from '../waiting.js';
 import { asBuffer, formatUuid } from '../wire.js';
-import { type Applier, MAX_BATCH, type ProjectedLog, type Watched } from './applier.js';
+import type { Applier, Watched } from './applier.js';
+import { MAX_BATCH, type ProjectedLog } from './batch.js';
 import { type Checkpoint, lagOf, positionIn, UNKNOWN, usablePosition } from './checkpoints.js';
 import { ALL_LOGS, Health } from './health.js';
 
@@ -27,12 +28,15 @@ const IDENTITY_TIMEOUT_MS = 2_000;
 const STUCK_IN_LOG =
   'a handler or the database is slow or hangs, here or in an instance that has locked the checkpoint';
 
-/** The projections that are running, by client. */
-const runningIn = new WeakMap<ClientContext, Set<Applier<unknown>>>();
+/** By client, the names and logs of the read models that are running. */
+const runningIn = new WeakMap<ClientContext, Set<string>>();
 
-/** Applies each event exactly once to a SQL database, in one transaction at a time. Any number of instances may run. */
-export class Projection<T> {
-  /** @internal */
+/**
+ * Follows a read model's logs, and passes their batches to its applier, one at a time.
+ *
+ * @internal
+ */
+export class Runner<T> {
   running = false;
   private readonly description: string;
   private readonly health: Health;
@@ -46,7 +50,6 @@ export class Projection<T> {
   private readonly batchSizes = new Map<string, number>();
   private readonly waiters = new Set<() => void>();
 
-  /** @internal */
   constructor(
     private readonly client: ClientContext,
     private readonly clusters: readonly Cluster[],
@@ -56,25 +59,16 @@ export class Projection<T> {
     this.health = new Health(this.description, client.cluster.warn);
   }
 
-  /**
-   * The current errors by log; empty when healthy. The key `''` is for all logs: the database fails or hangs, a cluster
-   * is unreachable, or `run` has rejected.
-   */
   get failures(): ReadonlyMap<string, unknown> {
     return this.health.failures();
   }
 
-  /**
-   * By log, how many positions the tables are behind the last known head. It has entries only while this object runs,
-   * and shows the work of other instances within five seconds; see `measureLag`.
-   */
   get lag(): ReadonlyMap<string, bigint> {
     const logs = this.running ? [...this.logs.values()] : [];
     return new Map(logs.map(({ name, head }) => [name, lagOf(head, this.applied(name))]));
   }
 
-  /** Reads the lag from the cluster and the database, whether this object runs, has ended or has never run. */
-  async measureLag(options: CallOptions = {}): Promise<ReadonlyMap<string, bigint>> {
+  async measureLag(options: CallOptions): Promise<ReadonlyMap<string, bigint>> {
     checkShape('options', options, SHAPES.call);
     const { applier } = this;
     const deadline = clock.now() + this.client.cluster.timeout(options);
@@ -86,7 +80,7 @@ export class Projection<T> {
       this.reread(ALL_LOGS);
       await this.changed(Math.min(deadline - clock.now(), 1_000), options.signal);
     }
-    const polled = async () => ((await applier.hasStarted?.(deadline)) === false ? undefined : applier.poll(deadline));
+    const polled = async () => ((await applier.hasStarted(deadline)) ? applier.poll(deadline) : undefined);
     const stored = this.running ? undefined : await polled();
     const applied = (name: string, identity: string | undefined) =>
       this.running ? this.applied(name, identity) : usablePosition(stored, name, identity);
@@ -103,11 +97,7 @@ export class Projection<T> {
     return heads;
   }
 
-  /**
-   * Runs until the signal aborts, and then finishes its current transaction. It retries failures, and reports them to
-   * `onWarning`. It rejects if `transaction` is not one, its rights end, its only log is gone, or the client is closed.
-   */
-  async run(options: { signal?: AbortSignal } = {}): Promise<void> {
+  async run(options: { signal?: AbortSignal }): Promise<void> {
     checkShape('options', options, SHAPES.run);
     if (this.running) throw new VarveError('FAILED_PRECONDITION', `${this.description} is already running`);
     const release = this.claimName();
@@ -141,23 +131,19 @@ export class Projection<T> {
 
   /** Returns the function that releases the name. */
   private claimName(): () => unknown {
-    const applier = this.applier as Applier<unknown>;
+    const { name, options, logName } = this.applier;
+    const key = `${name} ${options.logPrefix ?? logName}`;
     const others = runningIn.get(this.client) ?? new Set();
-    const key = ({ name, options, logName }: Applier<unknown>) => `${name} ${options.logPrefix ?? logName}`;
-    for (const other of others) if (key(other) === key(applier)) applier.shareNameWith(other);
-    runningIn.set(this.client, others.add(applier));
-    return () => others.delete(applier);
+    if (others.has(key)) {
+      const problem = 'has the name of another that is running, and each would get only some events: rename one';
+      throw new VarveError('FAILED_PRECONDITION', `${this.description} ${problem}`);
+    }
+    runningIn.set(this.client, others.add(key));
+    return () => others.delete(key);
   }
 
-  /**
-   * Waits until the events up to a position are applied. A projection of a prefix needs the `log`. If this object is not
-   * running, it polls the checkpoint, and always finishes a poll, so set the driver's timeouts. After the timeout it is
-   * `DEADLINE_EXCEEDED`, with the `cause` if known.
-   */
-  async waitFor(upTo: bigint, options: CallOptions & { log?: string } = {}): Promise<void> {
-    checkShape('options', options, SHAPES.waitFor);
-    const log = options.log === undefined ? this.applier.logName : text('log', options.log);
-    if (!this.covers(log)) throw invalid('log', `${this.description} does not cover the log ${log}`);
+  /** If this object is not running, it polls the checkpoint, and always finishes a poll. */
+  async waitFor(log: string, upTo: bigint, options: CallOptions): Promise<void> {
     const deadline = clock.now() + this.client.cluster.timeout(options);
     position('position', upTo);
     // Another instance may have emptied the tables since this checkpoint was read.
@@ -176,11 +162,7 @@ export class Projection<T> {
     }
   }
 
-  /**
-   * The identity of the log whose checkpoint confirms waits, if known.
-   *
-   * @internal
-   */
+  /** The identity of the log whose checkpoint confirms waits, if known. */
   identityOf(log: string): string | undefined {
     const info = this.running ? this.logs.get(log) : undefined;
     return info ? formatUuid(info.logIdentity) : this.client.log(log).identity;
@@ -218,15 +200,9 @@ export class Projection<T> {
     return positionIn(log, handle.identity ?? stored.identity, stored);
   }
 
-  private covers(log: string): boolean {
-    return this.applier.options.logPrefix === undefined
-      ? log === this.applier.logName
-      : log.startsWith(this.applier.options.logPrefix);
-  }
-
   /** The position up to which the tables are complete, apart from sources that may be parked. */
   private applied(log: string, identity = this.logs.has(log) ? this.identityOf(log) : undefined): bigint {
-    const [position, heldAt] = [usablePosition(this.stored, log, identity), this.applier.heldAt?.(log)];
+    const [position, heldAt] = [usablePosition(this.stored, log, identity), this.applier.heldAt(log)];
     return heldAt !== undefined && heldAt <= position ? heldAt - 1n : position;
   }
 
@@ -263,7 +239,7 @@ export class Projection<T> {
         cluster.warn(
           new VarveError('LOG_NOT_FOUND', `${this.description} finds no log ${logPrefix}* that its token may read`),
         );
-      for (const info of changed.filter(({ name }) => this.covers(name))) {
+      for (const info of changed.filter(({ name }) => this.applier.covers(name))) {
         if (info.name === 'default' && cluster !== this.client.cluster) continue;
         // The cluster that a log has left may report later than the one that serves it.
         if (!info.movedTo || !this.logs.has(info.name)) this.logs.set(info.name, info);
@@ -306,7 +282,7 @@ export class Projection<T> {
   }
 
   private async retryParked(signal: AbortSignal): Promise<boolean> {
-    if (!this.applier.retry || this.health.retries.has(ALL_LOGS)) return false;
+    if (this.health.retries.has(ALL_LOGS)) return false;
     const watchdog = this.health.watchdog(ALL_LOGS, 'retrying a parked source', STUCK_IN_LOG);
     const logs = (name: string) => {
       const info = this.logs.get(name);
@@ -330,11 +306,7 @@ export class Projection<T> {
     } catch (error) {
       if (error instanceof VarveError && !isRetriable(error)) throw error;
       this.stored = undefined;
-      this.health.failed(
-        ALL_LOGS,
-        `cannot use ${error instanceof VarveError ? 'its log' : this.applier.tables}`,
-        error,
-      );
+      this.health.failed(ALL_LOGS, `cannot use ${error instanceof VarveError ? 'its log' : 'its tables'}`, error);
       return false;
     }
     this.health.retries.delete(ALL_LOGS);
@@ -376,8 +348,8 @@ export class Projection<T> {
       throw error;
     };
     const after = positionIn(name, identity, this.stored?.get(name));
-    if (this.applier.heldAt?.(name) !== undefined) {
-      await this.applier.resume?.(log, signal).catch(forgetIfGone);
+    if (this.applier.heldAt(name) !== undefined) {
+      await this.applier.resume(log, signal).catch(forgetIfGone);
       return true;
     }
     const limit = this.batchSizes.get(name) ?? MAX_BATCH;

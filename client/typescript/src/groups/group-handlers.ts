@@ -1,0 +1,120 @@
+import { isDeepStrictEqual } from 'node:util';
+import { invalid } from '../checks.js';
+import type { ClientContext } from '../client-context.js';
+import { VarveError } from '../errors.js';
+import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
+import type { Filter } from '../filters.js';
+import type { GroupName } from '../generated/varve/v1/group_service.js';
+import { isDeclaredEvent, type ReadableEventType } from '../model/event-type.js';
+import { TypedHandlers } from '../model/typed-handlers.js';
+import type { DispatchOptions } from './handler-dispatch.js';
+import type { Group, HandleOptions, Handler, HandlerContext, OtherwiseOptions } from './types.js';
+
+type Call = (context: HandlerContext) => unknown;
+
+/** By client, the group and the handlers of each consumer that is running. */
+const runningIn = new WeakMap<ClientContext, Set<{ group: GroupName; types: string[]; hasOtherwise: boolean }>>();
+
+/**
+ * Passes a group's events to typed handlers and to `otherwise`.
+ *
+ * @internal
+ */
+export class GroupHandlers<E extends ReadableEventType> {
+  readonly typed: TypedHandlers<[HandlerContext]>;
+  private readonly otherwise: Handler | undefined;
+
+  constructor(
+    private readonly client: ClientContext,
+    private readonly group: GroupName,
+    private readonly options: HandleOptions<E> | OtherwiseOptions<E>,
+  ) {
+    this.otherwise = 'otherwise' in options ? options.otherwise : undefined;
+    this.typed = new TypedHandlers(options, !!this.otherwise);
+  }
+
+  readonly handle: Handler = (event, context) =>
+    settle((this.typedCall(event) ?? this.rawCall(event, this.otherwise))?.(context));
+
+  dispatchOptions(): DispatchOptions {
+    const onFieldsErased = this.options.onFieldsErased as Handler | undefined;
+    const replace: Handler = (event, context) =>
+      settle((this.otherwise ? this.rawCall(event, onFieldsErased) : this.typedCall(event, onFieldsErased))?.(context));
+    return {
+      ...this.options,
+      onFieldsErased: onFieldsErased && replace,
+      handles: (event) => (this.otherwise ? !this.skips(event) : this.typed.handles(event)),
+    };
+  }
+
+  /** Refuses other handlers in the group, because each consumer would acknowledge the other's events. */
+  async runAlone(run: () => Promise<void>): Promise<void> {
+    const { client, group } = this;
+    const others = runningIn.get(client) ?? new Set();
+    const own = { group, types: this.typed.names(true).sort(), hasOtherwise: !!this.otherwise };
+    if ([...others].some((other) => isDeepStrictEqual(other.group, group) && !isDeepStrictEqual(other, own))) {
+      const problem = 'is running with other handlers, and each would get only some events: give each its own group';
+      throw new VarveError('FAILED_PRECONDITION', `the group ${group.name} ${problem}`);
+    }
+    runningIn.set(client, others.add(own));
+    const over = new AbortController();
+    if (group.log) void this.typed.checkSources(client.log(group.log), `the group ${group.name}`, over.signal);
+    await run().finally(() => {
+      over.abort();
+      others.delete(own);
+    });
+  }
+
+  /** Refuses an existing group that would not deliver all events of the handlers. */
+  checkFilter({ name, filter }: Group): void {
+    if (filter && !this.isCoveredBy(filter))
+      throw invalid(
+        'sources',
+        `the group ${name} exists with the filter ${JSON.stringify(filter)}, which omits events that this consumer handles: widen it first, with 'varve group update --filter'`,
+      );
+    if (this.typed.sources.length === 0 || isDeepStrictEqual(filter?.sourcePrefixes?.toSorted(), this.typed.sources))
+      return;
+    const message = `the group ${name} has a wider filter, so its handlers get other sources too`;
+    this.client.cluster.warn(new VarveError('FAILED_PRECONDITION', message, { field: 'sources' }));
+  }
+
+  /** @param instead is called in place of the event's handler */
+  private typedCall(event: RecordedEvent, instead?: Handler): Call | undefined {
+    // A device chooses its intents' types, so they must not reach a typed handler.
+    if (this.skips(event) || SYSTEM_SOURCE.test(event.source)) return undefined;
+    if (this.otherwise && !this.typed.known.byName.has(event.type)) return undefined;
+    return this.typed.callFor(event, this.client.cluster, instead);
+  }
+
+  private rawCall(event: RecordedEvent, handler: Handler | undefined): Call | undefined {
+    return handler && !this.skips(event) ? (context) => handler(event, context) : undefined;
+  }
+
+  private skips({ type }: RecordedEvent): boolean {
+    return type === OwnType.ERASED || this.typed.known.ignored.has(type);
+  }
+
+  private isCoveredBy({ sourcePrefixes, exceptTypes = [], anyOf }: Filter): boolean {
+    const hasSource = (source: string) => sourcePrefixes?.some((prefix) => source.startsWith(prefix)) ?? true;
+    const hasType = (name: string) =>
+      !exceptTypes.includes(name) &&
+      (anyOf?.some(({ types, tags, ...labels }) => types?.includes(name) && !tags?.length && isEmpty(labels)) ?? true);
+    return (
+      (this.typed.sources.length > 0 ? this.typed.sources : ['']).every(hasSource) &&
+      this.typed.names(true).every(hasType)
+    );
+  }
+}
+
+/** Awaits a handler's result, and refuses one that the handler must have meant to append. */
+async function settle(returned: unknown): Promise<unknown> {
+  const result = await returned;
+  const [first] = [result].flat();
+  if (typeof first === 'function' || isDeclaredEvent(first))
+    throw new TypeError("a handler's events or command must go to its context's append or decide, not be returned");
+  return result;
+}
+
+function isEmpty(labels: object): boolean {
+  return Object.keys(labels).length === 0;
+}

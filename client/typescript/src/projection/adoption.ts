@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto';
+import { VarveError } from '../errors.js';
+import type { TypedHandlers } from '../model/typed-handlers.js';
+import type { ReadModelTables, Sql } from './read-model-tables.js';
+
+type Selection = Pick<TypedHandlers<[]>, 'sources' | 'names' | 'known'>;
+
+/** @internal */
+export interface Adopter {
+  readonly name: string;
+  readonly description: string;
+  readonly options: { adoptCheckpoints?: boolean };
+  readonly handlers: Selection;
+  readonly sql: ReadModelTables;
+  covers(log: string): boolean;
+}
+
+/**
+ * Returns whether a read model continues from a projection's checkpoints, and throws if it has some but must not.
+ *
+ * @internal
+ */
+export async function checkAdoption(model: Adopter, sql: Sql): Promise<boolean> {
+  const { name, description, options, handlers } = model;
+  const logs = await model.sql.projectionLogs(sql);
+  if (logs.length === 0) return false;
+  const refusal = (problem: string) =>
+    new VarveError('FAILED_PRECONDITION', `${description} ${problem}`, { field: 'adoptCheckpoints' });
+  if (!options.adoptCheckpoints)
+    throw refusal(
+      'has the name of a projection: to continue from its checkpoints, stop it and set adoptCheckpoints; or choose another name',
+    );
+  const other = logs.find((log) => !model.covers(log));
+  if (other !== undefined)
+    throw refusal(`cannot adopt the checkpoints of a projection of the log ${other}: set log or logPrefix as it did`);
+  const digest = await model.sql.projectionFilter(sql);
+  if (digest !== undefined && !coveringDigests(handlers).includes(digest))
+    throw refusal(
+      `cannot adopt the checkpoints of a projection whose filter may have omitted events that it handles: match sources and on to that filter, or rebuild under a new name. If the filter selected all of them, run: DELETE FROM varve_log_checkpoint WHERE projection = '$filter' AND log = '${name}'`,
+    );
+  return true;
+}
+
+/** Only a filter's digest is stored, so this lists those of the usual filters that select all handled events. */
+function coveringDigests(handlers: Selection): string[] {
+  const handled = handlers.names(true);
+  const declared = [...handled, ...handlers.names(false)];
+  const itemLists = [handled, declared, [...declared, ...handlers.known.ignored]].flatMap((types) => [
+    [types],
+    types.map((type) => [type]),
+  ]);
+  return [[], ...itemLists].flatMap((items) => [digestOf(items, []), digestOf(items, handlers.sources)]);
+}
+
+/**
+ * The stored digest of a filter. The empty parts stand for an item's four labels and its tags, and for `exceptTypes`.
+ *
+ * @param items the types of each item of `anyOf`
+ */
+function digestOf(items: readonly string[][], sourcePrefixes: readonly string[]): string {
+  const hash = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 32);
+  const ofSet = (values: readonly string[]) => hash([...new Set(values.map(hash))].sort().join(''));
+  const anyOf = items.map((types) => hash('').repeat(4) + ofSet(types) + ofSet([]));
+  return hash([anyOf, [], sourcePrefixes].map(ofSet).join(''));
+}
