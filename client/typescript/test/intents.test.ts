@@ -14,7 +14,7 @@ import type {
 } from '../src/index.js';
 import { Rejection } from '../src/errors.js';
 import { readData } from '../src/event-json.js';
-import { type IntentCommand, type IntentOptions, Intents, typedDecider } from '../src/intents.js';
+import { type IntentCommand, type IntentOptions, Intents } from '../src/intents.js';
 import { Share } from '../src/shares.js';
 import { Timer } from '../src/timers.js';
 

@@ -133,10 +133,6 @@ class ReleasedDataTest {
     return Files.exists(set.resolve(TimerFixture.LOG));
   }
 
-  static Stream<Path> setsWithLevel6() {
-    return Releases.dataSets().stream().filter(ReleasedDataTest::hasLevel6);
-  }
-
   static Stream<Path> olderSetsWithLevel6() {
     return olderSets().filter(ReleasedDataTest::hasLevel6);
   }
@@ -173,21 +169,23 @@ class ReleasedDataTest {
   @Tag("system")
   class SqlProjections {
     private static final Path PROGRAMS = Checkout.file("tests/released");
-    private static final String SETS = "io.varve.cli.servers.ReleasedDataTest#setsWithLevel6";
 
     @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();
 
     static Stream<Path> setsWithFilters() {
-      return Releases.dataSets().stream()
-          .filter(set -> Files.exists(set.resolve("python-filter.sql")));
+      return setsWith("typescript-filter.sql");
     }
 
-    static Stream<Path> setsWithPython() {
-      return Releases.dataSets().stream().filter(set -> Files.exists(set.resolve("python.sql")));
+    static Stream<Path> setsWithProjections() {
+      return setsWith("typescript.sql");
+    }
+
+    private static Stream<Path> setsWith(String file) {
+      return Releases.dataSets().stream().filter(set -> Files.exists(set.resolve(file)));
     }
 
     @ParameterizedTest
-    @MethodSource("setsWithPython")
+    @MethodSource("setsWithProjections")
     void pythonResumesAtItsCheckpoints(Path set) throws Exception {
       open(set);
 
@@ -212,7 +210,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource(SETS)
+    @MethodSource("setsWithProjections")
     void typeScriptResumesAtItsCheckpoints(Path set, @TempDir Path clone) throws Exception {
       Path client = TypeScriptPackage.build(clone);
       open(set);
@@ -242,7 +240,7 @@ class ReleasedDataTest {
           .containsExactlyInAnyOrder(
               "applied carts@5", "row carts@1", "row carts@3", "row carts@5");
       assertThat(Programs.run(program.apply("other-filter")))
-          .containsAnyOf("has run with another filter", "filter may have omitted events");
+          .contains("filter may have omitted events");
     }
 
     /** Both logs have three events. The release's checkpoints are after the second. */

@@ -7,6 +7,7 @@ import io.varve.testing.TypeScriptPackage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +35,13 @@ class TypeScriptClientTest {
         .contains("# fail 0", "# skipped 0");
   }
 
+  /** TypeScript never passes notices to {@code otherwise}. */
+  static Stream<Scenario> scenarios() throws IOException {
+    return Scenario.all().stream().filter(one -> !one.name().contains("go to the main one"));
+  }
+
   @ParameterizedTest
-  @MethodSource("io.varve.client.Scenario#all")
+  @MethodSource("scenarios")
   void clientPassesScenario(Scenario scenario) throws Exception {
     String program = built.resolve("target/test/scenario-driver.js").toString();
     try (ProcessDriver driver = new ProcessDriver(directory.resolve("errors"), "node", program)) {
