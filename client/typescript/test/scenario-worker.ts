@@ -19,15 +19,19 @@ function actionOf(data: unknown): string {
   return data.action;
 }
 
-const Occupied = aggregate({ events: [eventType('Taken'), eventType('T0')], initial: () => false, evolve: () => true });
+const Seat = aggregate({ events: [eventType('Taken')], ignore: ['T0'], initial: () => null, evolve: () => null });
 
 const Wish = typedDecider(actionOf, async ({ data: action, id, client, user, rights, buildsOn, log }, decision) => {
   if (action === 'echo') throw new Rejection('Asker', { id, client, user, rights, buildsOn, log });
   if (action === 'refuse') throw new Rejection('sold out');
   if (action === 'fail') throw failure();
   if (action !== 'take') return [];
-  if (await decision.load(Occupied, 'seat'))
-    throw new Rejection('Occupied', { version: await decision.version('seat') });
+  const version = await decision.version('seat');
+  if (version > 0n) {
+    // Only here, because the load of a first run is a guess, whose failed append is repeated.
+    await decision.load(Seat, 'seat');
+    throw new Rejection('Occupied', { version });
+  }
   return { source: 'seat', type: 'Taken', tags: ['own'], json: { by: client } };
 });
 
