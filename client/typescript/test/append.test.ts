@@ -151,3 +151,25 @@ test("a timer's delay is sent exactly, and must not be negative", async (context
   assert.deepEqual(node.appends[0]?.events[1]?.timer?.delay, { seconds: 1n, nanos: 500_000_000 });
   assert.throws(() => Timer.after(-1, 't', EVENT), { code: 'INVALID_ARGUMENT', field: 'delayMs' });
 });
+
+test('after an unknown outcome, the oldest retry does not time out at the node before those behind it', async (context) => {
+  const [node, client] = await MockNode.start(context);
+  await client.append(EVENT);
+  let now = clock.now();
+  context.mock.method(clock, 'now', () => now);
+  const acknowledge = node.onAppend;
+  node.onAppend = (append) => {
+    if (node.frames.length > 2) return acknowledge(append);
+    // One second is left for the oldest append.
+    if (append === node.appends[1]) now += 59_000;
+    return { error: { code: ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN } };
+  };
+
+  await Promise.all([60_000, 65_000, 600_000].map((timeoutMs) => client.append(EVENT, { timeoutMs })));
+
+  const timeouts = node.frames.flatMap((frame) => [frame, ...frame.further]).map((one) => one.timeoutMillis);
+  assert.deepEqual(
+    timeouts.slice(4).map((millis) => Math.round(millis / 1000)),
+    [10, 10, 541],
+  );
+});

@@ -54,7 +54,7 @@ export class AppendStream {
   }
 
   /** Takes appends from the front of the queue and sends them, as far as the window has room. */
-  send(queue: Set<PendingAppend>, knownHead: bigint): void {
+  send(queue: Set<PendingAppend>, knownHead: bigint, minDeadline: number): void {
     const now = clock.now();
     let frame: AppendStreamRequest | undefined;
     let frameBytes = 0;
@@ -69,7 +69,7 @@ export class AppendStream {
       }
       this.sent.push(pending);
       this.sentBytes += pending.size;
-      const entry = { timeoutMillis: pending.attempt(knownHead, now), append: pending.append };
+      const entry = { timeoutMillis: pending.attempt(knownHead, now, minDeadline), append: pending.append };
       frameBytes += pending.size;
       if (frame && this.takesFrames && frame.further.length + 1 < MAX_FRAME_APPENDS && frameBytes <= MAX_FRAME_BYTES) {
         frame.further.push({ log: '', logIdentity: NO_IDENTITY, ...entry });

@@ -18,6 +18,8 @@ import type { Appended, AppendOptions } from './types.js';
 /** A larger request would break the stream instead of being refused by the log's limits. */
 const MAX_APPEND_BYTES = 12 << 20;
 const MAX_OPEN_BYTES = MAX_SENT_BYTES + (64 << 20);
+/** Limits how long after its caller's deadline a node may still start an append. */
+const MAX_EXTENSION_MS = 10_000;
 
 /**
  * Sends the appends of one log to the leader, in order, and finds an answer for each. While an append must be sent
@@ -36,6 +38,10 @@ export class Appender {
   private nextLeader: (Found & { cluster: Cluster }) | undefined;
   /** Why there is no stream, if one was sought. */
   private trouble: VarveError | undefined;
+  /** Whether the stream has reported an unknown outcome. */
+  private sawUnknown = false;
+  /** No attempt times out before this time. */
+  private minDeadline = 0;
   private readonly backoff = new Backoff();
   private readonly bell = new Bell();
 
@@ -145,17 +151,29 @@ export class Appender {
     try {
       await this.feed(cluster, stream);
     } finally {
+      const failed = this.sawUnknown || stream.failure !== undefined;
+      this.sawUnknown = false;
       unwatch();
       stream.end(unavailable('the client has left the stream'));
       this.requeue(stream.sent);
+      if (failed) this.extendTimeouts();
     }
+  }
+
+  /**
+   * A stream can end when an append times out in flight. The oldest append of a backlog always has almost no time left,
+   * and would end each new stream in turn. So all get until the backlog's last deadline.
+   */
+  private extendTimeouts(): void {
+    for (const { deadline } of this.waiting) this.minDeadline = Math.max(this.minDeadline, deadline);
+    this.minDeadline = Math.min(this.minDeadline, clock.now() + MAX_EXTENSION_MS);
   }
 
   private async feed(cluster: Cluster, stream: AppendStream): Promise<void> {
     while (!stream.failure) {
       const knownHead = this.log.knownHead;
       if (this.again.length === 0 && !this.leaving && knownHead !== undefined) {
-        stream.send(this.waiting, knownHead);
+        stream.send(this.waiting, knownHead, this.minDeadline);
       } else if (stream.sent.length === 0) {
         if (this.again.length > 0) {
           const leastMs = this.again.reduce(
@@ -211,6 +229,7 @@ export class Appender {
 
   private refused(pending: PendingAppend, error: VarveError): void {
     pending.refused(error);
+    this.sawUnknown ||= error.code === 'OUTCOME_UNKNOWN';
     // The client has idled while others appended a whole window. The search for a new stream brings a newer head.
     const renamed = error.code === 'FATE_UNKNOWN' && pending.rename();
     if (renamed || isRetriable(error)) {

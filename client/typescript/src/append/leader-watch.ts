@@ -45,7 +45,7 @@ export function watchStream(
   const timer = clock.setInterval(() => {
     const now = clock.now();
     const [oldest] = stream.sent;
-    if (oldest && now - oldest.deadline >= OVERDUE_MS) stream.end(unavailable(`${stream.address} owes answers`));
+    if (oldest && now - oldest.answerDue >= OVERDUE_MS) stream.end(unavailable(`${stream.address} owes answers`));
     else if (!oldest && now - stream.lastActive >= IDLE_MS) leave();
     else if (!asking && (isSilent() || now - askedAt >= ASK_MS || cluster.nodes.leader !== askedAbout))
       void askOthers();

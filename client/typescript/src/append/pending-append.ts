@@ -33,6 +33,8 @@ export class PendingAppend {
   private readonly namedByCaller: boolean;
   /** Why the last attempt failed. */
   lastFailure: VarveError | undefined;
+  /** When the answer to the last attempt is due. */
+  answerDue = 0;
 
   /**
    * @param logIdentity that of the log for which the conditions were made
@@ -50,12 +52,17 @@ export class PendingAppend {
     this.namedByCaller = append.appendId !== undefined;
   }
 
-  /** Begins an attempt, and returns how many milliseconds the node may take. */
-  attempt(knownPosition: bigint, now: number): number {
+  /**
+   * Begins an attempt, and returns how many milliseconds the node may take.
+   *
+   * @param minDeadline the attempt may take until then, even if its caller stops waiting earlier
+   */
+  attempt(knownPosition: bigint, now: number, minDeadline: number): number {
     this.append.appendId ??= { id: newId(knownPosition), knownPosition };
     this.inDoubt++;
+    this.answerDue = Math.max(this.deadline, minDeadline);
     // The node gives up a little before the caller does, so that its answer, which may be a certain one, comes first.
-    const left = this.deadline - now;
+    const left = this.answerDue - now;
     return Math.max(1, Math.floor(left - Math.min(MAX_MARGIN_MS, left / 10)));
   }
 
