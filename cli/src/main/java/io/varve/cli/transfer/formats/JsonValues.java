@@ -13,7 +13,7 @@ final class JsonValues implements Entries {
   private final JsonEvents events;
   private long number;
 
-  JsonValues(Reader text, JsonEvents events) throws IOException {
+  JsonValues(Reader text, JsonEvents events) {
     this.values = new JsonValueReader(text);
     this.events = events;
   }

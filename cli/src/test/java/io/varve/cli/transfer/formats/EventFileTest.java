@@ -9,6 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -52,6 +53,31 @@ class EventFileTest {
     assertThat(
             events(file(NAMED).open(new ByteArrayInputStream(gzipped(marked)), "", mapping -> {})))
         .containsExactly(ONE, TWO);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failingInputIsNoSyntaxError(boolean csv) {
+    String text =
+        csv ? "source,type\n" + "s,T\n".repeat(50_000) : "[" + (ONE + ",\n").repeat(5_000);
+    IOException failure = new IOException("the disk is gone");
+    InputStream failing =
+        new InputStream() {
+          @Override
+          public int read() throws IOException {
+            throw failure;
+          }
+
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            throw failure;
+          }
+        };
+    InputStream input =
+        new SequenceInputStream(
+            new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), failing);
+
+    assertThatThrownBy(() -> events(file(NAMED).open(input, "", mapping -> {}))).isSameAs(failure);
   }
 
   /**
