@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A result's versions with its log and events, for which the released record has no place. */
+/** A result's versions with its log and events, which must stay out of the record's JSON. */
 final class AppendDetails extends AbstractMap<String, Long> {
   final String log;
   final Supplier<List<Event>> events;
