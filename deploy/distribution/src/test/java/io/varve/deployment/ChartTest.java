@@ -1,5 +1,6 @@
 package io.varve.deployment;
 
+import static io.varve.deployment.Manifest.YAML;
 import static io.varve.testing.Manual.snippet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,13 +42,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** Tests the output of {@code helm template}, and that the Kustomize files match it. */
 @Tag("system")
 class ChartTest {
-  private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
   private static final String GIVEN = "tls.mode=given,tokens.generate=false";
   private static final String PLAIN =

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /**
  * The parsed output of {@code kubectl kustomize} or {@code helm template}.
@@ -21,7 +22,9 @@ import tools.jackson.dataformat.yaml.YAMLFactory;
  * @param objects the objects, in the order they are printed
  */
 public record Manifest(List<JsonNode> objects) {
-  private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
+  /** With the core schema, {@code 0440} is an octal number, as in Kubernetes. */
+  static final ObjectMapper YAML =
+      new ObjectMapper(YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).build());
 
   public Manifest {
     objects = List.copyOf(objects);
