@@ -344,6 +344,30 @@ def test_read_model_without_the_callback_warns_only_of_an_event_that_it_handles(
     assert table(transaction) == [(1, "Name7")]
 
 
+def test_read_model_with_otherwise_gets_all_changed_events_undecoded_or_warns(client, transaction, caplog):
+    changed = []
+
+    def replace(recorded, connection):
+        changed.append((recorded.type, b"Ada" in recorded.data))
+
+    client.append([NewEvent.of("account/1", one) for one in (Noted("Ada"), Sent(1, "7", note="Ada"))])
+    erase(client, "account/1")
+    options = {"sources": ["account/"], "otherwise": lambda recorded, connection: None, "idempotent": True}
+    for name, more, expected in [
+        ("mixed", {"handlers": [add_payment]}, [("Noted", False), ("Paid", False)]),
+        ("ignoring", {"ignore": [Noted]}, [("Paid", False)]),
+    ]:
+        changed.clear()
+        with running(client.read_model(name, transaction, **options, **more, on_fields_erased=replace)) as model:
+            model.wait_for(client.head())
+        assert changed == expected
+    assert not warnings(caplog)
+
+    with running(client.read_model("careless", transaction, **options)) as model:
+        model.wait_for(client.head())
+    assert "careless has no on_fields_erased" in caplog.text
+
+
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 def test_untyped_readers_get_the_changed_events_that_they_select_apart_from_tags(client, trim, caplog):
     filter = Filter(types=["Paid"], tags=["name:Ada"])

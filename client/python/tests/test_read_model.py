@@ -22,6 +22,7 @@ from varve_client import (
     NewerEventError,
     NewEvent,
 )
+from varve_client._event_types import GENERATION
 from varve_client._projection.generation import Generation
 
 CHECKPOINT_DDL = READ_MODEL_DDL[0]
@@ -53,6 +54,10 @@ class Shop:
     def withdrawn(self, event: Withdrawn, recorded, connection):
         self.insert(connection, recorded.source, -event.amount)
 
+    def raw(self, recorded, connection, log):
+        assert log == self.client.name
+        self.insert(connection, recorded.source, recorded.data[-1])
+
     def erased(self, notice, connection, log):
         assert log == self.client.name
         connection.execute(f"DELETE FROM entry WHERE source = {self._mark}", (notice.source,))
@@ -60,13 +65,18 @@ class Shop:
     def define(self, *handlers, client=None, **options):
         client = client or self._stack.enter_context(Client(**self._settings))
         options = {"sources": ["account/"], "events": AccountEvent, "on_erased": self.erased} | options
-        return client.read_model("entries", self.transaction, handlers or [self.deposited], **options)
+        options.setdefault("handlers", handlers or [self.deposited])
+        return client.read_model("entries", self.transaction, **options)
 
     def start(self, *handlers, **options):
         return self._stack.enter_context(running(self.define(*handlers, **options)))
 
     def deposit(self, name, amount):
         return self.client.append(NewEvent.of(f"account/{name}", Deposited(amount)))
+
+    def scan(self, name, amount, type="Scanned"):
+        """Appends an undeclared event, whose data is not even text."""
+        return self.client.append(NewEvent(f"account/{name}", type, bytes([255, amount])))
 
     def table(self):
         rows = {}
@@ -433,6 +443,61 @@ def test_read_model_needs_a_handler(shop):
         shop.client.read_model("entries", shop.transaction, [], sources="all")
 
 
+def test_otherwise_alone_gets_binary_events_but_no_notices_gaps_or_stubs_and_its_failure_parks(shop, trim):
+    for name, amount in [("ada", 1), ("ada", 2), ("bob", 13), ("bob", 3), ("cy", 4)]:
+        shop.scan(name, amount)
+    trim("account/ada", 1)
+    shop.client.erase(source="account/cy", reason="asked")
+    gaps = []
+    only_raw = {"handlers": [], "events": None, "sources": "all", "otherwise": shop.raw}
+
+    model = shop.start(**only_raw, on_missing=lambda marker, _: gaps.append(marker.source))
+    model.wait_for(shop.scan("ada", 5, "Other"))
+
+    assert (shop.table(), set(gaps)) == ({"ada": [2, 5]}, {"account/ada"})
+    assert [one.source for one in model.parked] == ["account/bob"]
+    shop.refused.clear()
+    shop.start(**only_raw)
+    eventually(lambda: shop.table() == {"ada": [2, 5], "bob": [13, 3]})
+
+
+def test_beside_handlers_otherwise_gets_the_events_that_are_neither_ignored_nor_deferred(shop):
+    shop.deposit("ada", 1)
+    for amount, type in enumerate(["Scanned", "Withdrawn", "Frozen"], 2):
+        last = shop.scan("ada", amount, type)
+
+    (model := shop.start(otherwise=shop.raw, ignore=[Frozen], on_reset=empty)).wait_for(last)
+
+    shop.client.append(NewEvent("account/ada", "Deposited", {"amount": 5}, metadata={GENERATION: 2}))
+    assert isinstance(eventually(lambda: model.failures.get(shop.client.name)), NewerEventError)
+    assert amounts(shop) == [1, 2, 3]
+
+
+def test_generation_fixes_which_types_otherwise_gets(shop):
+    def refused(why, *handlers, **options):
+        with pytest.raises(FailedPreconditionError, match=f"{why}.*raise its generation"):
+            shop.define(*handlers, **options).run()
+
+    with running(shop.define()) as model:
+        model.wait_for(shop.deposit("ada", 1))
+    refused("has run without otherwise, and now has it", otherwise=shop.raw)
+
+    second = {"generation": 2, "on_reset": empty, "otherwise": shop.raw, "ignore": ["Noise"]}
+    last = shop.scan("ada", 2)
+    shop.start(**second).wait_for(last)
+
+    refused("has run with otherwise, and now has none", **second | {"otherwise": None})
+    refused("has moved 'Withdrawn'", shop.deposited, shop.withdrawn, **second)
+    refused("has moved 'Deposited'", handlers=[], **second)
+    refused("has moved 'Noise'", **second | {"ignore": []})
+    refused("has moved 'Scanned'", **second | {"ignore": ["Noise", "Scanned"]})
+    shop.start(**second, events=AccountEvent | Frozen).wait_for(shop.scan("ada", 3))
+    assert amounts(shop) == [1, 2, 3]
+    # Clients of 0.9 refuse other `@` words than those of their sources.
+    selection = f"+Deposited +PaidIn -Noise ={shop.client.name} @_varve/otherwise @account/"
+    assert shop.execute("SELECT selection FROM varve_read_model") == [(selection,)]
+
+
 # As the projections of 0.9 have stored them.
 DIGESTS = {
     "nothing": "6d53203fe6fa4ee077e1a3b0c8408d02",
@@ -512,6 +577,24 @@ def test_adoption_is_refused_while_the_log_has_an_unknown_type(shop):
 
     shop.start(adopt_checkpoints=True, ignore=[Frozen]).wait_for(last)
     assert amounts(shop) == [1, 2, 3]
+
+
+@pytest.mark.parametrize("filter", ["nothing", "sources"])
+def test_otherwise_adopts_the_checkpoints_of_a_projection_of_undeclared_events(shop, filter):
+    shop.scan("ada", 9)
+    leave_projection(shop, filter)
+
+    shop.start(adopt_checkpoints=True, otherwise=shop.raw, on_reset=empty).wait_for(shop.scan("ada", 4))
+
+    assert amounts(shop) == [1, 2, 3, 4]
+
+
+@pytest.mark.parametrize("filter", ["handled types", "sources and all types", "other sources"])
+def test_otherwise_adopts_no_checkpoints_of_a_narrower_filter(shop, filter):
+    leave_projection(shop, filter)
+
+    with pytest.raises(FailedPreconditionError, match="its filter may have omitted events"):
+        shop.define(adopt_checkpoints=True, otherwise=shop.raw).run()
 
 
 def test_adopt_checkpoints_does_not_prevent_a_first_build_or_a_rebuild(shop):

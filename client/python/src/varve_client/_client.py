@@ -82,11 +82,12 @@ class AsyncClient(AsyncLog):
         self,
         name: str,
         transaction: Callable[[], AbstractAsyncContextManager[C]],
-        handlers: Iterable[Callable[..., object]],
+        handlers: Iterable[Callable[..., object]] = (),
         *,
         sources: Sources,
         events: object = None,
         ignore: Iterable[object] = (),
+        otherwise: Callable[..., object] | None = None,
         generation: int = 1,
         on_reset: Callable[[C], object] | None = None,
         park: bool = True,
@@ -114,6 +115,10 @@ class AsyncClient(AsyncLog):
         `sources` has 1 to 16 source prefixes, or is "all". Further classes in the union `events`, and the classes and
         names in `ignore`, are skipped. Any other event is left to a newer instance.
 
+        `otherwise` takes `(recorded, connection)`, and gets every event that has no handler and is not in `ignore`, so
+        `handlers` may be empty. `on_fields_erased` then takes the same, for all changed events that are not in
+        `ignore`. Adding or removing `otherwise`, or changing which types it gets, needs a new `generation`.
+
         Raise the `generation` to rebuild, as other sources or a handler for skipped events need. `on_reset(connection)`
         then empties the tables, as it does at the first start under this `name`, which warns without it.
 
@@ -129,7 +134,7 @@ class AsyncClient(AsyncLog):
         definition = Definition(
             name=name,
             transactions=Transactions(transaction, query),
-            handlers=TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased),
+            handlers=TypedHandlers(handlers, sources, events, ignore, "connection", on_fields_erased, otherwise),
             generation=generation,
             park=park,
             idempotent=idempotent,
@@ -140,8 +145,6 @@ class AsyncClient(AsyncLog):
             log=self.name if log is None else log,
             log_prefix=None if log_prefix is None else text("log_prefix", log_prefix),
         )
-        if not definition.handlers.handles_any:
-            raise invalid("handlers", "must have at least one function")
         return AsyncReadModel(self.log, definition, self._running_read_models)
 
     async def close(self) -> None:

@@ -85,15 +85,15 @@ class Dispatch:
 
     async def _replace_copies(self, notice: FieldErasureNotice, context: AsyncContext) -> None:
         notices, read = self.field_notices, self.logs(context.log)._read_source
-        if not self.typed.replaces_any:
-            return await notices.warn_if_handled(notice, read, self.typed.lacks_replacer)
+        if not self.typed.handlers.replaces_any:
+            return await notices.warn_if_handled(notice, read, self.typed.handlers.lacks_replacer)
         async for page in notices.changed(notice, read):
             for event in page:
                 if context.cancelled.is_set():
                     return
                 # Each changed event has an ack timeout of its own.
                 context.more_time()
-                if self.typed.lacks_replacer(event):
+                if self.typed.handlers.lacks_replacer(event):
                     notices.warn(notice)
                     continue
                 with contextlib.suppress(Rejection):

@@ -12,7 +12,7 @@ from .._errors import invalid
 from .._events import ErasureNotice, Event
 from .._filters import Filter, to_filter, unset_restriction
 from .._log import AsyncLog
-from .._model.typed_handlers import Sources, TypedHandlers, with_optional_log
+from .._model.typed_handlers import Sources, TypedHandlers
 from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 from .._values import integer, text, to_duration, to_timestamp
@@ -150,17 +150,10 @@ class AsyncGroup:
         for field, callback in {"on_erased": on_erased, "on_missing": on_missing}.items():
             if callback is not None and not callable(callback):
                 raise invalid(field, f"must be a function, but is {type(callback).__name__}")
-        raw_handler = raw_replacer = None
-        if otherwise is not None:
-            raw_handler = with_optional_log("otherwise", otherwise, "recorded", "context")
-            if on_fields_erased is not None:
-                raw_replacer = with_optional_log("on_fields_erased", on_fields_erased, "recorded", "context")
-        typed = TypedHandlers(handlers, sources, events, ignore, "context", None if raw_replacer else on_fields_erased)
-        if not typed.handles_any and not raw_handler:
-            raise invalid("handlers", "must have at least one function, unless otherwise is set")
+        typed = TypedHandlers(handlers, sources, events, ignore, "context", on_fields_erased, otherwise)
         log = self._logs(self._name.log) if self._name.log else None
         create = partial(self.create, filter=typed.filter, **settings)
-        group = TypedGroup(self._cluster, self._name, typed, raw_handler, raw_replacer, log, create)
+        group = TypedGroup(self._cluster, self._name, typed, log, create)
         join = pb.Join(
             group=self._name,
             consumer=f"{socket.gethostname()[:100]}:{os.getpid()}" if name is None else text("name", name),

@@ -3,13 +3,13 @@
 import contextlib
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
-from typing import Protocol, TypeAlias
+from typing import Protocol
 from weakref import WeakKeyDictionary
 
 from .._errors import FailedPreconditionError, GroupNotFoundError, invalid
 from .._events import SYSTEM_PREFIXES, Event
 from .._log import AsyncLog
-from .._model.typed_handlers import TypedHandlers, checked_result
+from .._model.typed_handlers import TypedHandlers
 from .._protocol import pb, rpc
 from .._transport.cluster import Cluster, logger
 
@@ -24,60 +24,31 @@ class _Context(Protocol):
     def log(self) -> str: ...
 
 
-#: Takes an undecoded event, the context and the log's name.
-_RawHandler: TypeAlias = Callable[[Event, _Context, str], object]
-
-
 @dataclass(frozen=True)
 class TypedGroup:
     cluster: Cluster
     name: pb.GroupName
     handlers: TypedHandlers
-    otherwise: _RawHandler | None
-    #: The `on_fields_erased` of a consumer with `otherwise`.
-    raw_replacer: _RawHandler | None
     #: None for a group of a prefix.
     log: AsyncLog | None
     create: Callable[[], Awaitable[None]]
 
-    def handle(self, event: Event, context: _Context) -> object:
-        if self._is_typed(event) and (call := self.handlers.call_for(event)):
-            return call(context, context.log)
-        return self._call_raw(self.otherwise, event, context)
+    def handle(self, event: Event, context: _Context, is_changed: bool = False) -> object:
+        if event.is_erased:
+            return None
+        # A system source's events are never decoded, because a device chooses its intents' types.
+        call_for = self.handlers.raw_call_for if event.source.startswith(SYSTEM_PREFIXES) else self.handlers.call_for
+        return call(context, context.log) if (call := call_for(event, is_changed)) else None
 
     def replace(self, event: Event, context: _Context) -> object:
         """Calls `on_fields_erased` for a changed event."""
-        if self._is_typed(event) and (call := self.handlers.call_for(event, is_changed=True)):
-            return call(context, context.log)
-        return self._call_raw(self.raw_replacer, event, context)
-
-    @property
-    def replaces_any(self) -> bool:
-        return self.raw_replacer is not None or self.handlers.replaces_any
-
-    def lacks_replacer(self, event: Event) -> bool:
-        """Whether the consumer handles an event, but has no `on_fields_erased` for it."""
-        if self.otherwise:
-            return not self.raw_replacer and not self._skips(event)
-        return self.handlers.lacks_replacer(event)
-
-    def _is_typed(self, event: Event) -> bool:
-        """A system source's events are never decoded, because a device chooses its intents' types."""
-        if self._skips(event) or event.source.startswith(SYSTEM_PREFIXES):
-            return False
-        return not self.otherwise or event.type in self.handlers.known.by_name
-
-    def _skips(self, event: Event) -> bool:
-        return event.is_erased or event.type in self.handlers.known.ignored
-
-    def _call_raw(self, handler: _RawHandler | None, event: Event, context: _Context) -> object:
-        return None if not handler or self._skips(event) else checked_result(handler(event, context, context.log))
+        return self.handle(event, context, is_changed=True)
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
         """Refuses other handlers in the same group, because each consumer would acknowledge the other's events."""
         others = _running.setdefault(self.cluster, [])
-        own = self.name, (set(self.handlers.names(handled=True)), self.otherwise is not None)
+        own = self.name, (set(self.handlers.names(handled=True)), self.handlers.otherwise is not None)
         if any(name == self.name and handled != own[1] for name, handled in others):
             problem = "is running with other handlers, and each would get only some events: give each its own group"
             raise FailedPreconditionError(f"the group {self.name.name} {problem}")

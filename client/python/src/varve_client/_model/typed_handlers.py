@@ -1,4 +1,4 @@
-"""Decodes events, and passes each to the handler that is annotated with its class."""
+"""Decodes events, and passes each to the handler that is annotated with its class, or undecoded to `otherwise`."""
 
 import asyncio
 import contextlib
@@ -10,7 +10,7 @@ from typing import Any, Literal, TypeAlias
 from .._annotations import members, parameter_types, signature
 from .._collections import collection, texts
 from .._errors import VarveError, invalid
-from .._event_types import declaration
+from .._event_types import EventType, declaration
 from .._events import Entry, Event
 from .._filters import Filter
 from .._streams import AsyncStream
@@ -64,6 +64,7 @@ class TypedHandlers:
         ignore: Iterable[object],
         last_parameter: str,
         on_fields_erased: Callable[..., object] | None = None,
+        otherwise: Callable[..., object] | None = None,
     ) -> None:
         #: Sorted; empty for all sources.
         self.sources = (
@@ -80,10 +81,17 @@ class TypedHandlers:
             for kind in classes:
                 if self._handlers.setdefault(kind, call) is not call:
                     raise invalid("handlers", f"has two functions for {kind.__name__}")
+        if not self._handlers and otherwise is None:
+            raise invalid("handlers", "must have at least one function, unless otherwise is set")
         self.known = KnownEvents("events", [*self._handlers, *(() if events is None else members(events))], ignore)
         #: By class, the function for changed events.
         self._replacers: dict[object, Callable[..., object]] = {}
-        if on_fields_erased is not None:
+        self.otherwise = self._raw_replacer = None
+        if otherwise is not None:
+            self.otherwise = with_optional_log("otherwise", otherwise, "recorded", last_parameter)
+            if on_fields_erased is not None:
+                self._raw_replacer = with_optional_log("on_fields_erased", on_fields_erased, "recorded", last_parameter)
+        elif on_fields_erased is not None:
             classes = parameter_types("on_fields_erased", on_fields_erased, 0, default=list(self._handlers))
             for kind in set(classes) - self._handlers.keys():
                 raise invalid("on_fields_erased", f"takes {getattr(kind, '__name__', kind)}, which has no handler")
@@ -91,15 +99,13 @@ class TypedHandlers:
             self._replacers = dict.fromkeys(classes, call)
 
     @property
-    def handles_any(self) -> bool:
-        return bool(self._handlers)
-
-    @property
     def replaces_any(self) -> bool:
-        return bool(self._replacers)
+        return bool(self._replacers or self._raw_replacer)
 
     def lacks_replacer(self, event: Event) -> bool:
         """Whether it has a handler for the event, which `on_fields_erased` does not take."""
+        if self.otherwise:
+            return not self._raw_replacer and event.type not in self.known.ignored
         declared = self.known.by_name.get(event.type)
         return declared is not None and declared.kind in self._handlers and declared.kind not in self._replacers
 
@@ -107,20 +113,30 @@ class TypedHandlers:
         """The current and former names of the known types that have a handler, or that have none."""
         return [name for name, one in self.known.by_name.items() if (one.kind in self._handlers) == handled]
 
+    def type_of(self, event: Event) -> EventType | None:
+        """As `KnownEvents.type_of`, but with `otherwise` no type is unknown."""
+        return self.known.by_name.get(event.type) if self.otherwise else self.known.type_of(event)
+
     def call_for(self, event: Event, is_changed: bool = False) -> Callable[[Any, str], object] | None:
         """Returns the call of the event's handler, or of `on_fields_erased`, if it has one.
 
         Raises `NewerEventError` for an unknown event.
         """
-        if not (declared := self.known.type_of(event)):
-            return None
+        if not (declared := self.type_of(event)):
+            return self.raw_call_for(event, is_changed)
         if not (handler := (self._replacers if is_changed else self._handlers).get(declared.kind)):
             # A newer release may have a handler for a newer generation.
             declared.check_generation(event)
-            return None
+            return self.raw_call_for(event, is_changed)
         # An older event may have a property that the class has given up on purpose.
         value = declared.decode(event, warns_of_dropped=event.recorded > _PROCESS_START)
         return lambda last, log: checked_result(handler(value, event, last, log))
+
+    def raw_call_for(self, event: Event, is_changed: bool) -> Callable[[Any, str], object] | None:
+        """Returns the call of `otherwise`, or of its `on_fields_erased`, unless the event is ignored."""
+        if not (handler := self._raw_replacer if is_changed else self.otherwise) or event.type in self.known.ignored:
+            return None
+        return lambda last, log: checked_result(handler(event, last, log))
 
     async def check_sources(self, read: Callable[..., AsyncStream[Event]], reader: str) -> None:
         """Warns if the sources have no events, although others have the handled types."""

@@ -34,6 +34,8 @@ async def adopts(definition: Definition, tables: Tables, sql: Sql) -> bool:
 def _covering_digests(definition: Definition) -> set[str]:
     """A digest cannot be inverted, so these are the usual filters that select all of the handled events."""
     handlers = definition.handlers
+    if handlers.otherwise:
+        return {_digest([], prefixes) for prefixes in ([], handlers.sources)}
     declared = list(handlers.known.by_name)
     type_lists = (handlers.names(handled=True), declared, [*declared, *handlers.known.ignored])
     item_lists = [[], *([types] for types in type_lists), *([[name] for name in types] for types in type_lists)]

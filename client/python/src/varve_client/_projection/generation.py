@@ -1,7 +1,8 @@
 """The events that a read model's generation applies.
 
 All releases that share its checkpoints must agree on them, or one would pass the events of another. They may differ in
-types that one does not know, because it leaves those to others.
+types that one does not know, because it leaves those to others. With `otherwise` it leaves none, so they must agree
+on all.
 """
 
 from collections.abc import Awaitable, Callable
@@ -16,12 +17,21 @@ from .adoption import adopts
 from .definition import Definition
 from .tables import Registration, Sql, Tables
 
+# Stored as a source prefix, so that a client that knows no `otherwise` refuses the tables.
+_OTHERWISE = "@_varve/otherwise"
+
 
 class Generation:
     def __init__(self, definition: Definition) -> None:
         self.number = integer("generation", definition.generation, 1, MAX_GENERATION)
         self._definition, self._description, self._handlers = definition, definition.description, definition.handlers
         self._logs = definition.log if definition.log_prefix is None else f"{definition.log_prefix}*"
+        handlers = definition.handlers
+        words = {f"={self._logs}", *(f"@{prefix}" for prefix in handlers.sources)}
+        if handlers.otherwise:
+            words |= {_OTHERWISE, *(f"+{name}" for name in handlers.names(handled=True))}
+            words |= {f"-{name}" for name in handlers.known.ignored}
+        self._initial = Registration(self.number, sorted(words))
 
     async def register(
         self, tables: Tables, sql: Sql, on_reset: Callable[[], Awaitable[None]] | None
@@ -33,9 +43,8 @@ class Generation:
         checkpoints, call `settle`, and register again.
         """
         stored = await tables.lock(sql)
-        initial = Registration(self.number, [f"={self._logs}", *(f"@{prefix}" for prefix in self._handlers.sources)])
         if await adopts(self._definition, tables, sql):
-            stored = initial
+            stored = self._initial
         is_first = not stored.generation
         if stored.generation < self.number:
             await tables.reset(sql)
@@ -46,7 +55,7 @@ class Generation:
                     f"would apply all events again to the tables of generation {stored.generation}:"
                     " empty them in on_reset"
                 )
-            stored = initial
+            stored = self._initial
         late = stored.having("-?", self._handlers.names(handled=True))
         merged = self.merged(stored.without("-", late))
         claimed = stored._replace(selection=sorted({*stored.selection, *(f"+{name}" for name in late)}))
@@ -81,9 +90,17 @@ class Generation:
                 f"has run on the log {logs}, and now on {self._logs}: use one log_prefix, or give each log a name"
                 " and tables of its own. To move it, raise its generation"
             )
-        if (sources := sorted(word[1:] for word in words if word.startswith("@"))) != handlers.sources:
+        if (sources := sorted(word[1:] for word in words - {_OTHERWISE} if word.startswith("@"))) != handlers.sources:
             before, now = (", ".join(prefixes) or "all" for prefixes in (sources, handlers.sources))
             raise self._changed(f"has run with the sources {before}, and now has {now}")
+        if _OTHERWISE in words and not handlers.otherwise:
+            raise self._changed("has run with otherwise, and now has none")
+        if handlers.otherwise:
+            if _OTHERWISE not in words:
+                raise self._changed("has run without otherwise, and now has it")
+            if moved := words.symmetric_difference(self._initial.selection):
+                raise self._changed(f"has moved '{min(moved)[1:]}' between otherwise, its handlers and ignore")
+            return stored
         for name in handlers.names(handled=True):
             if f"-{name}" in words:
                 raise self._changed(f"has run without a handler for '{name}', and now has one")
@@ -117,7 +134,7 @@ class Generation:
         if event.source.startswith(SYSTEM_PREFIXES) or event.type.startswith("_varve/"):
             return
         try:
-            if declared := self._handlers.known.type_of(event):
+            if declared := self._handlers.type_of(event):
                 declared.check_generation(event)
         except FailedPreconditionError as error:
             # Any other error parks only its source.

@@ -63,6 +63,7 @@ class Registration(NamedTuple):
     generation: int
     #: Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type. `?`
     #: marks a type that may get a handler later, because the instances that skip it then leave its events to others.
+    #: With `otherwise`, there is also `@_varve/otherwise`, and no `?`.
     selection: list[str]
 
     def having(self, marks: str, names: Iterable[str]) -> list[str]:
