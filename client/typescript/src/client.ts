@@ -6,7 +6,7 @@ import { Logs } from './logs.js';
 import type { ClientOptions } from './client-options.js';
 import type { ReadableEventType } from './model/event-type.js';
 import { ReadModel } from './projection/read-model.js';
-import type { ReadModelOptions } from './projection/types.js';
+import type { OtherwiseReadModelOptions, ReadModelOptions } from './projection/types.js';
 import { type Clusters, Router } from './routing/router.js';
 import { checkShape, SHAPES } from './shapes.js';
 import { LogState } from './transport/log-state.js';
@@ -58,14 +58,21 @@ export class VarveClient extends Log {
     return handle;
   }
 
+  /** Like the other signature, with a handler for events of any type. */
+  readModel<T, E extends ReadableEventType = never>(
+    name: string,
+    options: OtherwiseReadModelOptions<T, E>,
+  ): ReadModel<T>;
   /**
    * Returns a read model to `run`: typed handlers that write to SQL tables, exactly once. A source whose event keeps
    * failing is parked, and an unknown event is left to a newer instance.
    *
    * @param name unique in its database: 1 to 100 characters of `A-Za-z0-9._-`
    */
-  readModel<T, E extends ReadableEventType>(name: string, options: ReadModelOptions<T, E>): ReadModel<T> {
-    return new ReadModel(this, this.router.clusters, name, options as unknown as ReadModelOptions<T, never>);
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- a union would not infer the event of onFieldsErased
+  readModel<T, E extends ReadableEventType>(name: string, options: ReadModelOptions<T, E>): ReadModel<T>;
+  readModel<T>(name: string, options: object): ReadModel<T> {
+    return new ReadModel(this, this.router.clusters, name, options as ReadModelOptions<T, never>);
   }
 
   /**

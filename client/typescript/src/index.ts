@@ -71,7 +71,7 @@ export type { CallOptions, DryRunOptions, FreshnessOptions } from './options.js'
 export { pgTransaction } from './projection/pg-transaction.js';
 export type { ReadModel } from './projection/read-model.js';
 export { READ_MODEL_DDL } from './projection/read-model-tables.js';
-export type { ParkedReadModelSource, ReadModelOptions } from './projection/types.js';
+export type { OtherwiseReadModelOptions, ParkedReadModelSource, ReadModelOptions } from './projection/types.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';
 export { type Caller, Share, type ShareAccess, type ShareCheck, type ShareHolder } from './shares.js';

@@ -39,7 +39,7 @@ const OF_GROUP = { 'log logPrefix': 'name the group as { name, log } or { name, 
 const IN_FILTER = { [`source prefix ${LABELS} ${FILTER}`]: 'use filter' };
 const IN_LOOP = { 'limit maxCount to until toPosition toVersion key': 'select or break in the loop' };
 const SETTING_SYNONYMS = { 'maxAttempts retries maxRetries': 'use attempts', ackTimeoutMs: 'use timeToAnswerMs' };
-const TYPED = 'sources events ignore on onErased onFieldsErased onMissing';
+const TYPED = 'sources events ignore on onErased onFieldsErased onMissing otherwise';
 const IN_SOURCES = {
   [`filter prefix ${LABELS} ${FILTER}`]: 'use sources',
   'handler handlers': 'use on',
@@ -195,10 +195,9 @@ export const SHAPES = {
     ...IN_SOURCES,
     'pool database': 'use transaction: pgTransaction(pool)',
     version: 'use generation',
-    otherwise: 'declare each type in events or ignore',
     signal: 'pass it to run()',
   }),
-  handle: shape(`${TYPED} otherwise concurrency batchEvents consumer untilIdle onConfirmed signal start ${SETTINGS}`, {
+  handle: shape(`${TYPED} concurrency batchEvents consumer untilIdle onConfirmed signal start ${SETTINGS}`, {
     ...IN_SOURCES,
     ...OF_GROUP,
     ...SETTING_SYNONYMS,

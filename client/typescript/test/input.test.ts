@@ -65,7 +65,7 @@ test('input that would be ignored is refused by its field', async (context) => {
     ['sources', () => groups.handle('g', untyped({ otherwise: String }))],
     ['events', () => groups.handle('g', untyped({ sources: 'all' }))],
     ['on', () => groups.handle('g', untyped({ sources: 'all', events: [T] }))],
-    ['otherwise', () => client.readModel('r', untyped({ otherwise: String }))],
+    ['otherwise', () => client.readModel('r', untyped({ otherwise: true }))],
     ['ssl', () => new VarveClient(untyped({ targets: node.address, ssl: {} }))],
   ];
 

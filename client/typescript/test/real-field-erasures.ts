@@ -301,6 +301,30 @@ test('a read model without the callback warns only of an event that it handles',
   assert.equal(await table(), '1=Name7');
 });
 
+test('a read model with otherwise gets all changed events undecoded, or warns', async (t) => {
+  const { client, pool, run, erase, warnings } = await bank(t);
+  await client.append([Noted('account/1', { text: 'Ada' }), Sent('account/1', { amount: 1, payee: '7', note: 'Ada' })]);
+  await erase('account/1');
+  const changed: string[] = [];
+  const onFieldsErased = ({ type, data }: RecordedEvent) => changed.push(`${type} ${data.includes('Ada')}`);
+  const options = {
+    transaction: pgTransaction(pool),
+    sources: ['account/'],
+    otherwise: () => undefined,
+    idempotent: true,
+  };
+
+  await run(client.readModel('mixed', { ...options, events, on: { Paid: () => undefined }, onFieldsErased })).waitFor(
+    undefined,
+  );
+  assert.deepEqual(changed.splice(0), ['Noted false', 'Paid false']);
+  await run(client.readModel('ignoring', { ...options, ignore: [Noted], onFieldsErased })).waitFor(undefined);
+  assert.deepEqual([changed, warnings], [['Paid false'], []]);
+
+  await run(client.readModel('careless', options)).waitFor(undefined);
+  assert.match(warnings.join(), /careless has no onFieldsErased/);
+});
+
 test('readers get the changed events that they select apart from tags', async (t) => {
   const { client, pool, run, read, erase, trim, warnings } = await bank(t);
   const filter = { anyOf: [{ types: ['Paid'], tags: ['name:ada'] }] };

@@ -22,7 +22,9 @@ import { withSqlite } from './sqlite.js';
 
 const targets = (process.env.VARVE_TARGET = process.argv[2] ?? '');
 const Frozen = eventType('Frozen');
-type Options = Partial<ReadModelOptions<pg.PoolClient, (typeof events)[number] | typeof Frozen>>;
+type Options = Partial<ReadModelOptions<pg.PoolClient, (typeof events)[number] | typeof Frozen>> & {
+  otherwise?: typeof raw;
+};
 
 const empty = (sql: pg.PoolClient) => sql.query('DELETE FROM entry');
 const ALLOW_13 = 'ALTER TABLE entry DROP CONSTRAINT entry_amount_check';
@@ -33,6 +35,10 @@ const both: Options['on'] = {
 
 function insert(sql: pg.PoolClient, source: string, amount: number) {
   return sql.query('INSERT INTO entry VALUES ($1, $2)', [source, amount]);
+}
+
+function raw({ source, data }: RecordedEvent, sql: pg.PoolClient) {
+  return insert(sql, source, data.at(-1) as number);
 }
 
 /** A log and a schema of its own. */
@@ -80,6 +86,9 @@ async function shop(t: TestContext) {
     ...{ client, pool, warnings, define, run },
     start: (options?: Options) => run(define(options)),
     deposit: (name: string, amount: number) => client.append(Deposited(`account/${name}`, { amount })),
+    /** Appends an undeclared event, whose data is not even text. */
+    scan: (name: string, amount: number, type = 'Scanned') =>
+      client.append({ source: `account/${name}`, type, data: Buffer.of(255, amount) }),
     warned: (pattern: RegExp) => until(() => warnings.some((warning) => pattern.test(warning))),
     amounts: async () =>
       (await pool.query<{ amount: number }>('SELECT amount FROM entry ORDER BY id')).rows.map(({ amount }) => amount),
@@ -479,7 +488,7 @@ test('a name belongs to one read model, and a misspelled prefix is reported', as
   const { client, pool, define, run, deposit, warned } = await shop(t);
   await pool.query(CHECKPOINT_DDL);
   await pool.query("INSERT INTO varve_log_checkpoint VALUES ('entries', 'x', gen_random_uuid(), 1)");
-  await assert.rejects(define().run(), /has the name of a projection/);
+  await assert.rejects(define().run(), /finds a projection's checkpoints/);
   // Another instance is testing its transactions.
   await pool.query("UPDATE varve_log_checkpoint SET log = '_x', log_position = -1");
 
@@ -519,6 +528,81 @@ test('handlers that write nothing on their connection are warned of', async (t) 
   start({ on: { Deposited: () => pool.query('SELECT 1') } });
   await appendMany();
   await warned(/read model entries writes nothing on its connection/);
+});
+
+test("a read model's otherwise gets binary events, but no notices, gaps or stubs, and its failure parks", async (t) => {
+  const { client, pool, run, scan, table } = await shop(t);
+  for (const [name, amount] of [
+    ['ada', 1],
+    ['ada', 2],
+    ['bob', 13],
+    ['bob', 3],
+    ['cy', 4],
+  ] as const)
+    await scan(name, amount);
+  await client.rules.trim('account/ada', 1n);
+  await client.erasures.erase({ source: 'account/cy' }, { reason: 'asked' });
+  const gaps = new Set<string>();
+  const start = () =>
+    run(
+      client.readModel('entries', {
+        transaction: pgTransaction(pool),
+        sources: 'all',
+        otherwise: (event, sql, log) => (assert.equal(log, client.name), raw(event, sql)),
+        onMissing: ({ source }) => gaps.add(source),
+      }),
+    );
+
+  const model = start();
+  await model.waitFor(await scan('ada', 5, 'Other'));
+
+  assert.deepEqual([await table(), [...gaps]], ['ada=2+5', ['account/ada']]);
+  assert.deepEqual(
+    model.parked.map(({ source }) => source),
+    ['account/bob'],
+  );
+  await model.stop();
+  await pool.query(ALLOW_13);
+  start();
+  await until(async () => (await table()) === 'ada=2+5 bob=13+3');
+});
+
+test("beside handlers, a read model's otherwise gets the events that are neither ignored nor deferred", async (t) => {
+  const { client, start, deposit, scan, amounts } = await shop(t);
+  await deposit('ada', 1);
+  for (const [index, type] of ['Scanned', 'Withdrawn', 'Frozen'].entries()) await scan('ada', index + 2, type);
+
+  const model = start({ otherwise: raw, ignore: [Frozen], onReset: empty });
+  await model.waitFor(undefined);
+
+  await client.append({ source: 'account/ada', type: 'Deposited', metadata: '{"eventGeneration":2}' });
+  await until(() => model.failures.get(client.name) instanceof NewerEventError);
+  assert.deepEqual(await amounts(), [1, 2, 3]);
+});
+
+test('a generation fixes which types otherwise gets', async (t) => {
+  const { client, pool, define, start, deposit, scan, amounts } = await shop(t);
+  const refused = (why: string, options: Options) =>
+    assert.rejects(define(options).run(), new RegExp(`${why}.*raise its generation`));
+  const first = start();
+  await first.waitFor(await deposit('ada', 1));
+  await first.stop();
+  await refused('has run without otherwise, and now has it', { otherwise: raw });
+
+  const second = { generation: 2, onReset: empty, otherwise: raw, ignore: ['Noise'] };
+  const last = await scan('ada', 2);
+  await start(second).waitFor(last);
+
+  await refused('has run with otherwise, and now has none', { ...second, otherwise: undefined });
+  await refused("has moved 'Withdrawn'", { ...second, on: both });
+  await refused("has moved 'Deposited'", { ...second, on: {} });
+  await refused("has moved 'Noise'", { ...second, ignore: [] });
+  await refused("has moved 'Scanned'", { ...second, ignore: ['Noise', 'Scanned'] });
+  await start({ ...second, events: [...events, Frozen] }).waitFor(await scan('ada', 3));
+  assert.deepEqual(await amounts(), [1, 2, 3]);
+  // Clients of 0.9 refuse other `@` words than those of their sources.
+  const selection = `+Deposited +PaidIn -Noise =${client.name} @_varve/otherwise @account/`;
+  assert.deepEqual((await pool.query('SELECT selection FROM varve_read_model')).rows, [{ selection }]);
 });
 
 /** As a projection has recorded them. The last two select the prefix `account/`. */
@@ -567,10 +651,11 @@ test('checkpoints are not adopted if the projection may have passed events that 
   await client.append(Frozen('account/old'));
   await projected(fixture, FILTER_DIGESTS.handledTypes);
 
-  await refused({ log: 'default' }, /a projection of the log t/);
+  await refused({ log: 'default' }, /checkpoints of the log t/);
   await refused({ sources: 'all' }, /filter may have omitted/);
   await refused({ on: both }, /filter may have omitted/);
-  await refused({}, /cannot adopt its checkpoints: .*Frozen/);
+  await refused({ otherwise: raw }, /filter may have omitted/);
+  await refused({}, /keeps its tables: .*Frozen/);
 
   await pool.query("DELETE FROM varve_log_checkpoint WHERE projection = '$filter'");
   const known = { events: [...events, Frozen], on: both };
@@ -578,6 +663,18 @@ test('checkpoints are not adopted if the projection may have passed events that 
   assert.equal(await table(), 'ada=1 old=100');
   await refused({ ...known, on: { ...both, Frozen: () => undefined } }, /has skipped a 'Frozen'/);
 });
+
+for (const filter of ['none', 'prefix'] as const)
+  test(`otherwise adopts the checkpoints of a projection of undeclared events; filter: ${filter}`, async (t) => {
+    const fixture = await shop(t);
+    const { start, scan, table } = fixture;
+    await scan('old', 100);
+    await projected(fixture, FILTER_DIGESTS[filter]);
+
+    await start({ adoptCheckpoints: true, otherwise: raw, onReset: empty }).waitFor(await scan('ada', 1));
+
+    assert.equal(await table(), 'ada=1 old=100');
+  });
 
 test('without checkpoints, adoptCheckpoints has no effect', async (t) => {
   const { pool, start, deposit, table } = await shop(t);

@@ -10,8 +10,6 @@ import { TypedHandlers } from '../model/typed-handlers.js';
 import type { DispatchOptions } from './handler-dispatch.js';
 import type { Group, HandleOptions, Handler, HandlerContext, OtherwiseOptions } from './types.js';
 
-type Call = (context: HandlerContext) => unknown;
-
 /** By client, the group and the handlers of each consumer that is running. */
 const runningIn = new WeakMap<ClientContext, Set<{ group: GroupName; types: string[]; hasOtherwise: boolean }>>();
 
@@ -22,28 +20,23 @@ const runningIn = new WeakMap<ClientContext, Set<{ group: GroupName; types: stri
  */
 export class GroupHandlers<E extends ReadableEventType> {
   readonly typed: TypedHandlers<[HandlerContext]>;
-  private readonly otherwise: Handler | undefined;
 
   constructor(
     private readonly client: ClientContext,
     private readonly group: GroupName,
     private readonly options: HandleOptions<E> | OtherwiseOptions<E>,
   ) {
-    this.otherwise = 'otherwise' in options ? options.otherwise : undefined;
-    this.typed = new TypedHandlers(options, !!this.otherwise);
+    this.typed = new TypedHandlers(options);
   }
 
-  readonly handle: Handler = (event, context) =>
-    settle((this.typedCall(event) ?? this.rawCall(event, this.otherwise))?.(context));
+  readonly handle: Handler = (event, context) => this.call(event, context);
 
   dispatchOptions(): DispatchOptions {
     const onFieldsErased = this.options.onFieldsErased as Handler | undefined;
-    const replace: Handler = (event, context) =>
-      settle((this.otherwise ? this.rawCall(event, onFieldsErased) : this.typedCall(event, onFieldsErased))?.(context));
     return {
       ...this.options,
-      onFieldsErased: onFieldsErased && replace,
-      handles: (event) => (this.otherwise ? !this.skips(event) : this.typed.handles(event)),
+      onFieldsErased: onFieldsErased && ((event, context) => this.call(event, context, onFieldsErased)),
+      handles: (event) => this.typed.handles(event),
     };
   }
 
@@ -51,7 +44,7 @@ export class GroupHandlers<E extends ReadableEventType> {
   async runAlone(run: () => Promise<void>): Promise<void> {
     const { client, group } = this;
     const others = runningIn.get(client) ?? new Set();
-    const own = { group, types: this.typed.names(true).sort(), hasOtherwise: !!this.otherwise };
+    const own = { group, types: this.typed.names(true).sort(), hasOtherwise: !!this.typed.otherwise };
     if ([...others].some((other) => isDeepStrictEqual(other.group, group) && !isDeepStrictEqual(other, own))) {
       const problem = 'is running with other handlers, and each would get only some events: give each its own group';
       throw new VarveError('FAILED_PRECONDITION', `the group ${group.name} ${problem}`);
@@ -79,19 +72,13 @@ export class GroupHandlers<E extends ReadableEventType> {
   }
 
   /** @param instead is called in place of the event's handler */
-  private typedCall(event: RecordedEvent, instead?: Handler): Call | undefined {
+  private call(event: RecordedEvent, context: HandlerContext, instead?: Handler): Promise<unknown> | undefined {
+    if (event.type === OwnType.ERASED) return undefined;
     // A device chooses its intents' types, so they must not reach a typed handler.
-    if (this.skips(event) || SYSTEM_SOURCE.test(event.source)) return undefined;
-    if (this.otherwise && !this.typed.known.byName.has(event.type)) return undefined;
-    return this.typed.callFor(event, this.client.cluster, instead);
-  }
-
-  private rawCall(event: RecordedEvent, handler: Handler | undefined): Call | undefined {
-    return handler && !this.skips(event) ? (context) => handler(event, context) : undefined;
-  }
-
-  private skips({ type }: RecordedEvent): boolean {
-    return type === OwnType.ERASED || this.typed.known.ignored.has(type);
+    const call = SYSTEM_SOURCE.test(event.source)
+      ? this.typed.rawCallFor(event, instead)
+      : this.typed.callFor(event, this.client.cluster, instead);
+    return settle(call?.(context));
   }
 
   private isCoveredBy({ sourcePrefixes, exceptTypes = [], anyOf }: Filter): boolean {

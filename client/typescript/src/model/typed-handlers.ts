@@ -47,9 +47,11 @@ export interface TypedHandlerOptions<
 }
 
 type AnyHandler<Arguments extends unknown[]> = (event: TypedEvent, ...rest: Arguments) => unknown;
+type Call<Arguments extends unknown[]> = (...rest: Arguments) => unknown;
+type Replacer<Arguments extends unknown[]> = (event: never, ...rest: Arguments) => unknown;
 
 /**
- * Decodes events, and passes each to the handler of its type.
+ * Decodes events, and passes each to the handler of its type, or undecoded to `otherwise`.
  *
  * @internal
  */
@@ -57,24 +59,27 @@ export class TypedHandlers<Arguments extends unknown[]> {
   /** Sorted; empty for all sources. */
   readonly sources: readonly string[];
   readonly known: KnownEvents;
+  readonly otherwise: ((event: RecordedEvent, ...rest: Arguments) => unknown) | undefined;
   private readonly handlers: Map<string, AnyHandler<Arguments>>;
 
-  /** @param mayBeEmpty whether the reader has another handler, and so needs no types */
-  constructor(
-    {
-      sources,
-      events = [],
-      ignore,
-      on = {},
-    }: Partial<EventSelection<ReadableEventType>> & { sources: readonly string[] | 'all'; on?: object },
-    mayBeEmpty = false,
-  ) {
+  constructor({
+    sources,
+    events = [],
+    ignore,
+    on = {},
+    otherwise,
+  }: Partial<EventSelection<ReadableEventType>> & {
+    sources: readonly string[] | 'all';
+    on?: object;
+    otherwise?: (event: RecordedEvent, ...rest: Arguments) => unknown;
+  }) {
+    this.otherwise = otherwise;
     if (sources !== 'all' && !(Array.isArray(sources) && sources.length > 0))
       throw invalid('sources', "must be a list of source prefixes, such as ['account/'], or 'all'");
     this.sources = sources === 'all' ? [] : [...new Set(list('sources', sources, required))].sort();
-    this.known = new KnownEvents({ events, ignore }, mayBeEmpty);
+    this.known = new KnownEvents({ events, ignore }, !!otherwise);
     this.handlers = record('on', on as Record<string, AnyHandler<Arguments>>);
-    if (this.handlers.size === 0 && !mayBeEmpty) throw invalid('on', 'must have a function for at least one type');
+    if (this.handlers.size === 0 && !otherwise) throw invalid('on', 'must have a function for at least one type');
     for (const [name, handler] of this.handlers) {
       if (this.known.byName.get(name)?.type !== name)
         throw invalid(`on.${name}`, 'is not the name of one of the events');
@@ -93,31 +98,43 @@ export class TypedHandlers<Arguments extends unknown[]> {
   }
 
   handles({ type }: RecordedEvent): boolean {
+    if (this.otherwise) return !this.known.ignored.has(type);
     return this.handlers.has(this.known.byName.get(type)?.type ?? '');
+  }
+
+  /** As `KnownEvents.typeOf`, but with `otherwise` no type is unknown. */
+  typeOf(event: RecordedEvent): ReadableEventType | undefined {
+    return this.otherwise ? this.known.byName.get(event.type) : this.known.typeOf(event);
   }
 
   /**
    * Returns the call of the event's handler, if it has one. Throws `NewerEventError` for an unknown event.
    *
-   * @param instead is called in place of that handler
+   * @param instead is called in place of that handler; with `otherwise`, it gets every event undecoded
    */
-  callFor(
-    event: RecordedEvent,
-    reader: Reader,
-    instead?: (event: never, ...rest: Arguments) => unknown,
-  ): ((...rest: Arguments) => unknown) | undefined {
-    const type = this.known.typeOf(event);
-    if (!type) return undefined;
-    const handler = this.handlers.get(type.type);
-    // A newer release may have a handler for a newer generation.
-    if (!handler) return void checkGeneration(event, type.generation);
+  callFor(event: RecordedEvent, reader: Reader, instead?: Replacer<Arguments>): Call<Arguments> | undefined {
+    const type = this.typeOf(event);
+    const handler = type && this.handlers.get(type.type);
+    if (!type || !handler || (instead && this.otherwise)) {
+      // A newer release may have a handler for a newer generation.
+      if (type) checkGeneration(event, type.generation);
+      return this.rawCallFor(event, instead);
+    }
     const data = decodeFor({ warn: (warning) => reader.warn(warning), isHandler: true }, type, event);
     const typed = withToJSON({ ...event, type: type.type, data, json: undefined });
     return (...rest) => (instead ?? handler)(typed as never, ...rest);
   }
 
+  /** Returns the call of `otherwise`, or of another function `instead`, unless the event is ignored. */
+  rawCallFor(event: RecordedEvent, instead?: Replacer<Arguments>): Call<Arguments> | undefined {
+    const { otherwise } = this;
+    if (!otherwise || this.known.ignored.has(event.type)) return undefined;
+    return (...rest) => (instead ?? otherwise)(event as never, ...rest);
+  }
+
   /** Warns if the sources have no events, although others have the handled types. Ends silently at any error. */
   async checkSources(log: Log, reader: string, signal: AbortSignal): Promise<void> {
+    if (this.handlers.size === 0) return;
     const first = async (filter: Filter) => {
       let found;
       for await (const event of log.read({ filter, limit: 1, signal })) found = event;

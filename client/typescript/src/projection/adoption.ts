@@ -3,7 +3,7 @@ import { VarveError } from '../errors.js';
 import type { TypedHandlers } from '../model/typed-handlers.js';
 import type { ReadModelTables, Sql } from './read-model-tables.js';
 
-type Selection = Pick<TypedHandlers<[]>, 'sources' | 'names' | 'known'>;
+type Selection = Pick<TypedHandlers<[never, string]>, 'sources' | 'names' | 'known' | 'otherwise'>;
 
 /** @internal */
 export interface Adopter {
@@ -25,18 +25,18 @@ export async function checkAdoption(model: Adopter, sql: Sql): Promise<boolean> 
   const logs = await model.sql.projectionLogs(sql);
   if (logs.length === 0) return false;
   const refusal = (problem: string) =>
-    new VarveError('FAILED_PRECONDITION', `${description} ${problem}`, { field: 'adoptCheckpoints' });
+    new VarveError('FAILED_PRECONDITION', `${description} finds a projection's checkpoints${problem}`, {
+      field: 'adoptCheckpoints',
+    });
   if (!options.adoptCheckpoints)
-    throw refusal(
-      'has the name of a projection: to continue from its checkpoints, stop it and set adoptCheckpoints; or choose another name',
-    );
+    throw refusal(': to continue from them, stop the projection and set adoptCheckpoints; or choose another name');
   const other = logs.find((log) => !model.covers(log));
   if (other !== undefined)
-    throw refusal(`cannot adopt the checkpoints of a projection of the log ${other}: set log or logPrefix as it did`);
+    throw refusal(` of the log ${other}, which it does not read: set log or logPrefix as the projection did`);
   const digest = await model.sql.projectionFilter(sql);
   if (digest !== undefined && !coveringDigests(handlers).includes(digest))
     throw refusal(
-      `cannot adopt the checkpoints of a projection whose filter may have omitted events that it handles: match sources and on to that filter, or rebuild under a new name. If the filter selected all of them, run: DELETE FROM varve_log_checkpoint WHERE projection = '$filter' AND log = '${name}'`,
+      `, but its filter may have omitted events that the read model handles: match sources and handlers to that filter, or rebuild under a new name. If the filter selected all of them, run: DELETE FROM varve_log_checkpoint WHERE log = '${name}' AND projection = '$filter'`,
     );
   return true;
 }
@@ -49,7 +49,10 @@ function coveringDigests(handlers: Selection): string[] {
     [types],
     types.map((type) => [type]),
   ]);
-  return [[], ...itemLists].flatMap((items) => [digestOf(items, []), digestOf(items, handlers.sources)]);
+  return [[], ...(handlers.otherwise ? [] : itemLists)].flatMap((items) => [
+    digestOf(items, []),
+    digestOf(items, handlers.sources),
+  ]);
 }
 
 /**

@@ -4,30 +4,40 @@ import type { ClientContext } from '../client-context.js';
 import { type ErrorCode, hasCode, NewerEventError, VarveError } from '../errors.js';
 import { OwnType, type RecordedEvent, SYSTEM_SOURCE } from '../events.js';
 import { checkGeneration } from '../model/event-type.js';
-import type { KnownEvents } from '../model/known-events.js';
 import { MAX_GENERATION } from '../event-json.js';
 import type { TypedHandlers } from '../model/typed-handlers.js';
 import type { ReadOptions } from '../read/read.js';
 import type { ReadModelTables, Registration, Sql } from './read-model-tables.js';
 import type { Transaction } from './transactions.js';
 
+/** Stored as a source prefix, so that a client that knows no `otherwise` refuses the tables. */
+const OTHERWISE = '@_varve/otherwise';
+
 /**
  * The events that a read model's generation applies. All releases that share its checkpoints must agree on them, or one
  * would pass the events of another. They may differ in types that one does not know, because it leaves those to others.
+ * With `otherwise` it leaves none, so they must agree on all.
  *
  * @internal
  */
 export class Generation {
   readonly number: number;
+  private readonly initial: Registration;
 
   constructor(
     private readonly description: string,
     number: number,
-    private readonly handlers: Pick<TypedHandlers<[]>, 'sources' | 'names' | 'known'>,
+    private readonly handlers: Pick<TypedHandlers<[never, string]>, 'sources' | 'names' | 'known' | 'otherwise'>,
     /** A log's name, or a prefix and an asterisk. */
     private readonly logs: string,
   ) {
     this.number = integer('generation', number, 1, MAX_GENERATION);
+    const words = [`=${logs}`, ...handlers.sources.map((prefix) => `@${prefix}`)];
+    if (handlers.otherwise) {
+      words.push(OTHERWISE, ...handlers.names(true).map((name) => `+${name}`));
+      words.push(...[...handlers.known.ignored].map((name) => `-${name}`));
+    }
+    this.initial = { generation: this.number, selection: words.sort() };
   }
 
   /**
@@ -55,10 +65,7 @@ export class Generation {
         await tables.reset(transaction);
         await onReset?.(transaction);
       }
-      stored = {
-        generation: this.number,
-        selection: [`=${this.logs}`, ...this.handlers.sources.map((prefix) => `@${prefix}`)],
-      };
+      stored = this.initial;
     }
     const { selection } = stored;
     const late = this.handlers
@@ -96,9 +103,9 @@ export class Generation {
       const remedy = generation > this.number ? 'run the newer release' : 'restart it to rebuild';
       throw this.refusal(`has generation ${this.number}, but its tables have ${generation}: ${remedy}`);
     }
-    const { sources, known } = this.handlers;
+    const { sources, known, otherwise } = this.handlers;
     const marked = (mark: string) => selection.filter((word) => word.startsWith(mark)).map((word) => word.slice(1));
-    const [[logs], stored] = [marked('='), marked('@')];
+    const [[logs], stored] = [marked('='), marked('@').filter((prefix) => `@${prefix}` !== OTHERWISE)];
     if (logs !== this.logs)
       throw this.refusal(
         `has run on the log ${logs}, and now on ${this.logs}: use one logPrefix, or give each log a name and tables of its own. To move it, raise its generation`,
@@ -108,6 +115,14 @@ export class Generation {
         `has run with the sources ${stored.join(', ') || 'all'}, and now has ${sources.join(', ') || 'all'}`,
       );
     const words = new Set(selection);
+    if (words.has(OTHERWISE) && !otherwise) throw this.changed('has run with otherwise, and now has none');
+    if (otherwise) {
+      if (!words.has(OTHERWISE)) throw this.changed('has run without otherwise, and now has it');
+      const { selection: own } = this.initial;
+      const [moved] = [...own, ...words].filter((word) => words.has(word) !== own.includes(word)).sort();
+      if (moved) throw this.changed(`has moved '${moved.slice(1)}' between otherwise, its handlers and ignore`);
+      return { generation, selection };
+    }
     for (const name of this.handlers.names(true)) {
       if (words.has(`-${name}`)) throw this.changed(`has run without a handler for '${name}', and now has one`);
       words.add(`+${name}`);
@@ -141,7 +156,7 @@ export interface Replayed {
   readonly options: { logPrefix?: string };
   readonly logName: string;
   readonly selection: ReadOptions;
-  readonly handlers: { known: KnownEvents };
+  readonly handlers: Pick<TypedHandlers<[]>, 'typeOf'>;
 }
 
 /**
@@ -158,19 +173,19 @@ export async function checkReplay(
   const { logPrefix: prefix } = model.options;
   const logs = prefix === undefined ? [{ name: model.logName, movedTo: '' }] : client.logs.list({ prefix, signal });
   const read = { ...model.selection, ...(purpose === 'adopt' && { tellMissing: true }), signal };
-  const problem = purpose === 'adopt' ? 'cannot adopt its checkpoints' : 'cannot be built, and keeps its tables';
-  const refusal = (code: ErrorCode, why: string, cause: unknown) =>
-    new VarveError(code, `${model.description} ${problem}: ${why}`, { cause });
+  const refusal = (code: ErrorCode, problem: string, why: string, cause: unknown) =>
+    new VarveError(code, `${model.description} ${problem}, and keeps its tables: ${why}`, { cause });
   for await (const { name, movedTo } of logs) {
     if (movedTo) continue;
     try {
-      for await (const event of client.log(name).read(read)) requireKnown(model.handlers.known, event);
+      for await (const event of client.log(name).read(read)) requireKnown(model.handlers, event);
     } catch (cause) {
-      if (cause instanceof NewerEventError) throw refusal(cause.code, cause.message, cause);
+      if (cause instanceof NewerEventError) throw refusal(cause.code, 'cannot start', cause.message, cause);
       if (prefix !== undefined && (hasCode(cause, 'LOG_NOT_FOUND') || hasCode(cause, 'LOG_MOVED'))) continue;
       if (!hasCode(cause, 'EVENTS_GONE')) throw cause;
       throw refusal(
         'EVENTS_GONE',
+        'cannot be built',
         `events of the log ${name} have expired; to build it without them, set onMissing`,
         cause,
       );
@@ -178,10 +193,10 @@ export async function checkReplay(
   }
 }
 
-function requireKnown(known: KnownEvents, event: RecordedEvent): void {
+function requireKnown(handlers: Replayed['handlers'], event: RecordedEvent): void {
   if (SYSTEM_SOURCE.test(event.source) || Object.values<string>(OwnType).includes(event.type)) return;
   try {
-    const type = known.typeOf(event);
+    const type = handlers.typeOf(event);
     if (type) checkGeneration(event, type.generation);
   } catch (error) {
     // Any other error parks only its source.

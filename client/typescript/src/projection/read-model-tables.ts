@@ -33,6 +33,7 @@ export interface Registration {
   /**
    * Words: `=` and the logs, `@` and each source prefix, `+` and each handled type, `-` and each skipped type. `?` marks
    * a type that may get a handler later, because the instances that skip it will then leave its events to others.
+   * With `otherwise`, there is also `@_varve/otherwise`, and no `?`.
    */
   selection: readonly string[];
 }

@@ -44,6 +44,20 @@ export interface ReadModelOptions<T, E extends ReadableEventType> extends TypedH
   adoptCheckpoints?: boolean;
 }
 
+/** A read model that also takes undeclared types, and so needs neither `events` nor `on`. */
+export interface OtherwiseReadModelOptions<T, E extends ReadableEventType>
+  extends
+    Omit<ReadModelOptions<T, E>, 'events' | 'on' | 'onFieldsErased'>,
+    Partial<Pick<ReadModelOptions<T, E>, 'events' | 'on'>> {
+  /**
+   * Gets the undecoded events that have no handler in `on`, and are not in `ignore`. Adding or removing it, or changing
+   * which types it gets, needs a new `generation`.
+   */
+  otherwise: (event: RecordedEvent, connection: Uninferred<T>, log: string) => unknown;
+  /** As in {@link ReadModelOptions}, but it gets each changed event undecoded, unless its type is in `ignore`. */
+  onFieldsErased?: (event: RecordedEvent, connection: Uninferred<T>, log: string) => unknown;
+}
+
 /** A source whose events a read model holds back, because one keeps failing. */
 export interface ParkedReadModelSource {
   readonly log: string;
