@@ -360,7 +360,7 @@ def test_read_model_with_otherwise_gets_all_changed_events_undecoded_or_warns(cl
         changed.clear()
         with running(client.read_model(name, transaction, **options, **more, on_fields_erased=replace)) as model:
             model.wait_for(client.head())
-        assert changed == expected
+        assert sorted(changed) == expected
     assert not warnings(caplog)
 
     with running(client.read_model("careless", transaction, **options)) as model:

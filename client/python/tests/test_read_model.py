@@ -451,10 +451,10 @@ def test_otherwise_alone_gets_binary_events_but_no_notices_gaps_or_stubs_and_its
     gaps = []
     only_raw = {"handlers": [], "events": None, "sources": "all", "otherwise": shop.raw}
 
-    model = shop.start(**only_raw, on_missing=lambda marker, _: gaps.append(marker.source))
+    model = shop.start(**only_raw, on_missing=lambda marker, _: gaps.append(marker.type))
     model.wait_for(shop.scan("ada", 5, "Other"))
 
-    assert (shop.table(), set(gaps)) == ({"ada": [2, 5]}, {"account/ada"})
+    assert (shop.table(), set(gaps)) == ({"ada": [2, 5]}, {"_varve/Missing"})
     assert [one.source for one in model.parked] == ["account/bob"]
     shop.refused.clear()
     shop.start(**only_raw)

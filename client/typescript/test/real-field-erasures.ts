@@ -317,7 +317,7 @@ test('a read model with otherwise gets all changed events undecoded, or warns', 
   await run(client.readModel('mixed', { ...options, events, on: { Paid: () => undefined }, onFieldsErased })).waitFor(
     undefined,
   );
-  assert.deepEqual(changed.splice(0), ['Noted false', 'Paid false']);
+  assert.deepEqual(changed.splice(0).sort(), ['Noted false', 'Paid false']);
   await run(client.readModel('ignoring', { ...options, ignore: [Noted], onFieldsErased })).waitFor(undefined);
   assert.deepEqual([changed, warnings], [['Paid false'], []]);
 

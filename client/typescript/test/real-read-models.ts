@@ -14,6 +14,7 @@ import {
   type RecordedEvent,
   VarveClient,
 } from '../src/index.js';
+import { TypedHandlers } from '../src/model/typed-handlers.js';
 import { CHECKPOINT_DDL } from '../src/projection/checkpoints.js';
 import { given } from '../src/testing/index.js';
 import { Account, Deposited, events, NotEnoughMoney, redeem, Redeemed, withdraw, Withdrawn } from './bank.js';
@@ -549,22 +550,24 @@ test("a read model's otherwise gets binary events, but no notices, gaps or stubs
         transaction: pgTransaction(pool),
         sources: 'all',
         otherwise: (event, sql, log) => (assert.equal(log, client.name), raw(event, sql)),
-        onMissing: ({ source }) => gaps.add(source),
+        onMissing: ({ type }) => gaps.add(type),
       }),
     );
 
   const model = start();
   await model.waitFor(await scan('ada', 5, 'Other'));
 
-  assert.deepEqual([await table(), [...gaps]], ['ada=2+5', ['account/ada']]);
+  assert.deepEqual([await table(), [...gaps]], ['ada=2+5', ['_varve/Missing']]);
   assert.deepEqual(
     model.parked.map(({ source }) => source),
     ['account/bob'],
   );
   await model.stop();
   await pool.query(ALLOW_13);
-  start();
-  await until(async () => (await table()) === 'ada=2+5 bob=13+3');
+  const fixed = start();
+  await fixed.waitFor(await scan('ada', 6));
+  await until(() => fixed.parked.length === 0);
+  assert.equal(await table(), 'ada=2+5+6 bob=13+3');
 });
 
 test("beside handlers, a read model's otherwise gets the events that are neither ignored nor deferred", async (t) => {
@@ -768,6 +771,25 @@ test('beside typed handlers, otherwise gets the events that are neither ignored 
 
   assert.deepEqual(seen, [1, 'Withdrawn {"amount":1}', 'Frozen {}']);
   assert.match((await client.groups.describe('g')).failing[0]?.error ?? '', /knows generation 2 of Withdrawn/);
+});
+
+test('otherwise alone is not warned of sources without events', async (t) => {
+  const { client, deposit, warnings } = await shop(t);
+  await deposit('ada', 1);
+
+  await new TypedHandlers({ sources: ['other/'], otherwise: String }).checkSources(client, 'it', t.signal);
+
+  assert.deepEqual(warnings, []);
+});
+
+test('with otherwise, a changed event of a newer generation is left to a newer instance', async (t) => {
+  const { client } = await shop(t);
+  await client.append({ source: 'account/ada', type: 'Withdrawn', metadata: '{"eventGeneration":2}' });
+  let event: RecordedEvent | undefined;
+  for await (event of client.read()) break;
+  const handlers = new TypedHandlers({ sources: 'all', events, otherwise: String });
+
+  assert.throws(() => handlers.callFor(event as RecordedEvent, client.cluster, String), NewerEventError);
 });
 
 test('otherwise alone gets any type of its sources, or continues an existing group with its filter', async (t) => {
