@@ -786,7 +786,7 @@ test('with otherwise, a changed event of a newer generation is left to a newer i
   const { client } = await shop(t);
   await client.append({ source: 'account/ada', type: 'Withdrawn', metadata: '{"eventGeneration":2}' });
   let event: RecordedEvent | undefined;
-  for await (event of client.read()) break;
+  for await (const one of client.read()) event = one;
   const handlers = new TypedHandlers({ sources: 'all', events, otherwise: String });
 
   assert.throws(() => handlers.callFor(event as RecordedEvent, client.cluster, String), NewerEventError);
