@@ -110,11 +110,7 @@ class Keep {
     const readable = this.isWaiting ? [] : (grants.readable ?? ['']);
     const isWholeLog = this.prefixes.includes('') && readable.includes('');
     const error = isWholeLog
-      ? (this.error ??
-        invalid(
-          'keep',
-          "keep: 'all' needs a user who may not read the whole log: name the prefixes",
-        ))
+      ? (this.error ?? invalid('keep', "keep: 'all' needs a user who may not read the whole log: name the prefixes"))
       : undefined;
     if (error && !this.error) reporter.notify(error);
     this.error = error;
