@@ -36,9 +36,11 @@ final class YamlReader {
         }
       };
 
+  /** This class reports duplicate keys itself, with their lines. */
   private static final YAMLFactory YAML =
       YAMLFactory.builder()
-          .loadSettings(LoadSettings.builder().setSchema(TEXT_OR_NULL).build())
+          .loadSettings(
+              LoadSettings.builder().setSchema(TEXT_OR_NULL).setAllowDuplicateKeys(true).build())
           .build();
 
   private final JsonParser parser;

@@ -148,7 +148,7 @@ class FieldErasureCallsTest {
 
     assertThat(log.erasures().eraseFields(TYPES, "bob", "asked").events()).isEqualTo(1);
     assertThatThrownBy(() -> log.erasures().eraseFields(TYPES, "cy", "asked"))
-        .hasMessageContaining("position 1");
+        .hasMessageContainingAll("position 1", "too large an exponent");
   }
 
   @Test

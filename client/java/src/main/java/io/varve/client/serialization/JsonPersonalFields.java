@@ -20,6 +20,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -77,9 +78,12 @@ final class JsonPersonalFields implements PersonalFields {
           ? find(event, subjects)
           : Optional.empty();
     } catch (JacksonException e) {
-      throw refused(event, "it is not JSON. Erase it whole, or select events without it", e);
-    } catch (NumberFormatException e) {
-      throw refused(event, "it has a number with too large an exponent. Erase by pointers", e);
+      throw refused(
+          event,
+          e.getCause() instanceof NumberFormatException
+              ? "it has a number with too large an exponent. Erase by pointers"
+              : "it is not JSON. Erase it whole, or select events without it",
+          e);
     }
   }
 
@@ -98,7 +102,7 @@ final class JsonPersonalFields implements PersonalFields {
   private static boolean isSubject(JsonParser number, Set<String> subjects) {
     try {
       return subjects.contains(digits(number.getDecimalValue()));
-    } catch (NumberFormatException exponentTooLarge) {
+    } catch (StreamReadException exponentTooLarge) {
       return false;
     }
   }
