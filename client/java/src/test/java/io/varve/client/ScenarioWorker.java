@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.aggregates.Aggregate;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
@@ -46,7 +47,8 @@ final class ScenarioWorker implements AutoCloseable {
       case "consume" -> consume(client, call);
       case "decide" ->
           start(
-              IntentHandlers.builder(EventTypes.of(Wish.class, Ping.class, Taken.class))
+              IntentHandlers.builder(
+                      EventTypes.of(Wish.class, Ping.class, Taken.class).ignoring("T0"))
                   .on(Wish.class, (wish, intent) -> new Decide(SEAT, wish.action(), intent))
                   .on(Ping.class, (ping, intent) -> new Decide(SEAT, "accept", intent))
                   .build()
@@ -152,6 +154,9 @@ final class ScenarioWorker implements AutoCloseable {
   @EventType("Taken")
   record Taken(String by) {}
 
+  private static final Aggregate<Integer> TAKERS =
+      Aggregate.of(Taken.class, () -> 0, (count, _) -> count + 1);
+
   record Occupied(long version) implements Rejection {}
 
   record Asker(
@@ -169,9 +174,12 @@ final class ScenarioWorker implements AutoCloseable {
       return switch (action) {
         case "take" -> {
           long version = decision.version(seat);
-          yield version > 0
-              ? new Occupied(version)
-              : EventWith.of(new Taken(intent.client())).tags("own");
+          if (version == 0) {
+            yield EventWith.of(new Taken(intent.client())).tags("own");
+          }
+          // The version alone would not fail at an erased event.
+          var _ = decision.load(TAKERS, seat);
+          yield new Occupied(version);
         }
         case "echo" ->
             new Asker(
