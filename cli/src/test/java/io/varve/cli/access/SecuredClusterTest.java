@@ -346,7 +346,12 @@ class SecuredClusterTest {
       assertThat(administrator.version("leaving")).isEqualTo(3);
       Eventually.holds(() -> !metrics().contains("leaving"));
       JsonNode revocation =
-          Cli.json(cluster.administer("latest _varve/access --prefix leaving --json"));
+          Cli.json(
+              cluster
+                  .administer("latest _varve/access --prefix leaving --json")
+                  .lines()
+                  .findFirst()
+                  .orElseThrow());
       assertThat(revocation.at("/metadata/by").asString()).isEqualTo("(administrator)");
       System.out.println(
           "the last stream ended after "

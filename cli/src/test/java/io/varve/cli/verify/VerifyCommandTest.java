@@ -9,6 +9,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.DescribeRequest;
+import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetChainHashRequest;
 import io.varve.proto.v1.GetChainHashResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -31,6 +34,8 @@ import tools.jackson.databind.JsonNode;
 @ExtendWith(SharedCluster.class)
 @Tag("integration")
 class VerifyCommandTest {
+  private static final ByteString IDENTITY = ByteString.copyFrom(new byte[16]);
+
   private final List<Server> servers = new ArrayList<>();
 
   @AfterEach
@@ -158,6 +163,20 @@ class VerifyCommandTest {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(
+                new ClusterServiceGrpc.ClusterServiceImplBase() {
+                  @Override
+                  public void describe(
+                      DescribeRequest request, StreamObserver<DescribeResponse> answer) {
+                    answer.onNext(
+                        DescribeResponse.newBuilder()
+                            .setClusterId(IDENTITY)
+                            .setLogIdentity(IDENTITY)
+                            .setNodeId(id)
+                            .build());
+                    answer.onCompleted();
+                  }
+                })
+            .addService(
                 new LogServiceGrpc.LogServiceImplBase() {
                   @Override
                   public void getChainHash(
@@ -177,7 +196,7 @@ class VerifyCommandTest {
                     boolean differs = differsFrom != 0 && position >= differsFrom;
                     answer.onNext(
                         GetChainHashResponse.newBuilder()
-                            .setLogIdentity(ByteString.copyFrom(new byte[16]))
+                            .setLogIdentity(IDENTITY)
                             .setPosition(position)
                             .setChainHash(hash(position, differs))
                             .setNodeId(id)
