@@ -61,8 +61,9 @@
     <grpc.version>1.86.0</grpc.version>
     <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- The client, test kit and starter must also run on the older version that Spring Boot manages. -->
     <jackson.version>3.3.1</jackson.version>
+    <!-- What Spring Boot manages. The client, test kit and starter must run on it too. -->
+    <jackson-oldest.version>3.1.9</jackson-oldest.version>
     <!-- Only for Armeria and Pekko, whose APIs have Jackson 2's types. Varve's own code does not use it. -->
     <jackson-2.version>2.23.1</jackson-2.version>
     <jetcd.version>0.8.7</jetcd.version>

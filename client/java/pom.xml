@@ -126,6 +126,54 @@
 
   <profiles>
     <profile>
+      <!-- With -Dtest, this would repeat the named tests instead. -->
+      <id>oldest-jackson</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>oldest-jackson</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/StoredJsonTest.java</include>
+                    <include>**/Jackson2CheckTest.java</include>
+                  </includes>
+                  <reportNameSuffix>oldest-jackson</reportNameSuffix>
+                  <classpathDependencyExcludes>
+                    <exclude>tools.jackson.core:*</exclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>tools.jackson.core</groupId>
+                      <artifactId>jackson-databind</artifactId>
+                      <version>${jackson-oldest.version}</version>
+                      <exclusions>
+                        <exclusion>
+                          <groupId>com.fasterxml.jackson.core</groupId>
+                          <artifactId>jackson-annotations</artifactId>
+                        </exclusion>
+                      </exclusions>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- A build without tests does not build what only tests need. -->
       <id>tests</id>
       <activation>

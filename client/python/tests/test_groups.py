@@ -166,6 +166,7 @@ def test_otherwise_gets_no_notices_or_gaps(client, trim, caplog):
 
     assert seen == ["kept"]
     assert "expired before the group g handled them" in caplog.text
+    assert caplog.text.count("group g has no on_erased") == 1
 
 
 def test_otherwise_gets_a_system_source_that_the_filter_names(client):

@@ -165,7 +165,7 @@ test('onErased and onMissing keep notices from the handler', async (context) => 
   assert.deepEqual(group.node.warnings, []);
 });
 
-test('otherwise gets no notices, gap markers or stubs, and a gap is a warning', async (context) => {
+test('otherwise gets no notices, gap markers or stubs, and each kind is a warning', async (context) => {
   const seen: string[] = [];
   const group = await consume(context, ({ type }) => seen.push(type));
 
@@ -179,7 +179,7 @@ test('otherwise gets no notices, gap markers or stubs, and a gap is a warning', 
   assert.deepEqual(seen, ['T']);
   assert.deepEqual(
     group.node.warnings.map(({ code }) => code),
-    ['EVENTS_GONE'],
+    ['FAILED_PRECONDITION', 'EVENTS_GONE'],
   );
 });
 

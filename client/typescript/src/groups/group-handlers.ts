@@ -31,10 +31,17 @@ export class GroupHandlers<E extends ReadableEventType> {
 
   readonly handle: Handler = (event, context) => this.call(event, context);
 
+  /** `otherwise` gets no notices, which a handler of all events might expect. */
+  private readonly warnOfErasure = (): void => {
+    const message = `a consumer of the group ${this.group.name} has no onErased, so its copies may keep erased data`;
+    this.client.cluster.warnOnce(new VarveError('FAILED_PRECONDITION', message));
+  };
+
   dispatchOptions(): DispatchOptions {
     const onFieldsErased = this.options.onFieldsErased as Handler | undefined;
     return {
       ...this.options,
+      ...(this.typed.otherwise && { onErased: this.options.onErased ?? this.warnOfErasure }),
       onFieldsErased: onFieldsErased && ((event, context) => this.call(event, context, onFieldsErased)),
       handles: (event) => this.typed.handles(event),
     };

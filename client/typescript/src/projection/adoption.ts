@@ -36,7 +36,7 @@ export async function checkAdoption(model: Adopter, sql: Sql): Promise<boolean> 
   const digest = await model.sql.projectionFilter(sql);
   if (digest !== undefined && !coveringDigests(handlers).includes(digest))
     throw refusal(
-      `, but its filter may have omitted events that the read model handles: match sources and handlers to that filter, or rebuild under a new name. If the filter selected all of them, run: DELETE FROM varve_log_checkpoint WHERE log = '${name}' AND projection = '$filter'`,
+      `, but its filter may have omitted events that the read model handles: match sources and handlers to that filter, or rebuild under a new name. If it selected all of them, or once the handlers skip what it did not select, run: DELETE FROM varve_log_checkpoint WHERE log = '${name}' AND projection = '$filter'`,
     );
   return true;
 }

@@ -74,7 +74,14 @@ class Dispatch:
         if field_notice := event.field_erasure_notice:
             return self._replace_copies(field_notice, context)
         if notice := event.erasure_notice:
-            return self._on_erased and self.invoke(self._on_erased, notice, context)
+            if self._on_erased:
+                return self.invoke(self._on_erased, notice, context)
+            # `otherwise` gets no notices, which a handler of all events might expect.
+            if self.typed.handlers.otherwise is not None:
+                self.typed.cluster.warn_once(
+                    f"a consumer of the group {self.group} has no on_erased, so its copies may keep erased data"
+                )
+            return None
         if not event.is_missing:
             return self.invoke(self.typed.handle, event, context)
         if self._on_missing:

@@ -25,8 +25,8 @@ async def adopts(definition: Definition, tables: Tables, sql: Sql) -> bool:
     if (digest := await tables.filter_digest(sql)) and digest not in _covering_digests(definition):
         raise refusal(
             ", but its filter may have omitted events that the read model handles: match sources and handlers to that"
-            " filter, or rebuild under a new name. If the filter selected all of them, run:"
-            f" {tables.delete_filter_digest}"
+            " filter, or rebuild under a new name. If it selected all of them, or once the handlers skip what it did"
+            f" not select, run: {tables.delete_filter_digest}"
         )
     return True
 

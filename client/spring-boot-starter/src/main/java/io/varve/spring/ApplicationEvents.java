@@ -51,6 +51,17 @@ final class ApplicationEvents {
         : types.customizeJson(mapper -> all.forEach(one -> one.customize(mapper)));
   }
 
+  /** Refuses a codec that would store what the {@link JsonCustomizer} beans change or hide. */
+  static void requireCustomized(EventCodec codec, String name, ListableBeanFactory beans) {
+    if (codec.jsonSerializer().filter(json -> !json.isCustomized()).isPresent()
+        && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, JsonCustomizer.class).length
+            > 0) {
+      throw new IllegalStateException(
+          "the EventCodec bean '%s' ignores the JsonCustomizer beans: build it with EventCodec.json from the injected EventTypes"
+              .formatted(name));
+    }
+  }
+
   /** Returns the annotated classes of the application's packages. */
   static EventTypes scan(ConfigurableListableBeanFactory beans) {
     var scanner = new ClassPathScanningCandidateComponentProvider(false);

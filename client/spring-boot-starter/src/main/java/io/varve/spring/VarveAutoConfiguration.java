@@ -106,6 +106,9 @@ public class VarveAutoConfiguration {
     return new BeanPostProcessor() {
       @Override
       public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof EventCodec codec) {
+          ApplicationEvents.requireCustomized(codec, name, beans);
+        }
         return bean instanceof EventTypes types ? ApplicationEvents.customized(types, beans) : bean;
       }
     };

@@ -249,6 +249,11 @@ final class ErasureEndpoint {
     if (!body.path(name).isString() || body.get(name).asString().isEmpty()) {
       throw ProblemException.invalid(name, "'" + name + "' must be a non-empty string");
     }
-    return body.get(name).asString();
+    String text = body.get(name).asString();
+    if (Json.halfSurrogate(text, 0) >= 0) {
+      throw ProblemException.invalid(
+          name, "'" + name + "' is not valid Unicode: it contains an unpaired surrogate");
+    }
+    return text;
   }
 }

@@ -74,6 +74,10 @@ class ErasureAndRetentionGatewayTest extends WholeGatewayTest {
         () -> asOperator.post("/v1/erasures", "{\"prefix\":\"\",\"reason\":\"r\"}"));
     refused(
         "400 INVALID_ARGUMENT",
+        "source",
+        () -> asOperator.post("/v1/erasures", "{\"source\":\"\\ud800\",\"reason\":\"r\"}"));
+    refused(
+        "400 INVALID_ARGUMENT",
         "positions",
         () -> asOperator.post("/v1/erasures", "{\"positions\":[1.5],\"reason\":\"r\"}"));
     assertThat(

@@ -58,7 +58,8 @@ final class SchemaJsonReader {
       TokenStreamLocation at = e.getLocation();
       String where =
           at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ";
-      throw new IllegalArgumentException("is not JSON: " + where + e.getOriginalMessage(), e);
+      String problem = e.getOriginalMessage().replaceFirst("(?s) \\(start marker at .*", "");
+      throw new IllegalArgumentException("is not JSON: " + where + problem, e);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("is not JSON: " + e.getMessage(), e);
     }

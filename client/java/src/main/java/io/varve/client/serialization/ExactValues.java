@@ -46,7 +46,7 @@ final class ExactValues extends ValueDeserializerModifier {
             || boxed == Character.class
             || boxed == UUID.class
             || isTime(boxed);
-    return scalar ? new Scalar(standard, boxed) : standard;
+    return scalar && StoredFormat.isBuiltIn(standard) ? new Scalar(standard, boxed) : standard;
   }
 
   @Override
@@ -56,7 +56,9 @@ final class ExactValues extends ValueDeserializerModifier {
       BeanDescription.Supplier description,
       ValueDeserializer<?> standard) {
     // Jackson reads it as a time, and so takes numbers whatever FAIL_ON_NUMBERS_FOR_ENUMS says.
-    return type.hasRawClass(Month.class) ? new Scalar(standard, Month.class) : standard;
+    return type.hasRawClass(Month.class) && StoredFormat.isBuiltIn(standard)
+        ? new Scalar(standard, Month.class)
+        : standard;
   }
 
   /** Jackson reads the elements of primitive arrays without their deserializers. */
@@ -67,7 +69,7 @@ final class ExactValues extends ValueDeserializerModifier {
       BeanDescription.Supplier description,
       ValueDeserializer<?> standard) {
     Class<?> element = type.getContentType().getRawClass();
-    return element.isPrimitive() && element != char.class
+    return element.isPrimitive() && element != char.class && StoredFormat.isBuiltIn(standard)
         ? new Primitives(standard, element)
         : standard;
   }

@@ -7,6 +7,7 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedWithParams;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.util.ClassUtil;
 
 /**
  * Refuses Jackson 2's tree nodes and databind annotations. Jackson 3 does not know them, and would
@@ -47,10 +48,12 @@ final class Jackson2Check extends NopAnnotationIntrospector {
     if (!(annotated instanceof AnnotatedClass type) || MarkSearch.isJdk(type.getRawType())) {
       return;
     }
-    if (type.getName().startsWith(JACKSON_2)) {
-      throw new IllegalArgumentException(
-          "%s is of Jackson 2, but Varve uses Jackson 3: use the class from tools.jackson.databind"
-              .formatted(type.getName()));
+    for (Class<?> base : ClassUtil.findRawSuperTypes(type.getRawType(), null, true)) {
+      if (base.getName().startsWith(JACKSON_2)) {
+        throw new IllegalArgumentException(
+            "%s is a %s of Jackson 2, but Varve uses Jackson 3: use the class from tools.jackson.databind"
+                .formatted(type.getName(), base.getSimpleName()));
+      }
     }
     checkAnnotations(type, type);
     type.fields().forEach(field -> checkAnnotations(type, field));

@@ -178,7 +178,9 @@ public final class JsonEventSerializer implements EventSerializer {
                 .withFieldVisibility(JsonAutoDetect.Visibility.ANY))
         .annotationIntrospector(
             AnnotationIntrospector.pair(
-                new JacksonAnnotationIntrospector(), new SealedTypeIntrospector()));
+                AnnotationIntrospector.pair(
+                    new JacksonAnnotationIntrospector(), new StoredFormat.ConstructorNames()),
+                new SealedTypeIntrospector()));
   }
 
   private static SimpleModule eventSourceIds() {

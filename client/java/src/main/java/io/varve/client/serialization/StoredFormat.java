@@ -12,14 +12,21 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.beans.JavaBeansAnnotations;
 import tools.jackson.databind.ext.javatime.ser.YearSerializer;
 import tools.jackson.databind.ext.sql.JavaSqlDateSerializer;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.jdk.EnumSerializer;
@@ -51,7 +58,31 @@ final class StoredFormat {
                 .addSerializer(
                     java.sql.Date.class,
                     new AsText(java.sql.Date.class, JavaSqlDateSerializer.instance))
-                .setDeserializerModifier(new RequiredPrimitives()));
+                .setDeserializerModifier(new RequiredPrimitives()))
+        .addModule(new SimpleModule("varve-months").setDeserializerModifier(new MonthsByName()));
+  }
+
+  /** Whether a deserializer is Jackson's. An application's own decides alone what it accepts. */
+  static boolean isBuiltIn(ValueDeserializer<?> deserializer) {
+    return deserializer instanceof DelegatingDeserializer wrapper
+        ? isBuiltIn(wrapper.getDelegatee())
+        : deserializer.getClass().getName().startsWith("tools.jackson.");
+  }
+
+  /** Before 3.3, Jackson reads {@code @ConstructorProperties} only with all parameter names. */
+  static final class ConstructorNames extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public @Nullable String findImplicitPropertyName(
+        MapperConfig<?> config, AnnotatedMember member) {
+      JavaBeansAnnotations beans = JavaBeansAnnotations.instance();
+      PropertyName name =
+          beans != null && member instanceof AnnotatedParameter parameter
+              ? beans.findConstructorName(parameter)
+              : null;
+      return name == null ? null : name.getSimpleName();
+    }
   }
 
   private static final class TextKey extends ValueSerializer<Object> {
@@ -85,7 +116,7 @@ final class StoredFormat {
             context.introspectBeanDescription(context.constructType(handledType()));
         return EnumSerializer.construct(handledType(), context.getConfig(), constants, format);
       }
-      return format.hasPattern() || format.getShape().isNumeric()
+      return format.hasPattern() || format.hasShape() || format.hasTimeZone() || format.hasLocale()
           ? formatting.createContextual(context, property)
           : this;
     }
@@ -100,7 +131,44 @@ final class StoredFormat {
         DeserializationConfig config,
         BeanDescription.Supplier description,
         ValueDeserializer<?> standard) {
-      return description.getBeanClass().isPrimitive() ? new Required(standard) : standard;
+      return description.getBeanClass().isPrimitive() && isBuiltIn(standard)
+          ? new Required(standard)
+          : standard;
+    }
+  }
+
+  /** A month is stored as an enum, whatever pattern its property has. */
+  private static final class MonthsByName extends ValueDeserializerModifier {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public ValueDeserializer<?> modifyEnumDeserializer(
+        DeserializationConfig config,
+        JavaType type,
+        BeanDescription.Supplier description,
+        ValueDeserializer<?> standard) {
+      return type.hasRawClass(Month.class) && isBuiltIn(standard)
+          ? new WithoutPattern(standard)
+          : standard;
+    }
+  }
+
+  private static final class WithoutPattern extends DelegatingDeserializer {
+    WithoutPattern(ValueDeserializer<?> standard) {
+      super(standard);
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+      return new WithoutPattern(standard);
+    }
+
+    @Override
+    public ValueDeserializer<?> createContextual(
+        DeserializationContext context, BeanProperty property) {
+      return findFormatOverrides(context, property, Month.class).hasPattern()
+          ? this
+          : super.createContextual(context, property);
     }
   }
 

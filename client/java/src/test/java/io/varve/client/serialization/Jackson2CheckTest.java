@@ -3,12 +3,16 @@ package io.varve.client.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.EnumNaming;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.varve.client.Bytes;
 import io.varve.client.commands.EventType;
@@ -60,6 +64,15 @@ class Jackson2CheckTest {
 
   record WithNode(JsonNode details) {}
 
+  record Price(long cents) implements JsonSerializable {
+    @Override
+    public void serialize(JsonGenerator json, SerializerProvider provider) {}
+
+    @Override
+    public void serializeWithType(
+        JsonGenerator json, SerializerProvider provider, TypeSerializer type) {}
+  }
+
   static Stream<Arguments> refused() {
     return Stream.of(
         Arguments.of(new Inherited("Ada"), ANNOTATION + "JsonNaming"),
@@ -69,6 +82,7 @@ class Jackson2CheckTest {
         Arguments.of(new OnSetter(), ANNOTATION + "JsonDeserialize"),
         Arguments.of(new WithEnum(Size.SMALL), ANNOTATION + "EnumNaming"),
         Arguments.of(new WithKey(Map.of(Size.SMALL, 1)), ANNOTATION + "EnumNaming"),
+        Arguments.of(new Price(150), NODE),
         Arguments.of(new WithNode(JsonNodeFactory.instance.objectNode()), NODE));
   }
 

@@ -3,6 +3,7 @@ package io.varve.client.serialization;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.varve.client.Bytes;
 import io.varve.client.serialization.EventShapes.Absent;
 import io.varve.client.serialization.EventShapes.Annotated;
@@ -15,6 +16,7 @@ import io.varve.client.serialization.EventShapes.Ordered;
 import io.varve.client.serialization.EventShapes.Pet;
 import io.varve.client.serialization.EventShapes.Shape;
 import io.varve.client.serialization.EventShapes.Single;
+import java.beans.ConstructorProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
@@ -40,7 +42,11 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Compares what is written and read with {@code stored-json.txt}, which Varve 0.9 produced with
@@ -55,6 +61,53 @@ class StoredJsonTest {
       assertThat(String.join("\n", transcript()) + "\n")
           .isEqualTo(new String(expected.readAllBytes(), UTF_8));
     }
+  }
+
+  /** As Lombok generates it. */
+  static final class Constructed {
+    final String payer;
+    final int cents;
+
+    @ConstructorProperties({"payer", "cents"})
+    Constructed(String first, int second) {
+      this.payer = first;
+      this.cents = second;
+    }
+  }
+
+  record Formatted(
+      @JsonFormat(pattern = "MM") Month month,
+      @JsonFormat(shape = JsonFormat.Shape.STRING, timezone = "Asia/Tokyo") java.sql.Date day) {}
+
+  @Test
+  void annotatedPropertiesKeepTheirJson() throws Exception {
+    assertRoundTrip("{\"payer\":\"ada\",\"cents\":1}", Constructed.class);
+    assertRoundTrip(
+        "{\"month\":\"MAY\",\"day\":\"1970-01-01T09:00:00.000+09:00\"}", Formatted.class);
+  }
+
+  private static void assertRoundTrip(String json, Class<?> type) throws Exception {
+    assertThat(STRICT.serialize(STRICT.deserialize(Bytes.utf8(json), type)).toUtf8())
+        .isEqualTo(json);
+  }
+
+  record Timed(Instant at) {}
+
+  @Test
+  void ownDeserializerMayReadWhatTheStandardOneRefuses() throws Exception {
+    var fromMillis =
+        new ValueDeserializer<Instant>() {
+          @Override
+          public Instant deserialize(JsonParser json, DeserializationContext context) {
+            return Instant.ofEpochMilli(json.getLongValue());
+          }
+        };
+    JsonEventSerializer own =
+        STRICT.customize(mapper ->
+            mapper.addModule(new SimpleModule().addDeserializer(Instant.class, fromMillis)));
+
+    assertThat(own.deserialize(Bytes.utf8("{\"at\":5}"), Timed.class))
+        .isEqualTo(new Timed(Instant.ofEpochMilli(5)));
   }
 
   static List<String> transcript() {

@@ -177,6 +177,18 @@ class JsonCustomizerTest {
     }
   }
 
+  @Test
+  void ownCodecThatBypassesTheCustomizerIsRefused() {
+    application
+        .withUserConfiguration(Customizing.class)
+        .withBean("mine", EventCodec.class, () -> EventCodec.json(EventTypes.of(Charged.class)))
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("'mine' ignores the JsonCustomizer"));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void oneBeanAppliesEverywhere(boolean ownTypes, EmbeddedVarve varve) {
