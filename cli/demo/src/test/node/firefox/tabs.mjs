@@ -1,8 +1,9 @@
 // Usage: node tabs.mjs FIREFOX GATEWAY PROFILE. Uses a gateway's pages in Firefox; prints what held, line by line.
+import { renameSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import puppeteer from 'puppeteer-core';
 
-const [executablePath, gateway, userDataDir] = process.argv.slice(2);
+const [executablePath, gateway, profile] = process.argv.slice(2);
 const SOURCE = 'canvas/t-firefox';
 const LIMIT = { timeout: 60_000 };
 
@@ -24,7 +25,7 @@ async function line() {
   return { port: server.address().port, cut };
 }
 
-const launch = () => puppeteer.launch({ browser: 'firefox', executablePath, headless: true, userDataDir });
+const launch = (userDataDir) => puppeteer.launch({ browser: 'firefox', executablePath, headless: true, userDataDir });
 
 async function open(browser) {
   const page = await browser.newPage();
@@ -41,7 +42,7 @@ async function open(browser) {
 const append = (page, key) => page.evaluate((k) => window.source.append({ type: 'T', key: k, data: 1 }).then(() => true), key);
 const landed = (page, key) => page.waitForFunction((k) => window.source.state.get(k)?.position > 0, LIMIT, key);
 
-let browser = await launch();
+let browser = await launch(profile);
 try {
   const first = await open(browser);
   await first.waitForFunction(() => window.varve.status.state === 'online', LIMIT);
@@ -61,7 +62,9 @@ try {
   const gone = new Promise((resolve) => browser.process().once('exit', resolve));
   browser.process().kill('SIGKILL');
   await gone;
-  browser = await launch();
+  // Puppeteer still cleans up the killed browser's preferences, which would race with the next launch.
+  renameSync(profile, `${profile}-killed`);
+  browser = await launch(`${profile}-killed`);
   const again = await open(browser);
   await landed(again, 'before the kill');
   console.log('what was saved survives a kill');
