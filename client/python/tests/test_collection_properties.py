@@ -111,9 +111,11 @@ PARAMETERS = {
     "Filter.any_of": ([Filter(source=name) for name in NAMES], filter_field("any_of")),
     "Index.fields": ([IndexField(data=name) for name in NAMES], lambda _, values: Index("i", values).fields),
     "IndexField.types": (NAMES, lambda _, values: IndexField(data="", types=values).types),
-    **typed_parameters("handle", lambda client, given: client.group("g").handle(**given)._core._typed.handlers),
     **typed_parameters(
-        "read_model", lambda client, given: client.read_model("m", str, **given)._core._applier.handlers
+        "handle", lambda client, given: client.group("g").handle(**given)._core._dispatch.typed.handlers
+    ),
+    **typed_parameters(
+        "read_model", lambda client, given: client.read_model("m", str, **given)._core._applier._definition.handlers
     ),
     "Aggregate.ignore": (NAMES, lambda _, values: Aggregate(int, balance_after, ignore=values)._known.ignored),
     "of.tags": (NAMES, lambda _, values: NewEvent.of("a", Frozen(), tags=values).tags),
