@@ -13,12 +13,15 @@ import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Destination;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.routing.RoutingOptions;
+import io.varve.node.wire.Errors;
 import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeResponse;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.Member;
@@ -44,6 +47,7 @@ public final class SimulatedNode {
   private final ModelRaft raft;
   private final UnaryOperator<Replicator> between;
   private @Nullable Life life;
+  private boolean endsStreamsAtFirstTimeout;
   private boolean pipelineHangs;
   private int responses;
 
@@ -66,6 +70,11 @@ public final class SimulatedNode {
     this.network = network;
     this.raft = raft;
     this.between = between;
+  }
+
+  /** Once an append times out, all behind it are unknown too. */
+  public void endStreamsAtFirstTimeout() {
+    endsStreamsAtFirstTimeout = true;
   }
 
   /** Blocks the pipeline's thread for good, as a read from a hung disk does. */
@@ -209,6 +218,8 @@ public final class SimulatedNode {
       private final AppendSession session;
       private final boolean frames;
       private boolean headersSent;
+      private int taken;
+      private int answered;
       private AppendStreamResponse.@Nullable Builder gathered;
 
       Stream(Metadata headers, SimulatedNetwork.Outbound answers) {
@@ -242,6 +253,23 @@ public final class SimulatedNode {
       private void take(Append append, int millis) {
         session.append(
             Destination.DEFAULT, append, time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+        int index = taken++;
+        if (endsStreamsAtFirstTimeout) {
+          later(TimeUnit.MILLISECONDS.toNanos(millis), () -> endIfUnanswered(index));
+        }
+      }
+
+      private void endIfUnanswered(int index) {
+        if (index < answered) {
+          return;
+        }
+        session.cancel();
+        Error unknown = Errors.of(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN, "the deadline passed");
+        while (answered < taken) {
+          answer(AppendStreamResponse.newBuilder().setError(unknown).build(), 0);
+        }
+        flush();
+        ended();
       }
 
       @Override
@@ -260,6 +288,7 @@ public final class SimulatedNode {
 
       @Override
       public void answer(AppendStreamResponse response, int appendBytes) {
+        answered++;
         responses++;
         if (!headersSent) {
           headersSent = true;

@@ -13,7 +13,6 @@ import io.varve.proto.v1.Error;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +35,6 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     NONE
   }
 
-  /** The most of an append's deadline that is reserved for the response to travel back. */
-  private static final long MAX_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
   private static final Pattern ENTRY = Pattern.compile("append\\.events\\[(\\d{1,9})](.*)");
 
   final Naming naming;
@@ -58,6 +54,9 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
 
   /** When the current attempt was sent. */
   long sentNanos;
+
+  /** When the response to the current attempt is due. */
+  long answerDueNanos;
 
   /**
    * How often the append was sent under its id, not counting rejections by a move or an ending
@@ -159,16 +158,6 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   void unname() {
     appendId = null;
     encodedId = AppendFrame.noId();
-  }
-
-  /** Begins an attempt, and returns how many milliseconds the node may take. */
-  int beginAttempt(long now) {
-    sentNanos = now;
-    long remaining = deadlineNanos - now;
-    // Give the node a slightly shorter timeout, so that its response, which may be definite,
-    // arrives before the caller's deadline.
-    long node = remaining - Math.min(MAX_MARGIN_NANOS, remaining / 10);
-    return Math.clamp(TimeUnit.NANOSECONDS.toMillis(node), 1, Integer.MAX_VALUE);
   }
 
   boolean mayBeSentAgain() {

@@ -110,6 +110,7 @@ public final class Appender implements AppendStream.Owner {
   private final List<CompletableFuture<Void>> connecting = new ArrayList<>();
   private final Backoff backoff;
   private final CallSharing sharing;
+  private final AttemptTimeouts timeouts;
   private State state = State.IDLE;
   private @Nullable AppendStream stream;
   private byte @Nullable [] encodedLog;
@@ -167,6 +168,7 @@ public final class Appender implements AppendStream.Owner {
     this.maxAttempts = settings.retry().maxAttempts();
     this.backoff = new Backoff(settings.retry(), network::random);
     this.sharing = new CallSharing(log.name(), maxAttempts);
+    this.timeouts = new AttemptTimeouts(clock.nanoTime());
     this.watch = new LeaderWatch(log, network, this::move);
     for (Nodes cluster : route.clusters()) {
       cluster.onLeader(() -> {
@@ -320,7 +322,7 @@ public final class Appender implements AppendStream.Owner {
         continue;
       }
       op.nameIfNeeded(uuids, log.knownHead());
-      int millis = op.beginAttempt(now);
+      int millis = timeouts.begin(op, now);
       op.sends++;
       op.attempts++;
       if (queues.sent().isEmpty()) {
@@ -604,6 +606,9 @@ public final class Appender implements AppendStream.Owner {
       }
     }
     queues.requeue();
+    if (state == State.OPEN) {
+      timeouts.extendTo(queues.waiting(), clock.nanoTime());
+    }
     attemptFailed(failure);
   }
 
@@ -728,7 +733,7 @@ public final class Appender implements AppendStream.Owner {
    * first have been silent for as long as they can wait.
    */
   private boolean isOverdue(long now) {
-    if (now - queues.sent().element().deadlineNanos < OVERDUE_NANOS) {
+    if (now - queues.sent().element().answerDueNanos < OVERDUE_NANOS) {
       return false;
     }
     long silent = silentSince(now);

@@ -31,9 +31,10 @@ class AppendRecoveryTest {
   private int appends;
 
   @ParameterizedTest
-  @CsvSource({"250, 20", "40, 200", "2500, 10"})
-  void busyClientRecoversWithinOneTimeoutAfterAnOutage(int millis, int rate) {
-    SimulatedNode node = start(Duration.ofMillis(millis));
+  @CsvSource({"false, 250, 20", "true, 250, 20", "true, 40, 200", "false, 2500, 10"})
+  void busyClientRecoversWithinOneTimeoutAfterAnOutage(
+      boolean failsAllAtATimeout, int millis, int rate) {
+    SimulatedNode node = start(Duration.ofMillis(millis), failsAllAtATimeout);
     assertAcknowledgedInOrder(offer(rate, Duration.ofSeconds(2)), rate);
 
     node.kill();
@@ -47,7 +48,7 @@ class AppendRecoveryTest {
 
   @Test
   void shortDeadlineDoesNotFailALaterAppendThatCannotBeResent() {
-    start(Duration.ofSeconds(4));
+    start(Duration.ofSeconds(4), false);
     AppendOp hurried = append(Duration.ofMillis(200), AppendRequest.Automatic.INSTANCE);
     AppendOp withoutId = append(TIMEOUT, AppendRequest.None.INSTANCE);
 
@@ -62,7 +63,7 @@ class AppendRecoveryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void appendsWithoutIdSurviveTheEndOfTheirStream(boolean earlierOneInFlight) {
-    SimulatedNode node = start(Duration.ofSeconds(2));
+    SimulatedNode node = start(Duration.ofSeconds(2), false);
     AppendOp hurried = append(Duration.ofMillis(200), AppendRequest.Automatic.INSTANCE);
     List<AppendOp> withoutId = new ArrayList<>();
     if (earlierOneInFlight) {
@@ -78,10 +79,13 @@ class AppendRecoveryTest {
     assertThat(raft.log().events()).doesNotHaveDuplicates();
   }
 
-  private SimulatedNode start(Duration latency) {
+  private SimulatedNode start(Duration latency, boolean failsAllAtATimeout) {
     SimulatedNode node =
         new SimulatedNode(
             NODE, List.of(NODE), time, network, raft, r -> new SlowReplicator(r, time, latency));
+    if (failsAllAtATimeout) {
+      node.endStreamsAtFirstTimeout();
+    }
     node.start();
     time.pass(Duration.ofSeconds(2));
     return node;
