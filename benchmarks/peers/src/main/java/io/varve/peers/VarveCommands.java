@@ -2,6 +2,7 @@ package io.varve.peers;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Bytes;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -23,13 +24,14 @@ import io.varve.client.commands.Decision;
 import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventSourceType;
 import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventSerializer;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -58,11 +60,8 @@ public class VarveCommands implements CommandDriver.Store {
             .targets(List.of(targets.split(",", -1)))
             .deadline(Duration.ofMinutes(5))
             .build();
-    EventTypes types =
-        EventTypes.builder()
-            .readOthers(Unparsed.class, event -> Optional.of(new Unparsed()))
-            .build();
-    this.commands = Commands.builder(client).eventTypes(types).retry(RetryPolicy.none()).build();
+    EventCodec codec = EventCodec.of(EventTypes.of(Paid.class), new Unparsed());
+    this.commands = Commands.builder(client).codec(codec).retry(RetryPolicy.none()).build();
     this.throughCommands = throughCommands;
     this.tenant = new VarveTenantLoads(client);
   }
@@ -230,16 +229,32 @@ public class VarveCommands implements CommandDriver.Store {
   @EventType(Payment.TYPE)
   record Paid(Payment payment) {}
 
-  /** No stored event has this generation, so payloads are not parsed, as with PostgreSQL. */
-  @EventType(value = Payment.TYPE, generation = 2)
-  record Unparsed() {}
+  /** Does not parse payloads, because PostgreSQL's client does not either. */
+  private static final class Unparsed implements EventSerializer {
+    private static final Paid ANY = new Paid(Payment.random());
+
+    @Override
+    public String contentType() {
+      return "application/json";
+    }
+
+    @Override
+    public Bytes serialize(Object event) {
+      return Bytes.utf8(((Paid) event).payment().json());
+    }
+
+    @Override
+    public <T> T deserialize(Bytes data, Class<T> type) {
+      return type.cast(ANY);
+    }
+  }
 
   @Command
   @EventSourceType(Payment.SOURCE_TYPE)
   record Pay(EventSourceId account, String tag) {
     /** Mutable, so that every command reads the whole history. */
     private static final Aggregate<Integer> PAYMENTS =
-        Aggregate.of(Unparsed.class, () -> 0, (count, event) -> count + 1).mutable();
+        Aggregate.of(Paid.class, () -> 0, (count, event) -> count + 1).mutable();
 
     EventWith handle(Decision decision) {
       CommandDriver.requireHistory(decision.load(PAYMENTS, account));
