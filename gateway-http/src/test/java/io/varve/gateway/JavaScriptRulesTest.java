@@ -124,8 +124,7 @@ class JavaScriptRulesTest {
     assertThat(ProgramRun.of(CHECKOUT, LIMIT, "cp", "-r", "benchmarks", copy.toString()).exit())
         .isZero();
     String types = client.resolve("node_modules/@types").toString();
-    assertThat(outputOf(copy, "tsc", "--project", "benchmarks", "--typeRoots", types))
-        .isEmpty();
+    assertThat(outputOf(copy, "tsc", "--project", "benchmarks", "--typeRoots", types)).isEmpty();
   }
 
   private String outputOf(Path in, String program, String... arguments)

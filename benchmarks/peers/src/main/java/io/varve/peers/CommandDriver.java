@@ -16,9 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The loads of {@code benchmarks/commands}. Answers each line "LOAD COUNT CALLERS SEED" of
- * standard input with a rate per second, as JSON. Equal requests choose the same sources in every
- * store.
+ * The loads of {@code benchmarks/commands}. Answers each line "LOAD COUNT CALLERS SEED" of standard
+ * input with a rate per second, as JSON. Equal requests choose the same sources in every store.
  */
 final class CommandDriver {
   static final int THREADS = 32;

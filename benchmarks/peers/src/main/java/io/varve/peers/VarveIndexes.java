@@ -30,8 +30,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * The loads of {@code benchmarks/indexes}, on Varve and PostgreSQL. Answers each line "LOAD
- * TARGET COUNT" of standard input with a rate per second, as JSON.
+ * The loads of {@code benchmarks/indexes}, on Varve and PostgreSQL. Answers each line "LOAD TARGET
+ * COUNT" of standard input with a rate per second, as JSON.
  */
 public final class VarveIndexes {
   private static final Duration DEADLINE = Duration.ofMinutes(30);

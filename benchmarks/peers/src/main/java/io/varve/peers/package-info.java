@@ -1,7 +1,6 @@
 /**
- * Load generators that compare Varve with etcd and Kafka ({@code benchmarks/compare}) and
- * with PostgreSQL ({@code benchmarks/commands}). {@code benchmarks/peers.py} builds
- * them.
+ * Load generators that compare Varve with etcd and Kafka ({@code benchmarks/compare}) and with
+ * PostgreSQL ({@code benchmarks/commands}). {@code benchmarks/peers.py} builds them.
  */
 @NullMarked
 package io.varve.peers;

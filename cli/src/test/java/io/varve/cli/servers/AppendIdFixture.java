@@ -11,8 +11,8 @@ import java.util.UUID;
 
 /**
  * Appends with ids on both sides of the rule that omits their rows, and prints each id with its
- * result, for {@link ReleasedAppendIds}. {@code tests/released/store-single-node} runs this
- * source file with the jars of a release, so it can use no other test class.
+ * result, for {@link ReleasedAppendIds}. {@code tests/released/store-single-node} runs this source
+ * file with the jars of a release, so it can use no other test class.
  */
 public final class AppendIdFixture {
   static final String LOG = "ids";

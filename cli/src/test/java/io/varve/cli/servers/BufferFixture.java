@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Writes a local-first buffer with events and intents in every stage of delivery, for {@link
- * ReleasedBuffer}. {@code tests/released/store} runs this source file with the jars of a
- * release, so it can use no other test class.
+ * ReleasedBuffer}. {@code tests/released/store} runs this source file with the jars of a release,
+ * so it can use no other test class.
  */
 public final class BufferFixture {
   static final String LOG = "tenant-devices";

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 
 /**
  * Leaves a field index in every state, each named after its state. {@code
- * tests/released/store-single-node} runs this source file with the jars of a release, so it
- * can use no other test class.
+ * tests/released/store-single-node} runs this source file with the jars of a release, so it can use
+ * no other test class.
  */
 public final class IndexFixture {
   static final String LOG = "indexes";

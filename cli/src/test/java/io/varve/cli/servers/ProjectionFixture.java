@@ -18,8 +18,8 @@ import org.h2.tools.Script;
 
 /**
  * Dumps the checkpoint tables of a projection with a parked source, for {@link ReleasedBilling}.
- * {@code tests/released/store} runs this source file with the jars of a release, so it can
- * use no other test class.
+ * {@code tests/released/store} runs this source file with the jars of a release, so it can use no
+ * other test class.
  */
 public final class ProjectionFixture {
   static final String LOG = "billing";

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Writes a local-first buffer that has met a point-in-time restore and a field erasure, for {@link
- * ReleasedBuffer}. {@code tests/released/store-integrations} runs this source file with the
- * jars of a release, so it can use no other test class.
+ * ReleasedBuffer}. {@code tests/released/store-integrations} runs this source file with the jars of
+ * a release, so it can use no other test class.
  */
 public final class RestoredBufferFixture {
   static final String LOG = "devices-restored";

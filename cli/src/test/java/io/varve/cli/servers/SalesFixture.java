@@ -22,8 +22,8 @@ import org.h2.tools.Script;
 
 /**
  * The program that {@code ReleasedSales} describes, in plain Java. {@code
- * tests/released/store-integrations} runs this source file with the jars of a release, so it
- * can use no other test class.
+ * tests/released/store-integrations} runs this source file with the jars of a release, so it can
+ * use no other test class.
  */
 public final class SalesFixture {
   private static final String LOG = "sales";

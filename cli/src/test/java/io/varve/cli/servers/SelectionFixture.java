@@ -22,8 +22,8 @@ import org.h2.tools.Script;
 
 /**
  * Saves a deferring projection's selection in SQL tables and in files. {@code
- * tests/released/store-single-node} runs this source file with the jars of a release, so it
- * can use no other test class.
+ * tests/released/store-single-node} runs this source file with the jars of a release, so it can use
+ * no other test class.
  */
 public final class SelectionFixture {
   static final String LOG = "selections";

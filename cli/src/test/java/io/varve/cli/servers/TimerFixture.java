@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Leaves timers in every state, for {@link ReleasedTimers}. {@code tests/released/store}
- * runs this source file with the jars of a release, so it can use no other test class.
+ * Leaves timers in every state, for {@link ReleasedTimers}. {@code tests/released/store} runs this
+ * source file with the jars of a release, so it can use no other test class.
  */
 public final class TimerFixture {
   static final String LOG = "timers";

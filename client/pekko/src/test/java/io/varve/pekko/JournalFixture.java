@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Leaves entities in every state of deletion, each named after its state, for {@link
- * ReleasedJournalTest}. {@code tests/released/store-integrations} runs it with the plugin of
- * a release.
+ * ReleasedJournalTest}. {@code tests/released/store-integrations} runs it with the plugin of a
+ * release.
  */
 public final class JournalFixture {
   static final String LOG = "pekko";

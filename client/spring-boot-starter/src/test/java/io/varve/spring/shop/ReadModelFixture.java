@@ -18,8 +18,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * The Java program that {@code ReleasedSales} describes. {@code
- * tests/released/store-integrations} runs it with the starter of a release.
+ * The Java program that {@code ReleasedSales} describes. {@code tests/released/store-integrations}
+ * runs it with the starter of a release.
  */
 public final class ReadModelFixture {
   @ReadModel(name = "sales", sources = "customer/", generation = 2)

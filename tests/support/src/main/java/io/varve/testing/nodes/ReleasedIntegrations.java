@@ -9,9 +9,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The samples that {@code tests/released/store-integrations} saves: what a release's read
- * models, Java buffer, Kafka connector and Pekko plugin have stored, and the node that they have
- * used.
+ * The samples that {@code tests/released/store-integrations} saves: what a release's read models,
+ * Java buffer, Kafka connector and Pekko plugin have stored, and the node that they have used.
  */
 public final class ReleasedIntegrations {
   /** The name of {@link #samples}, for {@code @MethodSource}. */

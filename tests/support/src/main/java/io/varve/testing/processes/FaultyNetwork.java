@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
  * affected. Requires iptables. Not thread-safe.
  */
 public final class FaultyNetwork implements AutoCloseable {
-  private static final String DELAY_SCRIPT =
-      "tests/support/src/main/python/delay_packets.py";
+  private static final String DELAY_SCRIPT = "tests/support/src/main/python/delay_packets.py";
   private static final Pattern PACKET_COUNT = Pattern.compile("(?m)^ *(\\d+) ");
   private static final Pattern PORT_AND_BYTES_SENT =
       Pattern.compile("(?m)^\\d+\\s+\\d+\\s+\\S+:(\\d+)\\s.*bytes_sent:(\\d+)");
