@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the scripts of benchmarks at a tiny size. Leaves out etcd, Kafka, and the part "disk", which
+ * Runs the benchmark scripts at a tiny size. Leaves out etcd, Kafka, and the part "disk", which
  * needs an idle machine.
  */
 @Tag("system")
@@ -54,12 +54,9 @@ class BenchmarkScriptsIT {
   }
 
   @Test
-  void commandsScriptPrintsPostgresAndBaselineRatios() {
+  void commandsScriptComparesOneNode() {
     assertMetrics(
-        run(
-            "commands --sources 100 --operations 50 --rounds 1 --memory 1GiB 768MiB --callers 32 1 --baseline",
-            LAUNCHER),
-        "a rush on one source ÷ 1 caller",
+        commands("hot any tags append any_append long erasure expired"),
         "load a hot source: Varve ÷ PostgreSQL",
         "load any source: Varve ÷ baseline",
         "load by tag: baseline ÷ PostgreSQL",
@@ -72,10 +69,26 @@ class BenchmarkScriptsIT {
         "768MiB, peak RSS, MiB: Varve",
         "1GiB, 1 caller, load and append: Varve ÷ PostgreSQL",
         "1 caller, load a hot source, context switches each: Varve, client",
+        "÷ loads without erasures: Varve",
+        "÷ loads without expired events: Varve");
+  }
+
+  @Test
+  void commandsScriptComparesThreeNodes() {
+    assertMetrics(
+        commands("cluster"),
         "1 caller, load a hot source on three nodes: Varve ÷ PostgreSQL",
         "1 caller, Commands on three nodes, context switches each: PostgreSQL, servers",
-        "÷ loads without erasures: Varve",
-        "÷ loads without expired events: Varve",
+        "Commands on three nodes: Varve ÷ PostgreSQL",
+        "per command: Varve, apply",
+        "per command: PostgreSQL, follower");
+  }
+
+  @Test
+  void commandsScriptComparesClients() {
+    assertMetrics(
+        commands("projections aggregates states cached cached_cluster shared rush"),
+        "a rush on one source ÷ 1 caller",
         "project 1 logs: Varve ÷ plain (Varve)",
         "project 1 logs: Spring ÷ Varve",
         "decision.load: long history ÷ short history",
@@ -83,10 +96,16 @@ class BenchmarkScriptsIT {
         "1 node, 1 caller, a command on an aggregate: Varve ÷ baseline",
         "3 nodes, 32 callers, a command on an aggregate: Varve ÷ PostgreSQL with a cache",
         "3 nodes, 1 caller, a local load: Varve ÷ PostgreSQL",
-        "a load in a tenant's busy log ÷ in an idle default: Varve",
-        "Commands on three nodes: Varve ÷ PostgreSQL",
-        "per command: Varve, apply",
-        "per command: PostgreSQL, follower");
+        "a load in a tenant's busy log ÷ in an idle default: Varve");
+  }
+
+  /** All parts in one run would outlast the limit of a program. */
+  private static String commands(String parts) {
+    return run(
+        "commands --sources 100 --operations 50 --rounds 1 --memory 1GiB 768MiB --callers 32 1 --parts "
+            + parts
+            + " --baseline",
+        LAUNCHER);
   }
 
   @Test
