@@ -175,7 +175,7 @@ public final class GatewayConfigFile {
   }
 
   private static Optional<TlsOptions> clusterTls(ConfigSection section) {
-    boolean encrypted = flag(section, "tls", false);
+    boolean encrypted = section.flag("tls", false);
     Optional<Path> trusted = file(section, "trustedCertificates");
     Optional<Path> chain = file(section, "certificateChain");
     Optional<Path> key = file(section, "privateKey");
@@ -257,8 +257,8 @@ public final class GatewayConfigFile {
             defaults.challengeLifetime(),
             Duration.ofSeconds(5),
             Duration.ofMinutes(10));
-    boolean register = flag(section, "selfRegistration", defaults.selfRegistration());
-    boolean create = flag(section, "createSigningKeys", defaults.createSigningKeys());
+    boolean register = section.flag("selfRegistration", defaults.selfRegistration());
+    boolean create = section.flag("createSigningKeys", defaults.createSigningKeys());
     List<String> read = section.texts("read", defaults.defaultGrants().read());
     List<String> append = section.texts("append", defaults.defaultGrants().append());
     List<String> types = appendTypes(section);
@@ -280,7 +280,7 @@ public final class GatewayConfigFile {
         .tokenLifetime(token)
         .challengeLifetime(challenge)
         .selfRegistration(register)
-        .tagDevices(flag(section, "tagDevices", defaults.tagDevices()))
+        .tagDevices(section.flag("tagDevices", defaults.tagDevices()))
         .createSigningKeys(create)
         .defaultGrants(new Grants(reading.read(), appending.append(), types, logs))
         .secureCookie(secure)
@@ -341,15 +341,6 @@ public final class GatewayConfigFile {
       throw section.refused(key, key + " must be " + range + " whole seconds: " + value);
     }
     return value;
-  }
-
-  /** A boolean, in any of the spellings of YAML 1.2. */
-  private static boolean flag(ConfigSection section, String key, boolean otherwise) {
-    return switch (section.text(key, Boolean.toString(otherwise))) {
-      case "true", "True", "TRUE" -> true;
-      case "false", "False", "FALSE" -> false;
-      default -> throw section.refused(key, "must be true or false");
-    };
   }
 
   /** Reads an enum constant written in kebab case. */

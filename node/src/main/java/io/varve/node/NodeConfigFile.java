@@ -19,7 +19,6 @@ import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.ReadLimits;
 import io.varve.node.routing.RoutingOptions;
-import io.varve.node.security.GatewayTokens;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.validation.AppendLimits;
 import java.nio.file.InvalidPathException;
@@ -132,11 +131,11 @@ final class NodeConfigFile {
             .pipeline(pipeline(overload, tuning, memory))
             .routing(routing(overload, memory))
             .reads(reads(overload, tuning, memory))
-            .api(api(overload, server, security, tuning, clientDomain))
+            .api(api(overload, server, tuning, clientDomain))
             .raft(raft(tuning, memory))
             .scrubBytesPerSecond(
                 tuning.bytes("scrubBytesPerSecond", defaults.scrubBytesPerSecond(), 0, 1L << 40))
-            .security(SecuritySettings.read(tls, security))
+            .security(SecuritySettings.read(file, tls, security))
             .build();
       }
     }
@@ -333,18 +332,13 @@ final class NodeConfigFile {
   }
 
   private static ApiOptions api(
-      ConfigSection overload,
-      ConfigSection server,
-      ConfigSection security,
-      ConfigSection tuning,
-      String clientDomain) {
+      ConfigSection overload, ConfigSection server, ConfigSection tuning, String clientDomain) {
     ApiOptions defaults = ApiOptions.defaults();
     return defaults.toBuilder()
         .maxCallsPerConnection(
             overload.number("callsPerConnection", defaults.maxCallsPerConnection(), 1, 1_000_000))
         .drain(tuning.duration("drain", defaults.drain(), Duration.ZERO, Duration.ofMinutes(10)))
         .connections(connections(overload, server))
-        .gateways(gateways(security))
         .clientDomain(clientDomain)
         .build();
   }
@@ -356,15 +350,6 @@ final class NodeConfigFile {
           "clientDomain", "must be a DNS name such as shop.svc, not '" + domain + "'");
     }
     return domain;
-  }
-
-  private static GatewayTokens gateways(ConfigSection section) {
-    List<String> tokens = section.texts("gatewayTokens", List.of());
-    try {
-      return GatewayTokens.of(tokens);
-    } catch (IllegalArgumentException e) {
-      throw section.refused("gatewayTokens", e.getMessage());
-    }
   }
 
   private static ConnectionOptions connections(ConfigSection overload, ConfigSection server) {

@@ -19,7 +19,11 @@ final class NodeReports {
 
   /** Queries the operating system and the store; cheap. */
   static NodeReport of(
-      ClusterNode cluster, TimerJob timers, NodeMonitoring operations, Path dataDirectory) {
+      ClusterNode cluster,
+      TimerJob timers,
+      NodeMonitoring operations,
+      Path dataDirectory,
+      Optional<String> exposure) {
     RuntimeMXBean process = ManagementFactory.getRuntimeMXBean();
     File directory = dataDirectory.toFile();
     return NodeReport.newBuilder()
@@ -38,6 +42,7 @@ final class NodeReports {
         .addAllRemarks(cluster.clockRemarks())
         .addAllRemarks(cluster.placementRemark().stream().toList())
         .addAllRemarks(timers.remarks())
+        .addAllRemarks(exposure.stream().toList())
         .build();
   }
 

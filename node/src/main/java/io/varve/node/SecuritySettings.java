@@ -1,6 +1,7 @@
 package io.varve.node;
 
 import io.varve.config.ConfigSection;
+import io.varve.node.security.ConfiguredTokens;
 import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
 import io.varve.tls.ReloadingKeyManager;
@@ -9,24 +10,49 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
-/** Reads the sections {@code tls} and {@code security} of a node's configuration. */
+/** Reads {@code insecure}, {@code tls} and {@code security} of a node's configuration. */
 final class SecuritySettings {
   private static final List<String> FILES =
       List.of("certificateChain", "privateKey", "trustedCertificates");
 
   private SecuritySettings() {}
 
-  static Security read(ConfigSection tls, ConfigSection security) {
+  static Security read(ConfigSection file, ConfigSection tls, ConfigSection security) {
+    boolean insecure = file.flag("insecure", false);
     Optional<NodeTls> certificates = tls(tls);
-    List<String> hashes = security.texts("administratorHashes", List.of());
-    List<String> given = security.texts("backupHashes", List.of());
-    List<String> backups = security.taken("backupHashes", () -> Security.hashes(given));
-    Duration grace =
-        security.duration(
-            "tokenGrace", Security.none().tokenGrace(), Duration.ofSeconds(2), Duration.ofDays(1));
-    return security.taken(
-        "administratorHashes", () -> new Security(certificates, hashes, backups, grace));
+    boolean secured = certificates.isPresent();
+    var tokens =
+        new ConfiguredTokens(
+            hashes(security, "administratorHashes", ConfiguredTokens::hashes, secured),
+            hashes(security, "backupHashes", ConfiguredTokens::hashes, secured),
+            hashes(security, "gatewayTokens", ConfiguredTokens::hashesOf, secured),
+            security.duration(
+                "tokenGrace",
+                ConfiguredTokens.DEFAULT_GRACE,
+                Duration.ofSeconds(2),
+                Duration.ofDays(1)));
+    if (!secured) {
+      return insecure ? Security.insecure() : Security.none();
+    }
+    if (insecure) {
+      throw file.refused("insecure", "a node with tls always requires tokens; remove this key");
+    }
+    return new Security.Secured(certificates.get(), tokens);
+  }
+
+  private static List<String> hashes(
+      ConfigSection security, String key, UnaryOperator<List<String>> toHashes, boolean secured) {
+    List<String> given = security.texts(key, List.of());
+    List<String> hashes = security.taken(key, () -> toHashes.apply(given));
+    if (!hashes.isEmpty() && !secured) {
+      throw security.refused(
+          key,
+          "tokens need tls: without it they travel in the clear, and anybody can pass for a node."
+              + " Set tls (docs/installation.md#a-cluster), or remove this key");
+    }
+    return hashes;
   }
 
   private static Optional<NodeTls> tls(ConfigSection section) {

@@ -3,7 +3,6 @@ package io.varve.node;
 import io.grpc.ManagedChannel;
 import io.varve.config.HostAndPort;
 import io.varve.metrics.Metrics;
-import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.AuditLog;
 import io.varve.node.api.AuthInterceptor;
@@ -42,14 +41,13 @@ import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaGuard;
 import io.varve.node.scrub.Scrub;
 import io.varve.node.security.AccessTokens;
-import io.varve.node.security.BearerHeader;
+import io.varve.node.security.ConfiguredTokens;
 import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
 import io.varve.node.timers.TimerJob;
 import io.varve.proto.v1.NodeReport;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.validation.AppendValidator;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -89,6 +87,7 @@ public final class VarveNode implements AutoCloseable {
   private final GroupManager groups;
   private final HealthMonitor health;
   private final ApiServer api;
+  private final Optional<String> exposure;
 
   /** The running components, newest first. */
   private final Deque<AutoCloseable> opened;
@@ -99,6 +98,7 @@ public final class VarveNode implements AutoCloseable {
     this.config = config;
     this.time = time;
     this.opened = opened;
+    exposure = Exposure.check(config);
     // First, so that probes are answered while the store opens.
     operations = open(NodeMonitoring.start(config));
     metrics = operations.metrics();
@@ -137,7 +137,7 @@ public final class VarveNode implements AutoCloseable {
    * Starts a node and returns once it serves its API. Founding, joining and leader election
    * continue in the background: see {@link #ready()}.
    *
-   * @throws RuntimeException if the data directory or the address cannot be used
+   * @throws RuntimeException if the data directory or an address cannot be used
    */
   public static VarveNode start(NodeConfig config) {
     return start(config, Halt.process());
@@ -235,7 +235,7 @@ public final class VarveNode implements AutoCloseable {
             config.security().tls().map(NodeTls::own));
     UnaryOperator<String> advertised = config.api().advertise() ? addresses::advertised : any -> "";
     Supplier<NodeReport> report =
-        () -> NodeReports.of(cluster, timers, operations, config.dataDirectory());
+        () -> NodeReports.of(cluster, timers, operations, config.dataDirectory(), exposure);
     var administration = new ClusterAdministration(cluster, advertised, report);
     var purgeStatus = new PurgeStatus(cluster, config.nodeId(), leader, purge);
     var services =
@@ -266,27 +266,19 @@ public final class VarveNode implements AutoCloseable {
   }
 
   private Optional<AuthInterceptor> admission() {
-    Security security = config.security();
-    InetAddress listens = new InetSocketAddress(config.listen().host(), 0).getAddress();
-    if (!security.checksTokens() && listens != null && !listens.isLoopbackAddress()) {
-      LOG.warn(
-          "THIS NODE REQUIRES NO TOKENS: anyone who can connect to {} can read, append and"
-              + " administer. See security.administratorHashes",
-          config.listen().text());
+    if (!(config.security()
+        instanceof Security.Secured(NodeTls tls, ConfiguredTokens configured))) {
+      return Optional.empty();
     }
-    Optional<AccessTokens> tokens =
-        security.checksTokens()
-            ? Optional.of(
-                new AccessTokens(
-                    security,
-                    config.api().gateways(),
-                    cluster.reader(),
-                    cluster::readBarrier,
-                    cluster::exchangeTokensVersion,
-                    time,
-                    config.pipeline().clock()))
-            : Optional.empty();
-    return security.tls().map(tls -> new AuthInterceptor(tls, tokens, audit, time));
+    var tokens =
+        new AccessTokens(
+            configured,
+            cluster.reader(),
+            cluster::readBarrier,
+            cluster::exchangeTokensVersion,
+            time,
+            config.pipeline().clock());
+    return Optional.of(new AuthInterceptor(tls, tokens, audit, time));
   }
 
   public NodeConfig config() {
@@ -351,12 +343,9 @@ public final class VarveNode implements AutoCloseable {
 
   /** Opens a channel for forwarding appends. */
   private static ManagedChannel connect(String address, NodeConfig config) {
-    ApiOptions options = config.api();
     return NodeChannels.open(
         NodeChannels.forLargeRequests(address, config.security().tls())
-            .maxInboundMessageSize(options.maxMessageBytes())
-            // This node has already authorized its callers, so it sends its own token.
-            .intercept(options.gateways().own().map(BearerHeader::showing).stream().toList()));
+            .maxInboundMessageSize(config.api().maxMessageBytes()));
   }
 
   private static void closeQuietly(AutoCloseable opened) {

@@ -7,12 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.grpc.Metadata;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.MetadataUtils;
-import io.varve.node.security.GatewayTokens;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreRequest;
@@ -43,14 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class BackupApiTest {
-  private static final String TOKEN = "in-use-0123456789abcdef012345678";
-
   @TempDir Path files;
   private NodeCluster cluster;
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    cluster = new NodeCluster(directory, api -> api.gateways(GatewayTokens.of(List.of(TOKEN))));
+    cluster = new NodeCluster(directory);
   }
 
   @AfterAll
@@ -59,18 +54,14 @@ class BackupApiTest {
     assertThat(cluster.cluster().halts()).isEmpty();
   }
 
-  private BackupServiceGrpc.BackupServiceBlockingV2Stub stub(String node, String token) {
-    Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+  private BackupServiceGrpc.BackupServiceBlockingV2Stub stub(String node) {
     return BackupServiceGrpc.newBlockingV2Stub(cluster.channel(node))
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
         .withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
-  private BlockingClientCall<CopyStoreRequest, CopyStoreResponse> begin(String node, String token)
+  private BlockingClientCall<CopyStoreRequest, CopyStoreResponse> begin(String node)
       throws InterruptedException, StatusException {
-    return send(stub(node, token).copyStore(), begin(BeginCopy.getDefaultInstance()));
+    return send(stub(node).copyStore(), begin(BeginCopy.getDefaultInstance()));
   }
 
   /** A call that has received its copy's manifest. */
@@ -87,7 +78,7 @@ class BackupApiTest {
     AtomicReference<Opened> opened = new AtomicReference<>();
     Eventually.holds(() -> {
       try {
-        var call = begin(node, TOKEN);
+        var call = begin(node);
         opened.set(new Opened(call, call.read().getCopy()));
         return true;
       } catch (StatusException e) {
@@ -166,7 +157,7 @@ class BackupApiTest {
     Opened first = open(node);
     Opened second = open(node);
 
-    Error refused = refusal(begin(node, TOKEN));
+    Error refused = refusal(begin(node));
     assertThat(refused.getCode()).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);
     assertThat(refused.getMessage()).contains("copies of this node's store (limit 2)");
 
@@ -176,19 +167,9 @@ class BackupApiTest {
   }
 
   @Test
-  void invalidTokenIsDenied() throws Exception {
-    for (String node : List.of(cluster.leader(), cluster.follower())) {
-      assertThat(refusal(begin(node, "another")).getCode())
-          .isEqualTo(ErrorCode.ERROR_CODE_PERMISSION_DENIED);
-      assertThat(note(node, "another", noteRequest()).getCode())
-          .isEqualTo(ErrorCode.ERROR_CODE_PERMISSION_DENIED);
-    }
-  }
-
-  @Test
   void invalidRequestErrorNamesField() throws Exception {
     String node = cluster.leader();
-    Error first = refusal(send(stub(node, TOKEN).copyStore(), file("CURRENT")));
+    Error first = refusal(send(stub(node).copyStore(), file("CURRENT")));
     assertThat(first.getField()).isEqualTo("begin");
 
     Error outside = refusal(send(open(node).call(), file("../identity")));
@@ -197,18 +178,17 @@ class BackupApiTest {
 
     BeginCopy other =
         BeginCopy.newBuilder().setLogIdentity(ByteString.copyFrom(new byte[16])).build();
-    assertThat(refusal(send(stub(node, TOKEN).copyStore(), begin(other))).getCode())
+    assertThat(refusal(send(stub(node).copyStore(), begin(other))).getCode())
         .isNotEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
 
-    assertThat(note(node, TOKEN, noteRequest().clearLogIdentity()).getField())
-        .isEqualTo("log_identity");
-    assertThat(note(node, TOKEN, noteRequest().clearTaken()).getField()).isEqualTo("taken");
+    assertThat(note(node, noteRequest().clearLogIdentity()).getField()).isEqualTo("log_identity");
+    assertThat(note(node, noteRequest().clearTaken()).getField()).isEqualTo("taken");
   }
 
   @Test
   void noteBackupSucceedsOnAnyNode() throws Exception {
     for (String node : List.of(cluster.leader(), cluster.follower())) {
-      assertThat(stub(node, TOKEN).noteBackup(noteRequest().build())).isNotNull();
+      assertThat(stub(node).noteBackup(noteRequest().build())).isNotNull();
     }
   }
 
@@ -220,10 +200,10 @@ class BackupApiTest {
         .setTaken(Timestamp.newBuilder().setSeconds(1_800_000_000));
   }
 
-  private Error note(String node, String token, NoteBackupRequest.Builder request) {
+  private Error note(String node, NoteBackupRequest.Builder request) {
     return errorOf(() -> {
       try {
-        var _ = stub(node, token).noteBackup(request.build());
+        var _ = stub(node).noteBackup(request.build());
       } catch (StatusException e) {
         throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
       }

@@ -121,8 +121,6 @@ class NodeConfigTest {
               keepAliveTimeout: 3s
               minClientKeepAlive: 500ms
               connectionIdle: 1m
-            security:
-              gatewayTokens: 0123456789abcdef0123456789abcdef, fedcba9876543210fedcba9876543210
             tuning:
               entriesInFlight: 2
               readWorkers: 4
@@ -152,8 +150,6 @@ class NodeConfigTest {
     assertThat(config.reads().maxStreams()).isEqualTo(300);
     assertThat(config.reads().workers()).isEqualTo(4);
     assertThat(config.api().maxCallsPerConnection()).isEqualTo(400);
-    assertThat(config.api().gateways().own()).contains("0123456789abcdef0123456789abcdef");
-    assertThat(config.api().gateways().include("fedcba9876543210fedcba9876543210")).isTrue();
     assertThat(config.api().drain()).isEqualTo(Duration.ofSeconds(5));
     assertThat(config.api().connections())
         .isEqualTo(
@@ -186,6 +182,7 @@ class NodeConfigTest {
           tuning: {drain: 11m}             | line 7: 'tuning.drain' must be from 0s to 10m, not '11m'
           tuning: {drain: 999999999d}      | line 7: 'tuning.drain' must be from 0s to 10m, not '999999999d'
           tuning: {electionTimeoutMin: 2s, electionTimeoutMax: 1s} | line 7: 'tuning.electionTimeoutMax': must not be less
+          insecure: yes                    | line 7: 'insecure': must be true or false
           listen: here                     | line 7: 'listen': not HOST:PORT: 'here'
           peerListen: ':4521'              | line 7: 'peerListen': not HOST:PORT: ':4521'
           peerListen: here:0               | line 7: 'peerListen': the port must be 1 to 65535: 'here:0'

@@ -89,6 +89,15 @@ public final class ConfigSection implements AutoCloseable {
     return scalar == null || scalar.text().isEmpty() ? otherwise : scalar.text();
   }
 
+  /** Reads a boolean, in any of the spellings of YAML 1.2. */
+  public boolean flag(String key, boolean otherwise) {
+    return switch (text(key, Boolean.toString(otherwise))) {
+      case "true", "True", "TRUE" -> true;
+      case "false", "False", "FALSE" -> false;
+      default -> throw refused(key, "must be true or false");
+    };
+  }
+
   /** Reads a comma-separated list, trimming items and dropping empty ones. */
   public List<String> texts(String key, List<String> otherwise) {
     return split(text(key, String.join(",", otherwise)));

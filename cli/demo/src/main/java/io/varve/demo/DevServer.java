@@ -10,6 +10,7 @@ import io.varve.node.VarveNode;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.monitoring.AdminOptions;
+import io.varve.node.security.Security;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +61,7 @@ public final class DevServer implements AutoCloseable {
         VarveNode.start(
             NodeConfig.of(NODE, directory.resolve("node"), List.of(self)).toBuilder()
                 .listen(new HostAndPort(host, ports.grpc()))
+                .security(Security.insecure())
                 .api(ApiOptions.builder().advertise(false).build())
                 .admin(AdminOptions.builder().listen(new HostAndPort(host, ports.admin())).build())
                 .build());

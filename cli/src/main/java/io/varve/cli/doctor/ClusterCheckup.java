@@ -236,6 +236,13 @@ public final class ClusterCheckup {
                 node.id(),
                 remark,
                 "unless another log has the same timers, run 'varve timer resume --log NAME'; docs/timers.md#pausing"));
+      } else if (remark.startsWith("insecure")) {
+        findings.add(
+            Finding.warning(
+                "security",
+                node.id(),
+                remark + ", so everyone who can connect may read, change and erase all data",
+                "enable TLS; docs/security.md#secure-an-open-cluster"));
       } else {
         remarks.add(remark);
       }

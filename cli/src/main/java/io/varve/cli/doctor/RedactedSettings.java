@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 final class RedactedSettings {
 
   private static final Pattern QUANTITY = Pattern.compile("[0-9]{1,19} ?[A-Za-z]{0,3}");
+  private static final Pattern BOOLEAN = Pattern.compile("(?i)true|false");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final Pattern PATH = Pattern.compile("[A-Za-z0-9._/ -]{1,256}");
   private static final Pattern ADDRESS =
@@ -60,6 +61,7 @@ final class RedactedSettings {
         ? ""
         : switch (key.path()) {
           case "nodeId" -> only(NAME, value);
+          case "insecure" -> only(BOOLEAN, value);
           case "dataDirectory" -> only(PATH, value);
           case "listen", "peerListen", "adminListen", "clientAddress", "peerAddress" ->
               only(ADDRESS, value);

@@ -139,17 +139,19 @@ class DoctorCommandTest {
     Map<String, String> whole =
         bundle(
             cli.with("VARVE_TOKEN", SECRET).with("AWS_SECRET_ACCESS_KEY", SECRET),
-            config("node-1", data, cluster, tokens + "tuning:\n  readWorkers: 3\n"),
+            config("node-1", data, cluster, "tuning:\n  readWorkers: 3\n"),
             0);
 
     assertThat(whole.keySet())
         .contains("findings.jsonl", "release.txt", "settings.txt", "threads.txt")
         .contains("nodes/node-1/metrics.txt", "nodes/node-2/ready.txt", "nodes/node-3/report.txt");
     assertThat(whole.get("settings.txt"))
-        .contains("tuning.readWorkers: 3", "security.gatewayTokens: (left out)")
+        .contains("tuning.readWorkers: 3")
         .contains("{id: node-3, peerAddress: " + cluster.config("node-3").self().peerAddress());
     assertThat(whole.get("threads.txt")).contains("varve-");
     assertThat(whole.get("nodes/node-1/metrics.txt")).contains("varve_node_ready 1");
+    assertThat(bundle(new Cli(), config("node-1", data, cluster, tokens), 1).get("settings.txt"))
+        .contains("security.gatewayTokens: (left out)");
 
     for (String misplaced :
         new String[] {

@@ -102,6 +102,7 @@ final class ContainerCluster implements AutoCloseable {
     yaml.append("dataDirectory: /var/lib/varve\n");
     yaml.append("listen: 0.0.0.0:").append(CLIENT_PORT).append('\n');
     yaml.append("adminListen: 0.0.0.0:4522\n");
+    yaml.append("insecure: true\n");
     yaml.append("members:\n");
     for (int node = 0; node < SIZE; node++) {
       yaml.append("  - id: ").append(id(node)).append('\n');

@@ -1,7 +1,6 @@
 package io.varve.node.api;
 
 import com.google.auto.value.AutoBuilder;
-import io.varve.node.security.GatewayTokens;
 import java.time.Duration;
 
 /**
@@ -13,8 +12,6 @@ import java.time.Duration;
  * @param blockingThreads the size of each thread pool for blocking calls
  * @param drain the grace period for open calls at shutdown
  * @param connections connection limits and keepalive
- * @param gateways the tokens that authorize gateway-only operations; none = every caller may use
- *     them
  * @param clientDomain the suffix of the host names advertised to clients; empty = none
  * @param advertise whether clients get the members' addresses. Only a single node may withhold them
  */
@@ -24,7 +21,6 @@ public record ApiOptions(
     int blockingThreads,
     Duration drain,
     ConnectionOptions connections,
-    GatewayTokens gateways,
     String clientDomain,
     boolean advertise) {
 
@@ -36,7 +32,6 @@ public record ApiOptions(
         .blockingThreads(8)
         .drain(Duration.ofSeconds(2))
         .connections(ConnectionOptions.defaults())
-        .gateways(GatewayTokens.none())
         .clientDomain("")
         .advertise(true);
   }
@@ -60,8 +55,6 @@ public record ApiOptions(
     Builder drain(Duration value);
 
     Builder connections(ConnectionOptions value);
-
-    Builder gateways(GatewayTokens value);
 
     Builder clientDomain(String value);
 

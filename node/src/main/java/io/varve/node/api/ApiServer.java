@@ -114,7 +114,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private void addServices(NettyServerBuilder transport, Services services) {
-    CallContext context = new CallContext(options.gateways());
+    CallContext context = new CallContext();
     RpcHandlers handlers = services.handlers();
     List<ServerServiceDefinition> forClients =
         List.of(

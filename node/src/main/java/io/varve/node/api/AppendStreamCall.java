@@ -40,7 +40,6 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
   private final LogGates gates;
-  private final boolean fromGateway = CallContext.isGateway();
   private final Optional<AuthenticatedCall<?, ?>> caller = AuthenticatedCall.current();
   private final InboundWindow window;
   private final AppendSession session;
@@ -131,7 +130,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
     LogGates.Admitted admitted =
         denied.isPresent()
             ? new LogGates.Admitted(Destination.UNDISCLOSED, denied)
-            : gates.admit(log, identity, sent, fromGateway);
+            : gates.admit(log, identity, sent);
     if (admitted.refusal().isPresent()) {
       session.refuse(admitted.destination(), admitted.refusal().get());
       return 0;

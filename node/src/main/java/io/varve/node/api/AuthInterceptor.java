@@ -42,18 +42,14 @@ public final class AuthInterceptor extends ServerTransportFilter
       Attributes.Key.create("varve-certificate");
 
   private final NodeTls tls;
-  private final Optional<AccessTokens> tokens;
+  private final AccessTokens tokens;
   private final AuditLog audit;
   private final Set<AuthenticatedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
 
   private final Job job;
 
-  /**
-   * Starts the job that rechecks tokens.
-   *
-   * @param tokens empty = only certificates are checked
-   */
-  public AuthInterceptor(NodeTls tls, Optional<AccessTokens> tokens, AuditLog audit, Time time) {
+  /** Starts the job that rechecks tokens. */
+  public AuthInterceptor(NodeTls tls, AccessTokens tokens, AuditLog audit, Time time) {
     this.tls = tls;
     this.tokens = tokens;
     this.audit = audit;
@@ -108,7 +104,6 @@ public final class AuthInterceptor extends ServerTransportFilter
 
   /** Returns a supplier of the caller's current permissions; empty = the call needs no token. */
   private Optional<Supplier<Grant>> admit(ServerCall<?, ?> call, Metadata headers) {
-
     Optional<String> notANode = requireCertificate(call.getAttributes()).notANode();
     if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return Optional.empty();
@@ -119,9 +114,10 @@ public final class AuthInterceptor extends ServerTransportFilter
           .withDescription("only nodes may call the peer service, and " + notANode.get())
           .asRuntimeException();
     }
-    return tokens
-        .filter(any -> !forNodes)
-        .map(known -> notANode.isEmpty() ? () -> Grant.NODE : known.grantOf(secret(headers)));
+    if (forNodes) {
+      return Optional.empty();
+    }
+    return Optional.of(notANode.isEmpty() ? () -> Grant.NODE : tokens.grantOf(secret(headers)));
   }
 
   private static NodeTls.Verdict requireCertificate(Attributes connection) {
@@ -141,7 +137,7 @@ public final class AuthInterceptor extends ServerTransportFilter
   }
 
   private void review() {
-    tokens.ifPresent(AccessTokens::refresh);
+    tokens.refresh();
     streams.forEach(AuthenticatedCall::review);
   }
 

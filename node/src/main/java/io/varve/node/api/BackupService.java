@@ -14,13 +14,12 @@ import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreRequest;
 import io.varve.proto.v1.CopyStoreResponse;
 import io.varve.proto.v1.Error;
-import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.NoteBackupResponse;
 import io.varve.sources.LogNames;
 import java.util.Optional;
 
-/** The backup RPCs. They require a gateway token if gateway tokens are configured. */
+/** The backup RPCs. */
 public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase {
 
   private final LogGate gate;
@@ -52,12 +51,11 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
         (ServerCallStreamObserver<CopyStoreResponse>) responses;
     caller.disableAutoRequest();
     CopyCall call = copies.open(new ObserverSink<>(caller), () -> caller.request(1));
-    Optional<Error> denied = checkRights();
     caller.request(1);
     return new StreamObserver<>() {
       @Override
       public void onNext(CopyStoreRequest request) {
-        Optional<Error> refused = denied.or(() -> checkLog(request));
+        Optional<Error> refused = checkLog(request);
         if (refused.isPresent()) {
           call.cancelled();
           responses.onError(Statuses.of(refused.get()));
@@ -80,8 +78,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
 
   @Override
   public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> responses) {
-    Optional<Error> refused =
-        checkRights().or(() -> gate.checkRead(request.getLogIdentity())).or(() -> check(request));
+    Optional<Error> refused = gate.checkRead(request.getLogIdentity()).or(() -> check(request));
     if (refused.isPresent()) {
       responses.onError(Statuses.of(refused.get()));
       return;
@@ -101,15 +98,5 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     return request.hasTaken() && Timestamps.isValid(request.getTaken())
         ? Optional.empty()
         : Optional.of(Errors.invalid("taken", "taken is missing, or outside the years 1 to 9999"));
-  }
-
-  private static Optional<Error> checkRights() {
-    return CallContext.isGateway()
-        ? Optional.empty()
-        : Optional.of(
-            Errors.of(
-                ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-                "gateway tokens are enabled: backups require one, and this call carries"
-                    + " none of this node's tokens"));
   }
 }

@@ -8,8 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.varve.node.routing.Forwarding;
-import io.varve.node.security.BearerHeader;
-import io.varve.node.security.GatewayTokens;
 import io.varve.node.security.Grant;
 import io.varve.node.security.VisibleLogs;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -26,24 +24,12 @@ final class CallContext implements ServerInterceptor {
   private static final Metadata.Key<String> VISIBLE_LOGS =
       Metadata.Key.of("varve-visible-logs", Metadata.ASCII_STRING_MARSHALLER);
 
-  private record Caller(
-      boolean isGateway, boolean isForwarded, List<String> logs, String address) {}
+  private record Caller(boolean isForwarded, List<String> logs, String address) {}
 
   /** The common case, which needs no context of its own. */
-  private static final Caller USUAL = new Caller(true, false, Grant.EVERY_LOG, "");
+  private static final Caller USUAL = new Caller(false, Grant.EVERY_LOG, "");
 
   private static final Context.Key<Caller> CALLER = Context.keyWithDefault("varve-caller", USUAL);
-
-  private final GatewayTokens tokens;
-
-  CallContext(GatewayTokens tokens) {
-    this.tokens = tokens;
-  }
-
-  /** Whether the caller may use gateway-only operations. */
-  static boolean isGateway() {
-    return CALLER.get().isGateway();
-  }
 
   static boolean isForwarded() {
     return CALLER.get().isForwarded();
@@ -82,16 +68,10 @@ final class CallContext implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    // Where access tokens are checked, their rights decide.
-    boolean isGateway =
-        !tokens.required()
-            || AuthenticatedCall.current().isPresent()
-            || BearerHeader.token(headers).filter(tokens::include).isPresent();
     String logs = headers.get(VISIBLE_LOGS);
     String method = call.getMethodDescriptor().getFullMethodName();
     Caller caller =
         new Caller(
-            isGateway,
             headers.containsKey(Forwarding.FORWARDED),
             logs == null ? Grant.EVERY_LOG : List.of(logs.split(",", -1)),
             method.equals(LogServiceGrpc.getSubscribeMethod().getFullMethodName())

@@ -85,12 +85,6 @@ final class Dispatcher implements AutoCloseable {
           ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
           "the call was cancelled or timed out while queued");
     }
-    if (rpc.isPrivileged() && !CallContext.isGateway()) {
-      throw new ErrorException(
-          ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-          "gateway tokens are enabled: cluster changes require one, and this call carries"
-              + " none of this node's tokens");
-    }
     Q request = rpc.prepare(handlers, sent, CallContext.tokenName());
     Supplier<A> here = () -> rpc.handle(handlers, request, CallContext.visibleLogs());
     return rpc.needsLeader(request) ? leader.call(method, request, here) : here.get();

@@ -54,14 +54,10 @@ final class LogGate {
     return LogNames.isDefault(name) ? Destination.DEFAULT : new Destination(name, logIdentity());
   }
 
-  /**
-   * Returns the error if an append must be rejected before replication.
-   *
-   * @param fromGateway whether the caller may use gateway-only operations
-   */
-  Optional<Error> checkAppend(ByteString expectedIdentity, Append append, boolean fromGateway) {
+  /** Returns the error if an append must be rejected before replication. */
+  Optional<Error> checkAppend(ByteString expectedIdentity, Append append) {
     return checkIdentity(expectedIdentity, append.getAppendId())
-        .or(() -> checkContent(name, append, fromGateway))
+        .or(() -> checkContent(name, append))
         .or(() -> RevokedUsers.check(append, reader))
         .or(() -> checkMemory(append.getAppendId(), "append.append_id"));
   }
@@ -69,9 +65,8 @@ final class LogGate {
   /**
    * Runs the checks that are independent of a log's contents, so any gate can run them for any log.
    */
-  Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
-    return (fromGateway ? Optional.<Error>empty() : checkRights(append))
-        .or(() -> checkSystemSources(log, append))
+  Optional<Error> checkContent(String log, Append append) {
+    return checkSystemSources(log, append)
         .or(() -> IntentAppends.check(append, activeLevel))
         .or(() ->
             append.hasRecorded()
@@ -120,34 +115,6 @@ final class LogGate {
         .or(() -> logIdentity().isEmpty() ? Optional.of(notFounded()) : Optional.empty());
   }
 
-  /** Rejects origins, shares and system records, which need a gateway token. */
-  private static Optional<Error> checkRights(Append append) {
-    if (append.hasOrigin()) {
-      return Optional.of(
-          denied(
-              "append.origin",
-              "append.origin is set; with gateway tokens on, only gateways may set it"));
-    }
-    for (int i = 0; i < append.getEventsCount(); i++) {
-      if (append.getEvents(i).hasShare()) {
-        String field = "append.events[" + i + "].share";
-        return Optional.of(
-            denied(field, field + " is set; with gateway tokens on, sharing needs one"));
-      }
-      if (SystemSource.hasRecords(append.getEvents(i).getSource())) {
-        String field = "append.events[" + i + "].source";
-        return Optional.of(
-            denied(
-                field,
-                field
-                    + " begins with "
-                    + SystemSource.PREFIX
-                    + "; with gateway tokens on, only gateways may write there"));
-      }
-    }
-    return Optional.empty();
-  }
-
   private static Optional<Error> checkSystemSources(String log, Append append) {
     for (int i = 0; i < append.getEventsCount(); i++) {
       String source = append.getEvents(i).getSource();
@@ -191,13 +158,6 @@ final class LogGate {
         .whyInactive(capability)
         .map(why ->
             Errors.of(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, field, field + " is set; " + why));
-  }
-
-  private static Error denied(String field, String message) {
-    return Errors.of(
-        ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-        field,
-        message + ", and this call carries none of this node's tokens");
   }
 
   private Optional<Error> checkIdentity(ByteString expected) {

@@ -119,12 +119,8 @@ public final class LogGates {
     }
   }
 
-  /**
-   * Checks an append.
-   *
-   * @param fromGateway whether the caller may use gateway-only operations
-   */
-  Admitted admit(String name, ByteString expectedIdentity, Append append, boolean fromGateway) {
+  /** Checks an append. */
+  Admitted admit(String name, ByteString expectedIdentity, Append append) {
     try {
       Optional<Known> known = find(name);
       if (known.isPresent()) {
@@ -133,7 +129,7 @@ public final class LogGates {
         return new Admitted(
             gate.destination(),
             log.isOpen()
-                ? gate.checkAppend(expectedIdentity, append, fromGateway)
+                ? gate.checkAppend(expectedIdentity, append)
                 : Optional.of(Errors.notOpen(log)));
       }
       if (!canExist(name)
@@ -150,8 +146,7 @@ public final class LogGates {
                     "this node cannot check log_identity: it does not know the log")));
       }
       return new Admitted(
-          new Destination(name, ByteString.EMPTY),
-          defaultGate().checkContent(name, append, fromGateway));
+          new Destination(name, ByteString.EMPTY), defaultGate().checkContent(name, append));
     } catch (RuntimeException e) {
       return new Admitted(Destination.UNDISCLOSED, Optional.of(Errors.of(e)));
     }

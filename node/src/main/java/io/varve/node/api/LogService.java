@@ -102,11 +102,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   @Override
   public void append(AppendRequest request, StreamObserver<AppendResponse> responses) {
     LogGates.Admitted admitted =
-        gates.admit(
-            request.getLog(),
-            request.getLogIdentity(),
-            request.getAppend(),
-            CallContext.isGateway());
+        gates.admit(request.getLog(), request.getLogIdentity(), request.getAppend());
     if (admitted.refusal().isPresent()) {
       responses.onError(Statuses.of(admitted.refusal().get()));
     } else {

@@ -52,7 +52,6 @@ public final class Rpc<Q, A> {
 
   private final List<BiFunction<Grant, Q, Optional<Error>>> permissions = new ArrayList<>();
   private boolean forNodes;
-  private boolean privileged;
   private BiConsumer<RpcHandlers, Q> validation = (node, request) -> {};
   private Capability capability = Capability.APPENDS;
   private Predicate<Q> dryRun = request -> false;
@@ -95,12 +94,6 @@ public final class Rpc<Q, A> {
     return priority();
   }
 
-  /** A cluster that has gateway tokens but no access tokens requires a gateway token. */
-  Rpc<Q, A> privileged() {
-    privileged = true;
-    return this;
-  }
-
   /** The check throws an {@link ErrorException}. It runs before the request is forwarded. */
   Rpc<Q, A> validate(BiConsumer<RpcHandlers, Q> check) {
     validation = check;
@@ -138,14 +131,14 @@ public final class Rpc<Q, A> {
     return this;
   }
 
-  /** Records each call in the audit log. Implies {@link #privileged}. */
+  /** Records each call in the audit log. */
   Rpc<Q, A> audit() {
     return audit(request -> request);
   }
 
   Rpc<Q, A> audit(UnaryOperator<Q> redact) {
     audit = Optional.of(redact);
-    return privileged();
+    return this;
   }
 
   Rpc<Q, A> priority() {
@@ -194,8 +187,8 @@ public final class Rpc<Q, A> {
   }
 
   /**
-   * False if the RPC is implemented in its service class, which then also checks the request, the
-   * format level and the gateway token.
+   * False if the RPC is implemented in its service class, which then also checks the request and
+   * the format level.
    */
   public boolean hasHandler() {
     return handler.isPresent();
@@ -203,9 +196,5 @@ public final class Rpc<Q, A> {
 
   public boolean isForNodes() {
     return forNodes;
-  }
-
-  public boolean isPrivileged() {
-    return privileged;
   }
 }

@@ -193,7 +193,6 @@ public final class RpcTable {
             (node, r, logs) -> node.groups().withBlockedGroups(r, node.erasure().erase(r, logs)));
     row(ClusterServiceGrpc.getGetErasureStatusMethod())
         .right(Right.ERASE)
-        .privileged()
         .run(
             LEADER,
             (node, r, logs) -> node.moveStatus().withCopies(node.erasureStatus().apply(r), logs));
@@ -365,7 +364,6 @@ public final class RpcTable {
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.checkLog(r.getLog()))
         .requires(Capability.MOVES)
-        .privileged()
         .run(ANY_NODE, (node, r, logs) -> node.moveStatus().describe(r));
     row(MoveServiceGrpc.getAdvanceMoveMethod())
         .log(r -> r.getLog())
@@ -379,14 +377,12 @@ public final class RpcTable {
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.check(r))
         .requires(Capability.MOVES)
-        .privileged()
         .run(LEADER, (node, r, logs) -> node.images().read(r));
     row(MoveServiceGrpc.getWriteLogImageMethod())
         .log(r -> r.getLog())
         .right(Right.ADMINISTER)
         .validate((node, r) -> MoveRequests.check(r))
         .requires(Capability.MOVES)
-        .privileged()
         .run(LEADER, (node, r, logs) -> node.images().write(r));
   }
 

@@ -8,6 +8,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongUnaryOperator;
@@ -21,8 +22,7 @@ public final class AccessTokens {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccessTokens.class);
 
-  private final Security security;
-  private final GatewayTokens gateways;
+  private final ConfiguredTokens configured;
   private final Supplier<Map<String, AccessToken>> stored;
   private final Supplier<CompletableFuture<Void>> readBarrier;
   private final LogReader reader;
@@ -48,8 +48,7 @@ public final class AccessTokens {
    * @param exchangeVersion takes the version of this node's tokens, and returns the peers' newest
    */
   public AccessTokens(
-      Security security,
-      GatewayTokens gateways,
+      ConfiguredTokens configured,
       LogReader reader,
       Supplier<CompletableFuture<Void>> readBarrier,
       LongUnaryOperator exchangeVersion,
@@ -61,8 +60,7 @@ public final class AccessTokens {
     this.wall = wall;
     this.validUntilNanos = time.nanoTime();
     this.confirmedUntilNanos = validUntilNanos;
-    this.security = security;
-    this.gateways = gateways;
+    this.configured = configured;
     this.stored =
         AccessToken.ALL.follow(
             reader,
@@ -76,14 +74,9 @@ public final class AccessTokens {
    */
   public Supplier<Grant> grantOf(String secret) {
     String hash = AccessToken.hashOf(secret);
-    if (security.administratorHashes().contains(hash)) {
-      return () -> Grant.CONFIGURED_ADMINISTRATOR;
-    }
-    if (security.backupHashes().contains(hash)) {
-      return () -> Grant.CONFIGURED_BACKUP;
-    }
-    if (gateways.include(secret)) {
-      return () -> Grant.CONFIGURED_GATEWAY;
+    Optional<Grant> fixed = configured.grantOf(hash);
+    if (fixed.isPresent()) {
+      return fixed::get;
     }
     if (!byHash.containsKey(hash)) {
       read(); // The token may have just been created.
@@ -139,7 +132,7 @@ public final class AccessTokens {
               .get()
               .whenComplete((done, failure) -> {
                 if (failure == null) {
-                  confirmedUntilNanos = asked + security.tokenGrace().toNanos();
+                  confirmedUntilNanos = asked + configured.grace().toNanos();
                 }
                 confirming.set(false);
               });

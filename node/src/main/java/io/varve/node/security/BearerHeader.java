@@ -1,8 +1,6 @@
 package io.varve.node.security;
 
-import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import java.util.Optional;
 
 /** The header {@code authorization: Bearer TOKEN} of a call. */
@@ -20,12 +18,5 @@ public final class BearerHeader {
     return Optional.ofNullable(headers.get(AUTHORIZATION))
         .filter(shown -> shown.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
         .map(shown -> shown.substring(SCHEME.length()).strip());
-  }
-
-  /** Returns an interceptor that sends a token with every call. */
-  public static ClientInterceptor showing(String token) {
-    Metadata headers = new Metadata();
-    headers.put(AUTHORIZATION, SCHEME + token);
-    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 }

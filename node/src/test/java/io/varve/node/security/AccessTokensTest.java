@@ -39,8 +39,7 @@ class AccessTokensTest {
     write(token());
     AccessTokens tokens =
         new AccessTokens(
-            Security.none(),
-            GatewayTokens.none(),
+            new ConfiguredTokens(List.of(), List.of(), List.of(), ConfiguredTokens.DEFAULT_GRACE),
             raft.reader(),
             () ->
                 hasLeader

@@ -1,19 +1,16 @@
 package io.varve.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.varve.node.rpc.RpcTableTest;
 import io.varve.proto.v1.ReadRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -133,18 +130,5 @@ class TokenPermissionsTest {
       })
   void malformedTokenRecordGrantsNothing(String data) {
     assertThat(AccessToken.read("AccessGranted", "t", data)).isEmpty();
-  }
-
-  @Test
-  void tokensNeedTlsAndAHash() {
-    String secret = AccessToken.newSecret();
-    assertThatThrownBy(
-            () -> new Security(Optional.empty(), List.of(secret), List.of(), Duration.ZERO))
-        .hasMessageContaining("SHA-256")
-        .hasMessageNotContaining(secret);
-    assertThatThrownBy(() ->
-            new Security(
-                Optional.empty(), List.of(AccessToken.hashOf(secret)), List.of(), Duration.ZERO))
-        .hasMessageContaining("tokens need tls");
   }
 }

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
-import io.varve.node.security.GatewayTokens;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,9 +52,6 @@ class IdentityDocTest {
 
     assertThat(commands.run(snippet("identity-read-records"), environment))
         .contains("ClientRegistered", "GrantsChanged", "ClientRevoked", "TokenRevoked");
-
-    String token = commands.run(snippet("identity-gateway-token"), environment).strip();
-    assertThat(GatewayTokens.of(List.of(token)).include(token)).isTrue();
   }
 
   @Test

@@ -60,7 +60,9 @@ public final class NodeYaml {
           if (listenOnAllAddresses) {
             text.append("listen: %s:%d%n".formatted(host, self.clientPort()));
           }
-          // Only if needed: the first release does not know this key.
+          if (!host.equals("127.0.0.1")) {
+            text.append("insecure: true\n");
+          }
           if (listenOnAllAddresses || self.peerListenPort() != self.peerPort()) {
             text.append("peerListen: %s:%d%n".formatted(host, self.peerListenPort()));
           }
