@@ -43,8 +43,8 @@ USER 10001:10001
 WORKDIR /var/lib/varve
 VOLUME /var/lib/varve
 
-# A node's: clients, the other nodes, and the admin port (metrics, /live, /ready). A gateway's: HTTP.
-EXPOSE 4520 4521 4522 4580
+# A node's: clients, the other nodes, and the admin port (metrics, /live, /ready). A gateway's: HTTP, and metrics.
+EXPOSE 4520 4521 4522 4580 4582
 # The gateway of "varve dev".
 EXPOSE 4709
 

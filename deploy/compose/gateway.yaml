@@ -1,4 +1,5 @@
 listen: 0.0.0.0:4580
+adminListen: 0.0.0.0:4582
 targets: node-1:4520,node-2:4520,node-3:4520
 admin: https://node-1:4522,https://node-2:4522,https://node-3:4522
 tls:
@@ -10,5 +11,3 @@ cluster:
   trustedCertificates: /etc/varve-tls/ca.crt
 identity:
   signingKeys: /etc/varve-tls/keys.json
-  # A new client may use the sources below clients/ITS-ID/, until it is granted more.
-  selfRegistration: true

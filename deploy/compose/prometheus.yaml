@@ -17,5 +17,7 @@ scrape_configs:
     tls_config:
       server_name: varve-gateway
       ca_file: /etc/varve-tls/ca.crt
+      cert_file: /etc/varve-tls/tls.crt
+      key_file: /etc/varve-tls/tls.key
     static_configs:
-      - targets: ["gateway-1:4580", "gateway-2:4580"]
+      - targets: ["gateway-1:4582", "gateway-2:4582"]

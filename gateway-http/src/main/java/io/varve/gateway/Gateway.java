@@ -9,13 +9,16 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.NetUtil;
 import io.varve.client.VarveClient;
+import io.varve.config.HostAndPort;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.cluster.ShareCache;
 import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.gateway.endpoints.Routes;
+import io.varve.gateway.http.ForeignSites;
 import io.varve.gateway.http.RapidResetGuard;
 import io.varve.gateway.http.Router;
+import io.varve.http.AdminServer;
 import io.varve.metrics.Metrics;
 import io.varve.sources.LogNames;
 import io.varve.tls.ReloadingKeyManager;
@@ -25,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,15 +53,22 @@ public final class Gateway implements AutoCloseable {
   private final Routes routes;
   private final GatewayParts parts;
   private final Server server;
+  private final Optional<AdminServer> admin;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Gateway(
-      GatewayConfig config, ServedLogs logs, Routes routes, GatewayParts parts, Server server) {
+      GatewayConfig config,
+      ServedLogs logs,
+      Routes routes,
+      GatewayParts parts,
+      Server server,
+      Optional<AdminServer> admin) {
     this.config = config;
     this.logs = logs;
     this.routes = routes;
     this.parts = parts;
     this.server = server;
+    this.admin = admin;
   }
 
   /**
@@ -122,14 +133,20 @@ public final class Gateway implements AutoCloseable {
             config.clusterTls(),
             config.limits(),
             registry);
+    Optional<AdminServer> admin = Optional.empty();
     try {
       Server server = server(config, router, routes, parts, diagnosis);
       CertificateMetrics.register(registry, config);
+      admin = AdminPort.start(config, registry);
       listen(server, config.listen());
-      Gateway gateway = new Gateway(config, logs, routes, parts, server);
+      Gateway gateway = new Gateway(config, logs, routes, parts, server, admin);
       LOG.info("the gateway is listening on {}", gateway.uri());
+      gateway
+          .adminAddress()
+          .ifPresent(at -> LOG.info("the gateway serves its admin port at {}", at.text()));
       return gateway;
     } catch (RuntimeException | Error e) {
+      admin.ifPresent(AdminServer::close);
       routes.close();
       parts.close();
       logs.close();
@@ -155,6 +172,11 @@ public final class Gateway implements AutoCloseable {
     return server.activeLocalPort();
   }
 
+  /** Returns the address that serves {@code /metrics}; empty if it is disabled. */
+  public Optional<HostAndPort> adminAddress() {
+    return admin.map(AdminServer::address);
+  }
+
   /**
    * Shuts down gracefully and blocks until done. Stops accepting connections, asks long polls and
    * streams to reconnect elsewhere, and gives requests in flight {@link GatewayConfig#drain()} to
@@ -174,6 +196,7 @@ public final class Gateway implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     server.stop().join();
+    admin.ifPresent(AdminServer::close);
     routes.close();
     parts.close();
     logs.close();
@@ -241,6 +264,9 @@ public final class Gateway implements AutoCloseable {
     parts.addTo(server, router);
     // Added last, because static pages are the fallback route.
     routes.addTo(server, config.allowedOrigins(), diagnosis);
+    if (config.trustsEveryCaller()) {
+      ForeignSites.refuse(server, config.allowedHosts(), config.allowedOrigins());
+    }
     return server.build();
   }
 }

@@ -4,9 +4,13 @@ import com.google.auto.value.AutoBuilder;
 import io.varve.client.ClusterOptions;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.endpoints.Limits;
+import io.varve.gateway.http.Access;
 import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityMode;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.sse.StreamOptions;
+import io.varve.http.AdminOptions;
+import io.varve.http.AllowedHosts;
 import io.varve.sources.LogNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +24,7 @@ import java.util.Set;
  * A gateway's configuration. Immutable.
  *
  * @param listen the bind address; port 0 picks a free port
+ * @param adminPort the port that serves the gateway's metrics
  * @param targets cluster nodes, each {@code HOST:PORT}; at least one
  * @param admin the nodes' admin addresses, each {@code [https://]HOST:PORT}, scraped for {@code
  *     /v1/stats}; at most 64
@@ -27,6 +32,7 @@ import java.util.Set;
  * @param tls the server certificate; empty for plaintext
  * @param allowedOrigins the CORS origins, exactly as browsers send them ({@code
  *     https://app.example.com}) or with {@code :*} for any port
+ * @param allowedHosts the names that a gateway answers to if it trusts every caller
  * @param clusterTls TLS settings for connections to the cluster; empty for plaintext
  * @param clusterToken the access token sent to the cluster, if any
  * @param deadline the deadline of cluster calls, including retries
@@ -40,11 +46,13 @@ import java.util.Set;
  */
 public record GatewayConfig(
     InetSocketAddress listen,
+    AdminOptions adminPort,
     List<String> targets,
     List<String> admin,
     String log,
     Optional<TlsFiles> tls,
     Set<String> allowedOrigins,
+    AllowedHosts allowedHosts,
     Optional<TlsOptions> clusterTls,
     Optional<String> clusterToken,
     Duration deadline,
@@ -79,14 +87,22 @@ public record GatewayConfig(
     return otherLogs.contains(Grants.EVERYTHING) ? List.of("") : otherLogs;
   }
 
+  /** Whether whoever reaches the gateway may do anything. */
+  boolean trustsEveryCaller() {
+    return identity.mode() == IdentityMode.OPEN
+        || identity.administrators().contains(Access.EVERY_CLIENT);
+  }
+
   /** Returns the default configuration for the given nodes. */
   public static GatewayConfig of(List<String> targets, IdentityOptions identity) {
     return new AutoBuilder_GatewayConfig_Builder()
         .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .adminPort(AdminOptions.defaults())
         .targets(targets)
         .admin(List.of())
         .log("")
         .allowedOrigins(Set.of())
+        .allowedHosts(AllowedHosts.LOCAL)
         .deadline(Duration.ofSeconds(10))
         .identity(identity)
         .streams(StreamOptions.defaults())
@@ -138,6 +154,8 @@ public record GatewayConfig(
   public interface Builder {
     Builder listen(InetSocketAddress value);
 
+    Builder adminPort(AdminOptions value);
+
     Builder targets(List<String> value);
 
     Builder admin(List<String> value);
@@ -147,6 +165,8 @@ public record GatewayConfig(
     Builder tls(TlsFiles value);
 
     Builder allowedOrigins(Set<String> value);
+
+    Builder allowedHosts(AllowedHosts value);
 
     Builder clusterTls(TlsOptions value);
 

@@ -18,6 +18,8 @@ import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.Issuer;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
+import io.varve.http.AdminOptions;
+import io.varve.http.AllowedHosts;
 import io.varve.text.SavedText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -73,6 +75,7 @@ public final class GatewayConfigFile {
   private static GatewayConfig read(ConfigSection root, MemoryBudget memory) {
     try (ConfigSection file = root) {
       HostAndPort listen = listen(file);
+      AdminOptions adminPort = AdminOptions.read(file);
       List<String> targets = targets(file);
       IdentityOptions identity;
       try (ConfigSection section = file.section("identity")) {
@@ -82,6 +85,7 @@ public final class GatewayConfigFile {
       GatewayConfig.Builder config =
           defaults.toBuilder()
               .listen(new InetSocketAddress(listen.host(), listen.port()))
+              .adminPort(adminPort)
               .log(file.text("log", defaults.log()))
               .otherLogs(logs(file, "otherLogs"));
       // Building after each key attributes the record's error to that key.
@@ -90,6 +94,8 @@ public final class GatewayConfigFile {
           "allowedOrigins",
           config.allowedOrigins(new LinkedHashSet<>(file.texts("allowedOrigins", List.of())))
               ::build);
+      Set<String> hosts = Set.copyOf(file.texts("allowedHosts", List.of()));
+      config.allowedHosts(file.taken("allowedHosts", () -> new AllowedHosts(hosts)));
       config.deadline(
           file.duration(
               "deadline", defaults.deadline(), Duration.ofMillis(100), Duration.ofSeconds(20)));

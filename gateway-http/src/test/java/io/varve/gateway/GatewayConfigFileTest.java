@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.client.TlsOptions;
 import io.varve.config.ConfigException;
 import io.varve.config.ConfigKey;
+import io.varve.config.HostAndPort;
 import io.varve.config.MemoryBudget;
 import io.varve.config.Overrides;
 import io.varve.gateway.identity.Grants;
@@ -40,6 +41,8 @@ class GatewayConfigFileTest {
   private static final Map<String, String> ALL_SETTINGS =
       Map.ofEntries(
           Map.entry("listen", "0.0.0.0:4581"),
+          Map.entry("adminListen", "0.0.0.0:4582"),
+          Map.entry("allowedHosts", "dev.example"),
           Map.entry("targets", "n1:4520, n2:4520"),
           Map.entry("admin", "n1:4522, n2:4522"),
           Map.entry("log", "orders"),
@@ -306,6 +309,8 @@ class GatewayConfigFileTest {
 
   private static void assertHasAllSettings(GatewayConfig config) {
     assertThat(config.listen()).isEqualTo(new InetSocketAddress("0.0.0.0", 4581));
+    assertThat(config.adminPort().listen()).contains(new HostAndPort("0.0.0.0", 4582));
+    assertThat(config.allowedHosts().names()).containsExactly("dev.example");
     assertThat(config.targets()).containsExactly("n1:4520", "n2:4520");
     assertThat(config.admin()).containsExactly("n1:4522", "n2:4522");
     assertThat(config.log()).isEqualTo("orders");

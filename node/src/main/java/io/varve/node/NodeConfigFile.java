@@ -7,6 +7,7 @@ import io.varve.config.ConfigSection;
 import io.varve.config.HostAndPort;
 import io.varve.config.MemoryBudget;
 import io.varve.config.Overrides;
+import io.varve.http.AdminOptions;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ConnectionOptions;
 import io.varve.node.config.FoundingSettings;
@@ -14,7 +15,6 @@ import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.QuotaOverride;
 import io.varve.node.config.RaftTuning;
-import io.varve.node.monitoring.AdminOptions;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.ReadLimits;
@@ -113,7 +113,7 @@ final class NodeConfigFile {
           defaults.toBuilder()
               .listen(listen(file, "listen").orElse(defaults.listen()))
               .peerListen(listen(file, "peerListen"))
-              .admin(admin(file));
+              .admin(AdminOptions.read(file));
       String clientDomain = clientDomain(file);
       try (ConfigSection section = file.section("founding")) {
         config.founding(founding(section));
@@ -255,20 +255,6 @@ final class NodeConfigFile {
       return text.isEmpty() ? Optional.empty() : Optional.of(HostAndPort.parseListen(text, 1));
     } catch (IllegalArgumentException e) {
       throw file.refused(key, e.getMessage());
-    }
-  }
-
-  private static AdminOptions admin(ConfigSection file) {
-    AdminOptions defaults = AdminOptions.defaults();
-    String listen =
-        file.text("adminListen", defaults.listen().map(HostAndPort::text).orElse("none"));
-    if (listen.equals("none")) {
-      return defaults.toBuilder().listen(Optional.empty()).build();
-    }
-    try {
-      return defaults.toBuilder().listen(HostAndPort.parseListen(listen, 0)).build();
-    } catch (IllegalArgumentException e) {
-      throw file.refused("adminListen", e.getMessage());
     }
   }
 

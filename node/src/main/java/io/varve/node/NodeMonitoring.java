@@ -1,12 +1,13 @@
 package io.varve.node;
 
 import io.varve.config.HostAndPort;
+import io.varve.http.AdminServer;
 import io.varve.metrics.Metrics;
-import io.varve.node.monitoring.AdminServer;
 import io.varve.node.monitoring.JvmMetrics;
 import io.varve.node.monitoring.NodeHealth;
 import io.varve.node.monitoring.NodeMetrics;
 import io.varve.node.monitoring.StatusLog;
+import io.varve.node.security.NodeTls;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,19 +23,13 @@ final class NodeMonitoring implements AutoCloseable {
   private final StatusLog status;
   private final Metrics metrics;
   private final Optional<AdminServer> admin;
-  private final Optional<HostAndPort> adminAddress;
 
   private NodeMonitoring(
-      NodeHealth health,
-      StatusLog status,
-      Metrics metrics,
-      Optional<AdminServer> admin,
-      Optional<HostAndPort> adminAddress) {
+      NodeHealth health, StatusLog status, Metrics metrics, Optional<AdminServer> admin) {
     this.health = health;
     this.status = status;
     this.metrics = metrics;
     this.admin = admin;
-    this.adminAddress = adminAddress;
   }
 
   static NodeMonitoring start(NodeConfig config) {
@@ -49,14 +44,15 @@ final class NodeMonitoring implements AutoCloseable {
             .listen()
             .map(listen ->
                 AdminServer.start(
-                    listen, config.admin(), config.security().tls(), health, metrics::text));
-    Optional<HostAndPort> address =
-        admin.flatMap(server ->
-            config.admin().listen().map(listen -> new HostAndPort(listen.host(), server.port())));
-    address.ifPresent(
-        at -> LOG.info("Node {} serves its admin port at {}", config.nodeId(), at.text()));
+                    listen,
+                    config.admin(),
+                    config.security().tls().map(NodeTls::server),
+                    health.checks(),
+                    metrics::text));
+    admin.ifPresent(server ->
+        LOG.info("Node {} serves its admin port at {}", config.nodeId(), server.address().text()));
     return new NodeMonitoring(
-        health, StatusLog.start(config.nodeId(), health::notReady), metrics, admin, address);
+        health, StatusLog.start(config.nodeId(), health::notReady), metrics, admin);
   }
 
   NodeHealth health() {
@@ -72,7 +68,7 @@ final class NodeMonitoring implements AutoCloseable {
   }
 
   Optional<HostAndPort> adminAddress() {
-    return adminAddress;
+    return admin.map(AdminServer::address);
   }
 
   @Override

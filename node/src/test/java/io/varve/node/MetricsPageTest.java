@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.varve.config.HostAndPort;
+import io.varve.http.AdminOptions;
 import io.varve.node.metrics.ExpositionCheck;
-import io.varve.node.monitoring.AdminOptions;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadRequest;

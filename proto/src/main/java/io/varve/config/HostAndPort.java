@@ -1,6 +1,8 @@
 package io.varve.config;
 
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 
 /**
  * An address, HOST:PORT.
@@ -57,6 +59,12 @@ public record HostAndPort(String host, int port) {
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("not HOST:PORT: '" + text + "'", e);
     }
+  }
+
+  /** Whether only this machine can connect. Resolves a host name. */
+  public boolean isLoopback() {
+    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    return address != null && address.isLoopbackAddress();
   }
 
   /** Formats as HOST:PORT, with brackets for IPv6. */

@@ -483,12 +483,14 @@ class SecuredClusterTest {
   @Test
   void gatewayUsesMutualTlsAndAllPortsReloadCertificates() throws Exception {
     String address = Ports.reserveAddress();
+    String admin = Ports.reserveAddress();
     CliNodes nodes = cluster.nodes;
     Path yaml =
         Files.writeString(
             directory.resolve("gateway.yaml"),
             """
             listen: %1$s
+            adminListen: %5$s
             targets: %2$s
             admin: https://%3$s
             identity: {mode: open}
@@ -499,7 +501,8 @@ class SecuredClusterTest {
                     address,
                     cluster.nodes.addresses(),
                     nodes.adminAddress(0),
-                    cluster.secrets.resolve("gateway")));
+                    cluster.secrets.resolve("gateway"),
+                    admin));
     Cli.Running gateway =
         new Cli()
             .with(cluster.variables("gateway.env"))
@@ -510,8 +513,12 @@ class SecuredClusterTest {
       String stats = "https://" + address + "/v1/stats";
       Eventually.holds(
           () -> get(cluster.showing("client"), stats).body().contains("\"id\":\"n1\""));
-      String gatewayMetrics =
-          get(cluster.showing("client"), "https://" + address + "/metrics").body();
+      String metrics = "https://" + admin + "/metrics";
+      assertThat(get(cluster.trusting(), metrics).statusCode()).isEqualTo(403);
+      assertThat(get(cluster.showing("foreign"), metrics).statusCode()).isEqualTo(403);
+      assertThat(get(cluster.trusting(), "http://" + admin + "/metrics").statusCode())
+          .isEqualTo(403);
+      String gatewayMetrics = get(cluster.showing("client"), metrics).body();
       assertThat(daysLeft(gatewayMetrics, "varve_gateway_certificate")).isBetween(363L, 365L);
       assertThat(daysLeft(gatewayMetrics, "varve_gateway_authority")).isBetween(3_648L, 3_650L);
       assertThatThrownBy(() -> get(cluster.trusting(), stats)).isInstanceOf(IOException.class);
@@ -526,7 +533,7 @@ class SecuredClusterTest {
 
       Map<String, Certificate> before = new HashMap<>();
       for (String port :
-          List.of(address, nodes.address(0), nodes.peerAddress(0), nodes.adminAddress(0))) {
+          List.of(address, admin, nodes.address(0), nodes.peerAddress(0), nodes.adminAddress(0))) {
         before.put(port, certificateAt(port));
       }
       cluster.makeCertificates();

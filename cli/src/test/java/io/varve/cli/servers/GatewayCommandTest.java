@@ -54,6 +54,7 @@ class GatewayCommandTest {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Cli cli = new Cli();
+  private final String admin = Ports.reserveAddress();
   private String targets = "";
 
   @BeforeEach
@@ -108,7 +109,7 @@ class GatewayCommandTest {
       documented.add(row.group(1));
     }
 
-    String served = get(address, "/metrics", "").body();
+    String served = get(admin, "/metrics", "").body();
 
     assertThat(documented).hasSizeGreaterThan(10);
     assertThat(documented)
@@ -239,8 +240,8 @@ class GatewayCommandTest {
               request(address, "/v1/stream?source=nothing-ever", "").build(),
               HttpResponse.BodyHandlers.ofLines());
       Eventually.holds(() ->
-          metric(address, "varve_gateway_waiting_requests") == 1
-              && metric(address, "varve_gateway_streams_open") == 1);
+          metric("varve_gateway_waiting_requests") == 1
+              && metric("varve_gateway_streams_open") == 1);
 
       assertThat(new ProcessBuilder("sh", "-c", "kill -TERM " + process.pid()).start().waitFor())
           .isZero();
@@ -256,7 +257,8 @@ class GatewayCommandTest {
   }
 
   private String open() {
-    return "targets: " + targets + "\nlisten: 127.0.0.1:0\nidentity: {mode: open}\n";
+    return "targets: %s\nlisten: 127.0.0.1:0\nadminListen: %s\nidentity: {mode: open}\n"
+        .formatted(targets, admin);
   }
 
   private String keys(String file) {
@@ -309,10 +311,10 @@ class GatewayCommandTest {
     }
   }
 
-  private double metric(String address, String name) {
+  private double metric(String name) {
     try {
       Matcher line =
-          Pattern.compile("(?m)^" + name + " (\\S+)$").matcher(get(address, "/metrics", "").body());
+          Pattern.compile("(?m)^" + name + " (\\S+)$").matcher(get(admin, "/metrics", "").body());
       return line.find() ? Double.parseDouble(line.group(1)) : 0;
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(e);

@@ -2,12 +2,12 @@ package io.varve.testkit;
 
 import io.varve.client.VarveClient;
 import io.varve.config.HostAndPort;
+import io.varve.http.AdminOptions;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
-import io.varve.node.monitoring.AdminOptions;
 import io.varve.node.read.ReadLimits;
 import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.StoreOptions;

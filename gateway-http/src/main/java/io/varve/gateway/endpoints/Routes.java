@@ -1,15 +1,12 @@
 package io.varve.gateway.endpoints;
 
-import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.RejectedRouteHandler;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.http.ByteBudget;
-import io.varve.gateway.http.HttpResponses;
 import io.varve.gateway.http.Operation;
 import io.varve.gateway.http.Problem;
 import io.varve.gateway.http.Router;
@@ -49,7 +46,6 @@ public final class Routes implements AutoCloseable {
   private final SharesEndpoint shares;
   private final Health health;
   private final StatsEndpoint stats;
-  private final Metrics registry;
 
   /**
    * Creates the routes.
@@ -67,7 +63,6 @@ public final class Routes implements AutoCloseable {
       Optional<TlsOptions> adminTls,
       Limits limits,
       Metrics registry) {
-    this.registry = registry;
     this.health = new Health(logs.own());
     this.logs = logs;
     this.router = router;
@@ -294,17 +289,6 @@ public final class Routes implements AutoCloseable {
     get(server, "/v1/stats/history", Operation.of("stats-history", stats::history));
     get(server, "/live", Operation.open("live", health::live));
     get(server, "/ready", Operation.open("ready", health::ready));
-    get(
-        server,
-        "/metrics",
-        Operation.open(
-            "metrics",
-            exchange ->
-                reading.run(() ->
-                    HttpResponses.bytes(
-                        MediaType.parse(Metrics.CONTENT_TYPE),
-                        HttpData.ofUtf8(registry.text()),
-                        headers -> {}))));
   }
 
   /** Adds the static pages as the fallback route. */

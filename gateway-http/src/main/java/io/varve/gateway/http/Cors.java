@@ -42,8 +42,7 @@ final class Cors implements DecoratingHttpServiceFunction {
     if (origin == null) {
       return delegate.serve(context, request);
     }
-    boolean allowed =
-        (origins.contains(origin) && !origin.endsWith(":*")) || origins.contains(anyPort(origin));
+    boolean allowed = allows(origin);
     context.mutateAdditionalResponseHeaders(headers -> {
       headers.add(HttpHeaderNames.VARY, "Origin");
       if (allowed) {
@@ -67,6 +66,11 @@ final class Cors implements DecoratingHttpServiceFunction {
             .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, REQUEST_HEADERS)
             .set(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, MAX_AGE_SECONDS)
             .build());
+  }
+
+  boolean allows(String origin) {
+    return (origins.contains(origin) && !origin.endsWith(":*"))
+        || origins.contains(anyPort(origin));
   }
 
   /** Returns the origin with a wildcard port, as written in the configuration. */

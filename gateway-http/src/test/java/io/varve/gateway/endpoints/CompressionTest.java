@@ -62,7 +62,7 @@ class CompressionTest extends RouteTest {
 
   @Test
   void crossOriginResponseVariesByOriginAndAcceptEncoding() {
-    Http.Answer answer = http.get(PAGE, "Origin", "https://example.com");
+    Http.Answer answer = http.get(PAGE, "Origin", "http://localhost:5173");
 
     assertThat(answer.response().headers().allValues("vary"))
         .containsExactlyInAnyOrder("Origin", "Accept-Encoding");

@@ -210,7 +210,6 @@ class OpenApiTest extends RouteTest {
     client.as(NOBODY).get("/v1/indexes");
     client.get("/live");
     client.get("/ready");
-    client.get("/metrics");
     client.get("/openapi.json");
   }
 

@@ -248,7 +248,7 @@ class PullEndpointTest extends RouteTest {
       Http client = new Http(small.uri());
       String source = fresh("shared/");
       CompletableFuture<Http.Answer> waiting = client.getAsync(of(source) + "&wait=60");
-      awaitWaiters(client, 1);
+      awaitWaiters(small, 1);
 
       Http.Answer second = client.get(of(source) + "&wait=60");
 
@@ -264,7 +264,7 @@ class PullEndpointTest extends RouteTest {
     TestGateway stopping = TestGateway.start(varve.target(), callers());
     Http client = new Http(stopping.uri());
     CompletableFuture<Http.Answer> waiting = client.getAsync(of(fresh("shared/")) + "&wait=60");
-    awaitWaiters(client, 1);
+    awaitWaiters(stopping, 1);
 
     stopping.close();
 
@@ -361,12 +361,10 @@ class PullEndpointTest extends RouteTest {
   }
 
   private void awaitWaiters(int count) {
-    awaitWaiters(http, count);
+    awaitWaiters(gateway, count);
   }
 
-  private static void awaitWaiters(Http client, int count) {
-    Eventually.value(
-        () -> client.get("/metrics").text(),
-        text -> text.contains("varve_gateway_waiting_requests " + count + "\n"));
+  private static void awaitWaiters(TestGateway at, int count) {
+    Eventually.holds(() -> at.gauge("varve_gateway_waiting_requests") == count);
   }
 }

@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -128,10 +129,11 @@ class ServerTest extends RouteTest {
         "/console%0d%0aSet-Cookie:%20a=b",
       })
   void requestCannotInjectResponseHeader(String target) throws IOException {
-    String answer = rawGet(target, "Origin: https://x%0d%0aSet-Cookie: a=b");
-
-    String headers = answer.substring(0, answer.indexOf("\r\n\r\n"));
-    assertThat(headers.toLowerCase(Locale.ROOT)).doesNotContain("\r\nset-cookie");
+    for (String answer :
+        List.of(rawGet(target), rawGet(target, "Origin: https://x%0d%0aSet-Cookie: a=b"))) {
+      String headers = answer.substring(0, answer.indexOf("\r\n\r\n"));
+      assertThat(headers.toLowerCase(Locale.ROOT)).doesNotContain("\r\nset-cookie");
+    }
   }
 
   @Test
@@ -184,7 +186,7 @@ class ServerTest extends RouteTest {
         .startsWith("HTTP/1.1 403")
         .contains("PERMISSION_DENIED")
         .doesNotContain("access-control-allow-origin");
-    Http.Answer answer = http.get("/v1/head", "Origin", "https://app.example.com");
+    Http.Answer answer = http.get("/v1/head", "Origin", "http://localhost:5173");
     assertThat(answer.header("access-control-allow-origin")).isEmpty();
     assertThat(answer.header("vary")).isEqualTo("Origin");
 
@@ -271,9 +273,7 @@ class ServerTest extends RouteTest {
                     .getBytes(StandardCharsets.UTF_8));
         slow.getOutputStream().flush();
         // Poll the metric: a probe request could hold part of the budget when the slow one arrives.
-        Eventually.value(
-            () -> client.get("/metrics").text(),
-            text -> text.contains("varve_gateway_held_body_bytes " + (6 << 20) + "\n"));
+        Eventually.holds(() -> small.gauge("varve_gateway_held_body_bytes") == 6 << 20);
         Http.Answer rejected = client.postAs("/v1/push", rest, "Content-Type", "application/json");
         assertProblem(rejected, 429, "OVERLOADED", "");
         assertThat(rejected.header("retry-after")).isEqualTo("1");
@@ -326,7 +326,7 @@ class ServerTest extends RouteTest {
 
     String text =
         Eventually.value(
-            () -> http.as("").get("/metrics").text(),
+            () -> gateway.metrics().text(),
             metrics ->
                 metrics.contains("varve_gateway_requests_total{route=\"head\",status=\"200\"}"));
 

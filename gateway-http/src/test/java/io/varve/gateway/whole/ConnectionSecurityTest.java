@@ -312,7 +312,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
       }
       // Poll the metric: a probe request could hold part of the budget when one of these arrives.
       Eventually.value(
-          () -> http.get("/metrics").text(),
+          this::metrics,
           text -> text.contains("varve_gateway_held_body_bytes " + 10 * (6 << 20) + "\n"));
       Http.Answer refused = asAlice.post("/v1/push", largest());
       assertThat(refused.status()).isEqualTo(429);

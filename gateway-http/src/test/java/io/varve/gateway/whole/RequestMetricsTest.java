@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RequestMetricsTest extends WholeGatewayTest {
 
   private boolean counted(String route, int status) {
-    String metrics = http.get("/metrics").text();
+    String metrics = metrics();
     return metrics.contains(
             "varve_gateway_requests_total{route=\"" + route + "\",status=\"" + status + "\"} ")
         && metrics.contains("varve_gateway_request_seconds_count{route=\"" + route + "\"} ");
@@ -62,9 +62,7 @@ class RequestMetricsTest extends WholeGatewayTest {
     String bucket =
         "varve_gateway_request_duration_seconds_bucket{route=\"sources\",le=\"%s\"} 2\n";
 
-    String text =
-        Eventually.value(
-            () -> http.get("/metrics").text(), all -> all.contains(bucket.formatted("+Inf")));
+    String text = Eventually.value(this::metrics, all -> all.contains(bucket.formatted("+Inf")));
 
     assertThat(text)
         .contains(bucket.formatted("60"), "# TYPE varve_gateway_stream_delivery_seconds histogram");

@@ -21,6 +21,7 @@ import io.varve.gateway.identity.IdentityRecords;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
@@ -147,6 +148,11 @@ abstract class WholeGatewayTest {
     } catch (ParseException | IOException | JOSEException e) {
       throw new AssertionError(e);
     }
+  }
+
+  String metrics() {
+    URI admin = URI.create("http://" + gateway.adminAddress().orElseThrow().text());
+    return new Http(admin).get("/metrics").text();
   }
 
   long head() {

@@ -61,7 +61,7 @@ public final class AuthInterceptor extends ServerTransportFilter
   void guard(NettyServerBuilder server) {
     try {
       server
-          .sslContext(GrpcSslContexts.configure(tls.server()).build())
+          .sslContext(GrpcSslContexts.configure(tls.server().context()).build())
           .addTransportFilter(this)
           .intercept(this);
     } catch (SSLException e) {

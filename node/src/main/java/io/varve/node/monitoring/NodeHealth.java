@@ -1,6 +1,8 @@
 package io.varve.node.monitoring;
 
+import io.varve.http.HealthReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -53,6 +55,27 @@ public final class NodeHealth {
     state = STOPPING;
   }
 
+  /** Returns the admin port's health checks, by path. */
+  public Map<String, Supplier<HealthReport>> checks() {
+    return Map.of("/live", this::live, "/ready", this::ready);
+  }
+
+  private HealthReport live() {
+    String live =
+        state.aside().get().map(why -> "live, but it stands aside: " + why).orElse("live");
+    return report(live, notLive().map(why -> "not live: " + why));
+  }
+
+  private HealthReport ready() {
+    List<String> remarks = remarks();
+    String ready = remarks.isEmpty() ? "ready" : "ready, but " + String.join("; ", remarks);
+    return report(ready, notReady().map(why -> "not ready: " + why));
+  }
+
+  private static HealthReport report(String healthy, Optional<String> unhealthy) {
+    return new HealthReport(unhealthy.isEmpty(), unhealthy.orElse(healthy));
+  }
+
   /** Returns why the node needs a restart; empty = live. */
   public Optional<String> notLive() {
     try {
@@ -62,14 +85,6 @@ public final class NodeHealth {
     } catch (RuntimeException e) {
       return Optional.of("the liveness check failed: " + e);
     }
-  }
-
-  /**
-   * Returns why a live node is out of the cluster until its disk recovers, which a restart would
-   * not fix; empty = it is not waiting.
-   */
-  public Optional<String> aside() {
-    return state.aside().get();
   }
 
   /** Returns warnings for operators that do not affect readiness. */

@@ -1,15 +1,11 @@
 package io.varve.node.security;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.varve.tls.ReloadingKeyManager;
 import io.varve.tls.ReloadingTrustManager;
+import io.varve.tls.ServerTls;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +25,9 @@ public final class NodeTls {
    */
   public record Verdict(Optional<String> refusal, Optional<String> notANode) {}
 
-  private final ReloadingKeyManager own;
-  private final ReloadingTrustManager anybody;
+  private final ServerTls anybody;
+  private final ServerTls nodes;
   private final List<String> nodeNames;
-  private final boolean clientsNeedCertificates;
 
   /**
    * Checks that other nodes would accept this node's certificate.
@@ -45,11 +40,10 @@ public final class NodeTls {
       ReloadingTrustManager authorities,
       List<String> nodeNames,
       boolean clientsNeedCertificates) {
-    this.own = own;
-    this.anybody = authorities;
     this.nodeNames = List.copyOf(nodeNames);
-    this.clientsNeedCertificates = clientsNeedCertificates;
-    Optional<String> refusal = anybody.except(this::lacksNodeName).refusal(own.chain());
+    this.anybody = new ServerTls(own, authorities, clientsNeedCertificates);
+    this.nodes = new ServerTls(own, authorities.except(this::lacksNodeName), true);
+    Optional<String> refusal = nodes.clients().refusal(own.chain());
     if (refusal.isPresent()) {
       throw new IllegalArgumentException(refusal.get());
     }
@@ -57,40 +51,22 @@ public final class NodeTls {
 
   /** Returns the certificate that this node presents as server and client. */
   public ReloadingKeyManager own() {
-    return own;
+    return anybody.own();
   }
 
   /** Returns a trust manager that accepts only node certificates and logs rejections. */
   public ReloadingTrustManager nodes() {
-    return anybody
-        .except(this::lacksNodeName)
-        .onRejection(why -> LOG.warn("Refused as a node: {}", why));
+    return nodes.clients().onRejection(why -> LOG.warn("Refused as a node: {}", why));
   }
 
-  /**
-   * Returns TLS settings for a server that must check the {@link #verdict} before it responds. The
-   * handshake only proves possession of the key, because a failed handshake could not report a
-   * reason.
-   */
-  public SslContextBuilder server() {
-    return SslContextBuilder.forServer(own)
-        .clientAuth(ClientAuth.OPTIONAL)
-        .trustManager(InsecureTrustManagerFactory.INSTANCE);
+  /** Returns TLS settings for a server that must check the {@link #verdict} before it responds. */
+  public ServerTls server() {
+    return anybody;
   }
 
   /** Verifies a client of a {@link #server} against the current CAs and time. */
   public Verdict verdict(SSLSession session) {
-    try {
-      return judge(
-          Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList());
-    } catch (SSLPeerUnverifiedException e) {
-      Optional<String> none = Optional.of("the caller presented no certificate");
-      return new Verdict(clientsNeedCertificates ? none : Optional.empty(), none);
-    }
-  }
-
-  private Verdict judge(List<X509Certificate> chain) {
-    return new Verdict(anybody.refusal(chain), anybody.except(this::lacksNodeName).refusal(chain));
+    return new Verdict(anybody.refusal(session), nodes.refusal(session));
   }
 
   private Optional<String> lacksNodeName(X509Certificate certificate) {

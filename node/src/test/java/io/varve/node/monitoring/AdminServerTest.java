@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.config.HostAndPort;
+import io.varve.http.AdminOptions;
+import io.varve.http.AdminServer;
+import io.varve.http.AllowedHosts;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +40,11 @@ class AdminServerTest {
   private AdminServer server = serve(AdminOptions.defaults());
 
   private AdminServer serve(AdminOptions options) {
-    return AdminServer.start(ANY, options, Optional.empty(), health, () -> "up 1\n");
+    return serve(ANY, options);
+  }
+
+  private AdminServer serve(HostAndPort listen, AdminOptions options) {
+    return AdminServer.start(listen, options, Optional.empty(), health.checks(), () -> "up 1\n");
   }
 
   private void serveInstead(AdminOptions options) {
@@ -117,6 +124,33 @@ class AdminServerTest {
   }
 
   @Test
+  void loopbackPortRefusesForeignHost() throws Exception {
+    assertThat(metricsFor("site.example:4522"))
+        .startsWith("HTTP/1.1 403 ")
+        .contains("use localhost or an IP address");
+    assertThat(metricsFor("localhost:4522")).startsWith("HTTP/1.1 200 ");
+    assertThat(raw("GET /live HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+  }
+
+  @Test
+  void portOnTheNetworkServesAnyHostUnlessHostsAreListed() throws Exception {
+    server.close();
+    server = serve(new HostAndPort("0.0.0.0", 0), AdminOptions.defaults());
+    assertThat(metricsFor("node-1.example:4522")).startsWith("HTTP/1.1 200 ");
+
+    server.close();
+    server =
+        serve(
+            new HostAndPort("0.0.0.0", 0),
+            AdminOptions.builder().allowedHosts(AllowedHosts.LOCAL).build());
+    assertThat(metricsFor("node-1.example:4522")).startsWith("HTTP/1.1 403 ");
+  }
+
+  private String metricsFor(String host) throws IOException {
+    return raw("GET /metrics HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
+  }
+
+  @Test
   void unsupportedOrMalformedRequestsAreRejected() throws Exception {
     assertThat(get("/").body()).contains("/live", "/ready", "/metrics");
     assertThat(get("/metrics/").statusCode()).isEqualTo(404);
@@ -143,7 +177,7 @@ class AdminServerTest {
             ANY,
             AdminOptions.defaults(),
             Optional.empty(),
-            health,
+            health.checks(),
             () -> {
               awaitQuietly(release);
               return "";
@@ -205,9 +239,10 @@ class AdminServerTest {
 
   @Test
   void bindFailureNamesAddress() {
-    HostAndPort taken = new HostAndPort("127.0.0.1", server.port());
+    HostAndPort taken = new HostAndPort("127.0.0.1", server.address().port());
     assertThatThrownBy(() ->
-            AdminServer.start(taken, AdminOptions.defaults(), Optional.empty(), health, () -> ""))
+            AdminServer.start(
+                taken, AdminOptions.defaults(), Optional.empty(), health.checks(), () -> ""))
         .hasMessageStartingWith("the admin port cannot listen on " + taken.text());
   }
 
@@ -232,7 +267,7 @@ class AdminServerTest {
   }
 
   private Socket connect() throws IOException {
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port());
     socket.setSoTimeout(30_000);
     return socket;
   }
@@ -253,7 +288,7 @@ class AdminServerTest {
   }
 
   private HttpRequest request(String method, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.address().port() + path))
         .timeout(Duration.ofSeconds(30))
         .method(method, HttpRequest.BodyPublishers.noBody())
         .build();

@@ -361,8 +361,8 @@ class CanvasPageTest {
         Browser.open(
             profiles.resolve("c"),
             Browser.Look.desktop(),
-            "--host-resolver-rules=MAP canvas.test 127.0.0.1")) {
-      other.driver().get("http://canvas.test:" + site.uri().getPort() + "/canvas/");
+            "--host-resolver-rules=MAP canvas.internal 127.0.0.1")) {
+      other.driver().get("http://canvas.internal:" + site.uri().getPort() + "/canvas/");
 
       other.awaitData("state", "insecure-context");
       assertThat(other.driver().findElement(By.id("state-text")).getText()).contains("https");

@@ -1,4 +1,4 @@
-package io.varve.node.monitoring;
+package io.varve.http;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
@@ -16,12 +16,14 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.varve.metrics.Metrics;
-import io.varve.node.security.NodeTls;
-import java.util.List;
+import io.varve.tls.ServerTls;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,23 +32,24 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminHandler.class);
 
+  private static final String METRICS = "/metrics";
   private static final String TEXT = "text/plain; charset=utf-8";
-  private static final String INDEX =
-      """
-      /live     200 unless the process needs a restart
-      /ready    200 while the node knows a leader and has caught up
-      /metrics  Prometheus text exposition
-      """;
 
-  private final Optional<NodeTls> tls;
-  private final NodeHealth health;
+  private final Optional<ServerTls> tls;
+  private final Optional<AllowedHosts> hosts;
+  private final Map<String, Supplier<HealthReport>> checks;
   private final Supplier<String> metrics;
   private final Executor renderer;
 
   AdminHandler(
-      Optional<NodeTls> tls, NodeHealth health, Supplier<String> metrics, Executor renderer) {
+      Optional<ServerTls> tls,
+      Optional<AllowedHosts> hosts,
+      Map<String, Supplier<HealthReport>> checks,
+      Supplier<String> metrics,
+      Executor renderer) {
     this.tls = tls;
-    this.health = health;
+    this.hosts = hosts;
+    this.checks = checks;
     this.metrics = metrics;
     this.renderer = renderer;
   }
@@ -54,6 +57,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     boolean head = request.method().equals(HttpMethod.HEAD);
+    String host = request.headers().get(HttpHeaderNames.HOST, "localhost");
     if (request.decoderResult().isFailure()) {
       answer(context, HttpResponseStatus.BAD_REQUEST, TEXT, "malformed HTTP request\n", false);
     } else if (!head && !request.method().equals(HttpMethod.GET)) {
@@ -63,39 +67,43 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           TEXT,
           "only GET and HEAD are allowed\n",
           false);
+    } else if (hosts.isPresent() && !hosts.get().allowsHost(host)) {
+      String why =
+          "this port trusts every caller, so it refuses requests for the host '"
+              + host
+              + "'; use localhost or an IP address\n";
+      answer(context, HttpResponseStatus.FORBIDDEN, TEXT, why, head);
     } else {
-      switch (new QueryStringDecoder(request.uri()).rawPath()) {
-        case "/live" -> {
-          String aside =
-              health.aside().map(why -> "live, but it stands aside: " + why).orElse("live");
-          health(context, aside, health.notLive().map(why -> "not live: " + why), head);
-        }
-        case "/ready" -> {
-          List<String> remarks = health.remarks();
-          String ready = remarks.isEmpty() ? "ready" : "ready, but " + String.join("; ", remarks);
-          health(context, ready, health.notReady().map(why -> "not ready: " + why), head);
-        }
-        case "/metrics" -> metrics(context, head);
-        case "/" -> answer(context, HttpResponseStatus.OK, TEXT, INDEX, head);
-        default -> answer(context, HttpResponseStatus.NOT_FOUND, TEXT, "not found\n", head);
-      }
+      route(context, new QueryStringDecoder(request.uri()).rawPath(), head);
     }
   }
 
-  private static void health(
-      ChannelHandlerContext context, String well, Optional<String> unwell, boolean head) {
-    HttpResponseStatus status =
-        unwell.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
-    answer(context, status, TEXT, unwell.orElse(well) + "\n", head);
+  private void route(ChannelHandlerContext context, String path, boolean head) {
+    Supplier<HealthReport> check = checks.get(path);
+    if (check != null) {
+      HealthReport report = check.get();
+      HttpResponseStatus status =
+          report.healthy() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+      answer(context, status, TEXT, report.text() + "\n", head);
+    } else if (path.equals(METRICS)) {
+      metrics(context, head);
+    } else if (path.equals("/")) {
+      String index =
+          Stream.concat(checks.keySet().stream().sorted(), Stream.of(METRICS))
+              .collect(Collectors.joining("\n", "", "\n"));
+      answer(context, HttpResponseStatus.OK, TEXT, index, head);
+    } else {
+      answer(context, HttpResponseStatus.NOT_FOUND, TEXT, "not found\n", head);
+    }
   }
 
   private void metrics(ChannelHandlerContext context, boolean head) {
     SslHandler encrypted = context.pipeline().get(SslHandler.class);
     Optional<String> refusal =
-        tls.flatMap(node ->
+        tls.flatMap(server ->
             encrypted == null
-                ? Optional.of("this node serves its metrics by https only")
-                : node.verdict(encrypted.engine().getSession()).refusal());
+                ? Optional.of("this port serves its metrics by https only")
+                : server.refusal(encrypted.engine().getSession()));
     if (refusal.isPresent()) {
       answer(context, HttpResponseStatus.FORBIDDEN, TEXT, refusal.get() + "\n", head);
       return;

@@ -1,4 +1,4 @@
-package io.varve.node.monitoring;
+package io.varve.http;
 
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -19,24 +19,26 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.varve.config.HostAndPort;
-import io.varve.node.scheduling.ThreadPools;
-import io.varve.node.security.NodeTls;
+import io.varve.tls.ServerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
- * The admin port: {@code /live}, {@code /ready} and {@code /metrics} over HTTP.
+ * The admin port: health checks and {@code /metrics} over HTTP.
  *
  * <p>One non-blocking thread serves all connections, so slow clients cannot delay a probe; another
- * renders metrics. A connection carries one request and has a time limit. The server uses only the
- * request line, changes nothing and exposes no secrets. With TLS, metrics require the same
- * certificates as the API; probes need none and also work in plaintext.
+ * renders metrics. A connection carries one request and has a time limit. The server changes
+ * nothing and exposes no secrets. With TLS, metrics require the same certificates as the nodes'
+ * API; probes need none and also work in plaintext.
  */
 public final class AdminServer implements AutoCloseable {
 
@@ -47,16 +49,19 @@ public final class AdminServer implements AutoCloseable {
   /** The queue limit for metrics requests. */
   private static final int WAITING_SCRAPES = 8;
 
+  private final HostAndPort address;
   private final EventLoopGroup group;
   private final Channel listener;
   private final ChannelGroup connections;
   private final ThreadPoolExecutor renderer;
 
   private AdminServer(
+      String host,
       EventLoopGroup group,
       Channel listener,
       ChannelGroup connections,
       ThreadPoolExecutor renderer) {
+    this.address = new HostAndPort(host, ((InetSocketAddress) listener.localAddress()).getPort());
     this.group = group;
     this.listener = listener;
     this.connections = connections;
@@ -67,22 +72,30 @@ public final class AdminServer implements AutoCloseable {
    * Starts serving.
    *
    * @param listen the bind address; the host may be a wildcard, the port 0
-   * @param health the source for {@code /live} and {@code /ready}
+   * @param checks the health checks by path; must not block
    * @param metrics renders the metrics; may be slow
    * @throws UncheckedIOException if the address cannot be bound
    */
   public static AdminServer start(
       HostAndPort listen,
       AdminOptions options,
-      Optional<NodeTls> tls,
-      NodeHealth health,
+      Optional<ServerTls> tls,
+      Map<String, Supplier<HealthReport>> checks,
       Supplier<String> metrics) {
     Optional<SslContext> encryption = tls.map(AdminServer::encryption);
+    Optional<AllowedHosts> hosts = tls.isPresent() ? Optional.empty() : hosts(listen, options);
     EventLoopGroup group =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("varve-admin", true), NioIoHandler.newFactory());
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    ThreadPoolExecutor renderer = ThreadPools.bounded("admin-metrics", 1, WAITING_SCRAPES);
+    ThreadPoolExecutor renderer =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING_SCRAPES),
+            new DefaultThreadFactory("varve-admin-metrics", true));
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(group)
@@ -114,7 +127,7 @@ public final class AdminServer implements AutoCloseable {
                             new HttpServerCodec(
                                 MAX_REQUEST_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES),
                             new HttpObjectAggregator(MAX_BODY_BYTES, true),
-                            new AdminHandler(tls, health, metrics, renderer));
+                            new AdminHandler(tls, hosts, checks, metrics, renderer));
                   }
                 });
     try {
@@ -123,7 +136,7 @@ public final class AdminServer implements AutoCloseable {
               .bind(new InetSocketAddress(listen.host(), listen.port()))
               .syncUninterruptibly()
               .channel();
-      return new AdminServer(group, listener, connections, renderer);
+      return new AdminServer(listen.host(), group, listener, connections, renderer);
     } catch (Exception e) {
       // Netty rethrows the bind's checked exception undeclared.
       stop(group, renderer);
@@ -133,16 +146,26 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private static SslContext encryption(NodeTls tls) {
+  /** A port on the network is open by choice, and monitoring systems use any of its names. */
+  private static Optional<AllowedHosts> hosts(HostAndPort listen, AdminOptions options) {
+    if (options.allowedHosts().isPresent() || !listen.isLoopback()) {
+      return options.allowedHosts();
+    }
+    return Optional.of(
+        listen.host().contains(":") ? AllowedHosts.LOCAL : new AllowedHosts(Set.of(listen.host())));
+  }
+
+  private static SslContext encryption(ServerTls tls) {
     try {
-      return tls.server().build();
+      return tls.context().build();
     } catch (SSLException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  public int port() {
-    return ((InetSocketAddress) listener.localAddress()).getPort();
+  /** Returns the address with the bound port. */
+  public HostAndPort address() {
+    return address;
   }
 
   /** Stops listening and drops every connection. */
