@@ -61,7 +61,8 @@ gateways:
   priorityClassName: ""
 
 # The providers whose logins gateways take, as in docs/logins.md:
-# - {issuer: "https://login.example.com", audience: shop, read: "users/{sub}/", append: "users/{sub}/"}
+# - {issuer: "https://login.example.com", audience: shop, read: "users/{sub}/", append: "users/{sub}/",
+#    appendTypes: NoteWritten, appendTags: none}
 logins: []
 
 spreadOverZones: true

@@ -42,6 +42,7 @@ startVarve('gateway', {
         audience: 'varve',
         append: '_varve/intents/',
         appendTypes: [...Object.keys(deciders), 'FieldSet', 'RecordDeleted'].join(),
+        appendTags: 'none',
       },
     ],
   },

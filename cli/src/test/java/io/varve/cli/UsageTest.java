@@ -82,7 +82,7 @@ class UsageTest {
             "--client",
             "NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs"),
         mistake(
-            "--read, --append, --log: a prefix to append needs no wildcard: write 'a/'",
+            "--read, --append, --append-type, --append-tag, --log: a prefix to append needs no wildcard: write 'a/'",
             "token",
             "register",
             "--public-key",

@@ -128,7 +128,6 @@ public final class Gateway implements AutoCloseable {
             logs,
             router,
             config.identity().administrators(),
-            config.identity().tagDevices(),
             config.admin(),
             config.clusterTls(),
             config.limits(),

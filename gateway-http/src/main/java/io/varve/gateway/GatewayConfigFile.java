@@ -16,10 +16,12 @@ import io.varve.gateway.identity.IdentityMode;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.Issuer;
+import io.varve.gateway.identity.IssuerOverlap;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
 import io.varve.http.AdminOptions;
 import io.varve.http.AllowedHosts;
+import io.varve.sources.LogNames;
 import io.varve.text.SavedText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -77,16 +79,17 @@ public final class GatewayConfigFile {
       HostAndPort listen = listen(file);
       AdminOptions adminPort = AdminOptions.read(file);
       List<String> targets = targets(file);
+      String log = file.text("log", "");
       IdentityOptions identity;
       try (ConfigSection section = file.section("identity")) {
-        identity = identity(section);
+        identity = identity(section, LogNames.isDefault(log) ? LogNames.DEFAULT : log);
       }
       GatewayConfig defaults = file.taken("targets", () -> GatewayConfig.of(targets, identity));
       GatewayConfig.Builder config =
           defaults.toBuilder()
               .listen(new InetSocketAddress(listen.host(), listen.port()))
               .adminPort(adminPort)
-              .log(file.text("log", defaults.log()))
+              .log(log)
               .otherLogs(logs(file, "otherLogs"));
       // Building after each key attributes the record's error to that key.
       file.taken("admin", config.admin(file.texts("admin", List.of()))::build);
@@ -209,13 +212,23 @@ public final class GatewayConfigFile {
       Optional<Path> trusted = file(section, "trustedCertificates");
       Optional<String> claim =
           Optional.of(section.text("audienceClaim", "")).filter(text -> !text.isEmpty());
-      List<String> types = appendTypes(section);
+      Grants lists = allowLists(section);
       ClaimLogs logs = section.taken("logs", () -> new ClaimLogs(section.texts("logs", List.of())));
       return section.taken(
           "issuer",
           () ->
               new Issuer(
-                  url, audience, claim, userPrefix, read, append, types, jwksUri, trusted, logs));
+                  url,
+                  audience,
+                  claim,
+                  userPrefix,
+                  read,
+                  append,
+                  lists.appendTypes(),
+                  lists.appendTags(),
+                  jwksUri,
+                  trusted,
+                  logs));
     }
   }
 
@@ -224,10 +237,14 @@ public final class GatewayConfigFile {
     return section.taken(key, () -> Grants.everything().in(named).logs());
   }
 
-  private static List<String> appendTypes(ConfigSection section) {
+  /** Returns grants that hold only the section's validated types and tag names. */
+  private static Grants allowLists(ConfigSection section) {
     List<String> types = section.texts("appendTypes", List.of());
-    return section.taken(
-        "appendTypes", () -> new Grants(List.of(), List.of(), types).appendTypes());
+    List<String> tags = section.texts("appendTags", List.of());
+    Grants typed =
+        section.taken(
+            "appendTypes", () -> new Grants(List.of(), List.of()).allowing(types, List.of()));
+    return section.taken("appendTags", () -> typed.allowing(types, tags));
   }
 
   private static Optional<Path> file(ConfigSection section, String key) {
@@ -236,7 +253,7 @@ public final class GatewayConfigFile {
         .map(text -> path(section, key, text));
   }
 
-  private static IdentityOptions identity(ConfigSection section) {
+  private static IdentityOptions identity(ConfigSection section, String log) {
     IdentityMode mode = choice(section, "mode", IdentityMode.KEYS);
     String keys = section.text("signingKeys", "");
     if (mode == IdentityMode.KEYS && keys.isEmpty()) {
@@ -267,7 +284,7 @@ public final class GatewayConfigFile {
     boolean create = section.flag("createSigningKeys", defaults.createSigningKeys());
     List<String> read = section.texts("read", defaults.defaultGrants().read());
     List<String> append = section.texts("append", defaults.defaultGrants().append());
-    List<String> types = appendTypes(section);
+    Grants lists = allowLists(section);
     List<String> logs = logs(section, "logs");
     SecureCookie secure = choice(section, "secureCookie", defaults.secureCookie());
     List<String> administrators = section.texts("administrators", List.of());
@@ -275,20 +292,24 @@ public final class GatewayConfigFile {
         id -> section.taken("administrators", () -> IdentityRecords.requireClientId(id)));
     List<Issuer> issuers =
         section.sectionsOrNone("issuers").stream().map(GatewayConfigFile::issuer).toList();
+    section.taken("issuers", () -> IssuerOverlap.requireNone(issuers, log));
     Grants reading = section.taken("read", () -> new Grants(read, List.of()));
     Grants appending = section.taken("append", () -> new Grants(List.of(), append));
     List<String> shareable = section.texts("shareable", List.of());
     IdentityOptions.Builder options = defaults.toBuilder();
     section.taken("shareable", options.shareable(shareable)::build);
-    section.taken("issuers", options.issuers(issuers)::build);
     section.taken("audience", options.audience(audience)::build);
+    options
+        .selfRegistration(register)
+        .defaultGrants(
+            new Grants(
+                reading.read(), appending.append(), lists.appendTypes(), lists.appendTags(), logs));
+    section.taken(lists.appendTypes().isEmpty() ? "appendTypes" : "appendTags", options::build);
+    section.taken("issuers", options.issuers(issuers)::build);
     return options
         .tokenLifetime(token)
         .challengeLifetime(challenge)
-        .selfRegistration(register)
-        .tagDevices(section.flag("tagDevices", defaults.tagDevices()))
         .createSigningKeys(create)
-        .defaultGrants(new Grants(reading.read(), appending.append(), types, logs))
         .secureCookie(secure)
         .administrators(Set.copyOf(administrators))
         .build();

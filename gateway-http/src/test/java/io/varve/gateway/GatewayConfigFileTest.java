@@ -61,7 +61,6 @@ class GatewayConfigFileTest {
           Map.entry("tls.trustedCertificates", "/tls/devices.pem"),
           Map.entry("identity.administrators", "A".repeat(43)),
           Map.entry("identity.shareable", "projects/"),
-          Map.entry("identity.tagDevices", "true"),
           Map.entry("identity.mode", "keys"),
           Map.entry("identity.signingKeys", "/keys/keys.json"),
           Map.entry("identity.createSigningKeys", "true"),
@@ -72,6 +71,7 @@ class GatewayConfigFileTest {
           Map.entry("identity.read", "*"),
           Map.entry("identity.append", "till/{client}/, shared/"),
           Map.entry("identity.appendTypes", "Sold, web.*"),
+          Map.entry("identity.appendTags", "room"),
           Map.entry("identity.secureCookie", "over-tls-or-forwarded"),
           Map.entry("streams.streams", "77"),
           Map.entry("streams.perClient", "7"),
@@ -144,7 +144,8 @@ class GatewayConfigFileTest {
   @ParameterizedTest
   @CsvSource({"True, true", "TRUE, true", "False, false", "FALSE, false"})
   void yamlBooleanSpellingsAreAccepted(String spelled, String meant) throws IOException {
-    String yaml = "targets: n1:4520\nidentity: {signingKeys: /k, selfRegistration: %s}\n";
+    String yaml =
+        "targets: n1:4520\nidentity: {signingKeys: /k, selfRegistration: %s, appendTypes: T, appendTags: none}\n";
 
     assertThat(load(yaml.formatted(spelled), GatewayConfigFile.overrides()))
         .isEqualTo(load(yaml.formatted(meant), GatewayConfigFile.overrides()));
@@ -344,12 +345,12 @@ class GatewayConfigFileTest {
                     List.of("*"),
                     List.of("till/{client}/", "shared/"),
                     List.of("Sold", "web.*"),
+                    List.of("room"),
                     List.of("shared")),
                 SecureCookie.OVER_TLS_OR_FORWARDED,
                 List.of(),
                 Set.of("A".repeat(43)),
-                List.of("projects/"),
-                true));
+                List.of("projects/")));
     assertThat(config.streams().maxStreams()).isEqualTo(77);
     assertThat(config.streams().maxStreamsPerClient()).isEqualTo(7);
     assertThat(config.streams().bufferBytes()).isEqualTo(2 << 20);
@@ -389,5 +390,99 @@ class GatewayConfigFileTest {
     assertThatThrownBy(read::get).hasMessageContaining("must begin with https://");
     Files.writeString(file, yaml + "    - {issuer: 'https://other.example.com', audience: a}\n");
     assertThatThrownBy(read::get).hasMessageContaining("userPrefix");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          selfRegistration: true                                | 'identity.appendTypes': selfRegistration needs
+          selfRegistration: true, appendTypes: T                | 'identity.appendTags': selfRegistration needs
+          selfRegistration: true, appendTags: none              | 'identity.appendTypes': selfRegistration needs
+          appendTypes: T                                        | 'identity.appendTags': appendTypes and appendTags must be set together
+          issuers: [{issuer: 'https://a', audience: a}]         | 'identity.issuers': the issuer https://a needs
+          issuers: [{issuer: 'https://a', audience: a, appendTypes: T}] | 'identity.issuers': the issuer https://a needs
+          """)
+  void gatewayDoesNotStartWithoutItsLists(String identity, String message) {
+    String yaml = "targets: 'h:1'\nidentity: {signingKeys: /k, " + identity + "}";
+
+    assertThatThrownBy(() -> load(yaml, GatewayConfigFile.overrides()))
+        .hasMessageContainingAll(message, "\n  appendTypes: ", "\n  appendTags: none");
+  }
+
+  @Test
+  void issuerWithoutLogsOverlapsOneThatNamesTheDefaultLog() {
+    String yaml =
+        """
+        targets: 'h:1'
+        identity:
+          signingKeys: /k
+          issuers:
+            - {issuer: 'https://a', audience: a, userPrefix: 'a:', read: 'u/{sub}/'}
+            - {issuer: 'https://b', audience: a, userPrefix: 'b:', read: 'u/{sub}/', logs: default}
+        """;
+
+    assertThatThrownBy(() -> load(yaml, GatewayConfigFile.overrides()))
+        .hasMessageContaining("could share sources");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          # the first issuer                | the second                          | refused
+          read: 'users/{sub}/'              | read: 'users/{sub}/'                | true
+          append: 'users/{sub}/'            | read: 'a/,users/{claim:id}/'        | true
+          read: 'users/{sub}/'              | read: 'users/partner/{sub}/'        | true
+          read: 'users/{sub}/'              | read: 'users/partner-{sub}/'        | true
+          read: 'users/{sub}/'              | read: 'users/partner/'              | true
+          read: 'users/{sub}/'              | read: 'users/{client}/'             | true
+          read: 'users/{sub}-'              | read: 'users/{sub}/'                | true
+          read: '{sub}/'                    | read: 'news/'                       | true
+          read: 't/{path:g}/staff/'         | read: 't/{claim:g}/partner/'        | true
+          read: n/, logs: 't-{claim:org}'   | read: n/, logs: 't-{claim:org}'     | true
+          read: '*', logs: 't-{claim:org}'  | read: n/, logs: 't-p-{sub}'         | true
+          read: n/, logs: 't-{claim:org}'   | read: n/, logs: t-acme              | true
+          read: 'u/{sub}/'                  | read: 'u/{sub}/', logs: main        | true
+          read: 'u/{sub}/', logs: t-        | read: 'u/{sub}/', logs: t-acme      | true
+          read: 'users/{sub}/,news/'        | read: 'partners/{sub}/,news/'       | false
+          read: 'users/{sub}/'              | read: 'users-p/{sub}/'              | false
+          read: 'users/{sub}/'              | read: users/                        | false
+          read: 'users/{sub}/'              | read: '*'                           | false
+          read: 't/{claim:g}/staff/'        | read: 't/{claim:g}/partner/'        | false
+          read: 'c/{client}/{sub}/'         | read: 'c/{client}/{sub}/'           | false
+          read: 'u/{sub}/'                  | read: 'u/{sub}/', logs: default     | false
+          read: 'u/{sub}/', logs: t-a       | read: 'u/{sub}/', logs: t-ab        | false
+          read: n/, logs: 't-{claim:org}'   | read: n/, logs: 'p-{claim:org}'     | false
+          read: n/, logs: 't-{claim:org}'   | read: n/, logs: t-                  | false
+          read: a/, logs: 't-{claim:org}'   | read: b/, logs: 't-{claim:org}'     | false
+          """)
+  void issuersMustNotShareSourcesThroughAClaim(String one, String other, boolean refused)
+      throws IOException {
+    String template =
+        """
+        targets: 'h:1'
+        log: main
+        identity:
+          signingKeys: /k
+          appendTypes: T
+          appendTags: none
+          issuers:
+            - {issuer: 'https://a', audience: a, userPrefix: 'a:', %s}
+            - {issuer: 'https://b', audience: a, userPrefix: 'b:', %s}
+        """;
+    for (String yaml : List.of(template.formatted(one, other), template.formatted(other, one))) {
+      if (refused) {
+        assertThatThrownBy(() -> load(yaml, GatewayConfigFile.overrides()))
+            .hasMessageContainingAll(
+                "'identity.issuers'", "could share sources", "partners/{sub}/");
+      } else {
+        assertThat(load(yaml, GatewayConfigFile.overrides()).identity().issuers()).hasSize(2);
+      }
+    }
   }
 }

@@ -28,7 +28,10 @@ public final class TestCallers implements Authenticator {
 
   /** Registers a client whose token is its id. */
   public TestCallers client(String id, List<String> read, List<String> append) {
-    callers.put(id, new Caller(Optional.of(id), new Grants(read, append).of(id), Optional.empty()));
+    callers.put(
+        id,
+        new Caller(
+            Optional.of(id), new Grants(read, append).allowingAny().of(id), Optional.empty()));
     return this;
   }
 

@@ -29,7 +29,7 @@ public final class Intents {
   /** The tag prefix that a gateway puts on a user's events, followed by the user id. */
   public static final String USER_TAG = SystemSource.PREFIX + "user:";
 
-  /** The tag that a gateway can put on live appends without a user, which have no origin either. */
+  /** The tag that a gateway puts on live appends without a user, which have no origin either. */
   public static final String DEVICE_TAG = SystemSource.PREFIX + "device";
 
   /** The metadata key under which the gateway records the requester. */

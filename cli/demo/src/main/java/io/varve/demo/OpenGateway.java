@@ -36,8 +36,7 @@ final class OpenGateway {
             .selfRegistration(true)
             .administrators(Set.of(Access.EVERY_CLIENT))
             .shareable(List.of("projects/"))
-            .defaultGrants(
-                new Grants(List.of("*"), List.of("*"), Grants.everything().appendTypes(), logs))
+            .defaultGrants(Grants.everything().in(logs))
             .build();
     return GatewayConfig.of(targets, identity).toBuilder()
         .otherLogs(otherLogs)

@@ -87,6 +87,7 @@ public final class GatewayIdentity {
                     texts(token.at("/grants/read")),
                     texts(token.at("/grants/append")),
                     texts(token.at("/grants/appendTypes")),
+                    texts(token.at("/grants/appendTags")),
                     texts(token.at("/grants/logs")))));
   }
 

@@ -263,7 +263,7 @@ class BenchGatewayCommandTest {
     return IdentityOptions.keys(directory.resolve("keys.json")).toBuilder()
         .createSigningKeys(true)
         .selfRegistration(true)
-        .defaultGrants(grants)
+        .defaultGrants(grants.allowing(List.of("Measured"), List.of("run", "sourceType")))
         .build();
   }
 

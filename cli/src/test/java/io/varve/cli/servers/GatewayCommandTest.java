@@ -266,7 +266,7 @@ class GatewayCommandTest {
         + targets
         + "\nlisten: 127.0.0.1:0\nidentity: {signingKeys: "
         + file
-        + ", selfRegistration: true, read: '*'}\n";
+        + ", selfRegistration: true, read: '*', appendTypes: '*', appendTags: '*'}\n";
   }
 
   private String keygen(String name) {

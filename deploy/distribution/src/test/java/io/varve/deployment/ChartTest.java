@@ -60,7 +60,8 @@ class ChartTest {
           + "backup.target=s3://b/p,backup.secret=keys,backup.keySecret=key,backup.serviceAccountName=role,restore.from=s3://b/p,"
           + "imagePullSecrets={registry},nodes.storage.className=fast,nodes.nodeSelector.disk=ssd,"
           + "nodes.config.founding.dedupWindow=2000000,gateways.config.identity.audience=shop,"
-          + "logins[0].issuer=https://login.example.com,logins[0].audience=shop,logins[0].read=public/";
+          + "logins[0].issuer=https://login.example.com,logins[0].audience=shop,logins[0].read=public/,"
+          + "logins[0].appendTypes=none,logins[0].appendTags=none";
 
   @TempDir Path directory;
 

@@ -57,7 +57,8 @@ class KubernetesPageIT {
             + SMALL
             + "}\ngateways: "
             + SMALL
-            + ", config: {identity: {selfRegistration: true, read: notes/, append: notes/}}}\n");
+            + ", config: {identity: {selfRegistration: true, read: notes/, append: notes/,"
+            + " appendTypes: Noted, appendTags: none}}}\n");
     assertThat(operator.step(snippet("helm-install"))).contains("equal: all 3 nodes");
     assertThat(operator.type("kubectl exec varve-0 -- id")).contains("uid=1000680000", "gid=0");
     operator.step(snippet("helm-client-certificate"));

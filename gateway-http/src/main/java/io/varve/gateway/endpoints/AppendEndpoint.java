@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
 import io.varve.client.AppendId;
+import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
@@ -12,6 +13,7 @@ import io.varve.client.Bytes;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Condition;
 import io.varve.client.ExpectedVersion;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.api.TimerEvents;
@@ -23,6 +25,7 @@ import io.varve.gateway.http.Caller;
 import io.varve.gateway.http.Endpoint;
 import io.varve.gateway.http.EntityTags;
 import io.varve.gateway.http.Exchange;
+import io.varve.gateway.http.FieldNames;
 import io.varve.gateway.http.HttpResponses;
 import io.varve.gateway.http.Problem;
 import io.varve.gateway.http.ProblemException;
@@ -37,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -60,10 +64,8 @@ final class AppendEndpoint implements Endpoint {
 
   private final Workers parsing;
   private final AppendMetrics metrics;
-  private final boolean tagDevices;
 
-  AppendEndpoint(Workers parsing, AppendMetrics metrics, boolean tagDevices) {
-    this.tagDevices = tagDevices;
+  AppendEndpoint(Workers parsing, AppendMetrics metrics) {
     this.parsing = parsing;
     this.metrics = metrics;
   }
@@ -201,30 +203,54 @@ final class AppendEndpoint implements Endpoint {
                 (known.isPresent()
                         ? CompletableFuture.completedFuture(known.getAsLong())
                         : unlessAbandoned(exchange, client.recentHeadAsync()))
-                    .thenApply(position ->
-                        request(exchange.caller(), body, conditions, new AppendId(id, position)))
-                    .thenCompose(request -> unlessAbandoned(exchange, client.appendAsync(request)))
+                    .thenCompose(position ->
+                        send(exchange, client, body, conditions, new AppendId(id, position)))
                     .thenApply(result -> answer(client, source, result)));
   }
 
-  private NewEvent attributed(Caller caller, NewEvent event) {
-    boolean tags =
-        tagDevices && caller.user().isEmpty() && !event.tags().contains(Intents.DEVICE_TAG);
-    return caller.attributed(tags ? event.toBuilder().tag(Intents.DEVICE_TAG).build() : event);
+  private static CompletableFuture<AppendResult> send(
+      Exchange exchange,
+      VarveClient client,
+      AppendBody body,
+      List<Condition> conditions,
+      AppendId id) {
+    Caller caller = exchange.caller();
+    AppendRequest request = request(body, conditions, id, event -> attributed(caller, event));
+    return unlessAbandoned(exchange, client.appendAsync(request))
+        .exceptionallyCompose(failure ->
+            switch (Problems.unwrap(failure)) {
+              // The first attempt may have committed through 0.9, without the device's tag. With
+              // position 0, this one fails instead of committing if the log forgets the id.
+              case AppendIdReusedException _ when caller.user().isEmpty() ->
+                  client.appendAsync(
+                      request(body, conditions, new AppendId(id.id(), 0), caller::attributed));
+              case InvalidArgumentException invalid when invalid.field().endsWith(".tags") -> {
+                Problem problem = FieldNames.problem(invalid);
+                throw ProblemException.invalid(
+                    problem.field(), problem.detail() + ", including one that the gateway adds");
+              }
+              default -> CompletableFuture.failedFuture(failure);
+            });
   }
 
-  private AppendRequest request(
-      Caller caller, AppendBody body, List<Condition> conditions, AppendId id) {
+  /**
+   * A live append has no origin, so only the user's tag or the device's tells it from a service's.
+   */
+  private static NewEvent attributed(Caller caller, NewEvent event) {
+    boolean untagged = caller.user().isEmpty() && !event.tags().contains(Intents.DEVICE_TAG);
+    return caller.attributed(untagged ? event.toBuilder().tag(Intents.DEVICE_TAG).build() : event);
+  }
+
+  private static AppendRequest request(
+      AppendBody body, List<Condition> conditions, AppendId id, UnaryOperator<NewEvent> tagged) {
     return new AppendRequest(
-        body.events().stream().map(event -> attributed(caller, event)).toList(),
+        body.events().stream().map(tagged).toList(),
         conditions,
         new AppendRequest.Explicit(id),
         Optional.empty(),
         Optional.empty(),
         body.reaction(),
-        body.timers().stream()
-            .map(timer -> TimerEvents.map(timer, event -> attributed(caller, event)))
-            .toList(),
+        body.timers().stream().map(timer -> TimerEvents.map(timer, tagged::apply)).toList(),
         List.of());
   }
 

@@ -31,7 +31,6 @@ public final class Routes implements AutoCloseable {
 
   private final ServedLogs logs;
   private final Router router;
-  private final boolean tagDevices;
   private final Limits limits;
   private final AppendMetrics appends;
   private final Workers parsing;
@@ -58,7 +57,6 @@ public final class Routes implements AutoCloseable {
       ServedLogs logs,
       Router router,
       Set<String> administrators,
-      boolean tagDevices,
       List<String> admin,
       Optional<TlsOptions> adminTls,
       Limits limits,
@@ -66,7 +64,6 @@ public final class Routes implements AutoCloseable {
     this.health = new Health(logs.own());
     this.logs = logs;
     this.router = router;
-    this.tagDevices = tagDevices;
     this.limits = limits;
     this.appends = new AppendMetrics(registry);
     this.parsing = new Workers("varve-gateway-parse", "request bodies", PARSERS, QUEUED_PARSES);
@@ -170,7 +167,7 @@ public final class Routes implements AutoCloseable {
                 logs.onAny(
                     Operation.of(
                             "append",
-                            new AppendEndpoint(parsing, appends, tagDevices),
+                            new AppendEndpoint(parsing, appends),
                             AppendEndpoint.PARAMETERS)
                         .repeating("tag")))));
     read(

@@ -55,6 +55,8 @@ final class SharesEndpoint {
     out.writeStringProperty("tag", grants.tag());
     Json.writeTexts(out, "read", grants.read());
     Json.writeTexts(out, "append", grants.append());
+    Json.writeTexts(out, "appendTypes", grants.appendTypes());
+    Json.writeTexts(out, "appendTags", grants.appendTags());
     out.writeArrayPropertyStart("shares");
     for (String prefix :
         grants.shares().stream()

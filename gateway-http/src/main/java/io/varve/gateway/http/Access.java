@@ -8,6 +8,7 @@ import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.sources.SystemSource;
 import io.varve.sources.TimerRecords;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,9 +41,13 @@ public final class Access {
 
   /** Requires read and append access to every source, so that a reader cannot take others' work. */
   public static void requireService(Caller caller, String what) {
-    if (!caller.grants().mayReadEverything() || !caller.grants().mayAppend("")) {
+    if (!isService(caller)) {
       throw denied(what + " needs the grants to read and to append to every source ('*')", "");
     }
+  }
+
+  private static boolean isService(Caller caller) {
+    return caller.grants().mayReadEverything() && caller.grants().mayAppend("");
   }
 
   /** Requires an administrator. Always passes in open mode, where callers have no id. */
@@ -133,16 +138,16 @@ public final class Access {
       throw ungranted(
           caller, "this client has no grant to append to source '" + source + "'", field);
     }
-    requireType(caller, event, path);
+    requireTypeAndTags(caller, event, path);
   }
 
   /**
-   * Requires permission to set or cancel a timer. Either can stop a service's timer, so a caller
-   * that is limited to some event types needs that of timer records among them.
+   * Requires permission to set or cancel a timer. Either can stop a service's timer, so the caller
+   * needs the type of timer records among its types.
    */
   public static void requireTimer(Caller caller, Timer timer, String path) {
     requireAppend(caller, NewEvent.builder(timer.source(), TimerRecords.SET).build(), path);
-    timer.newEvent().ifPresent(event -> requireType(caller, event, path + ".event"));
+    timer.newEvent().ifPresent(event -> requireTypeAndTags(caller, event, path + ".event"));
   }
 
   /** Requires permission to write an intent, which must be in the client's own intent source. */
@@ -158,14 +163,54 @@ public final class Access {
           "intents need the grant to append to '" + Intents.SOURCES + "'",
           path + ".source");
     }
-    requireType(caller, intent, path);
+    requireTypeAndTags(caller, intent, path);
   }
 
-  private static void requireType(Caller caller, NewEvent event, String path) {
-    if (!caller.grants().mayAppendType(event.type())) {
+  /** Checks all that a service can select an event by, whatever its source. */
+  private static void requireTypeAndTags(Caller caller, NewEvent event, String path) {
+    List<String> types = caller.grants().appendTypes();
+    requireListed(types, "appendTypes", "of type", event.type(), path + ".type");
+    for (int i = 0; i < event.tags().size(); i++) {
+      requireTag(caller, event.tags().get(i), path + ".tags[" + i + "]");
+    }
+    requireLabel(caller, "sourceType", event.sourceType(), path);
+    requireLabel(caller, "streamType", event.streamType(), path);
+    requireLabel(caller, "streamId", event.streamId(), path);
+  }
+
+  private static void requireTag(Caller caller, String tag, String field) {
+    if (!tag.startsWith(SystemSource.PREFIX)) {
+      List<String> names = caller.grants().appendTags();
+      requireListed(names, "appendTags", "with the tag name", AllowList.nameOfTag(tag), field);
+    } else if (!tag.startsWith(Intents.USER_TAG)
+        && !tag.equals(Intents.DEVICE_TAG)
+        && !isService(caller)) {
+      // The gateway replaces the user's tag. Another could pass for the result of an intent.
+      throw denied("tags that begin with '" + SystemSource.PREFIX + "' are reserved", field);
+    }
+  }
+
+  private static void requireLabel(Caller caller, String label, String value, String path) {
+    if (!value.isEmpty()) {
+      List<String> names = caller.grants().appendTags();
+      requireListed(names, "appendTags", "with the label", label, path + "." + label);
+    }
+  }
+
+  private static void requireListed(
+      List<String> list, String key, String kind, String name, String field) {
+    if (list.isEmpty()) {
+      // Nobody has decided yet. A device retries this error, whereas a denial rejects its event.
+      throw new ProblemException(
+          Problems.unconfigured(
+              "events %s '%s' must wait until the gateway has identity.%s, or this client's grants list their own"
+                  .formatted(kind, Query.shortened(name), key)));
+    }
+    if (!AllowList.allows(list, name)) {
       throw denied(
-          "this client has no grant to append events of type '" + event.type() + "'",
-          path + ".type");
+          "this client has no grant to append events %s '%s': see its %s"
+              .formatted(kind, Query.shortened(name), key),
+          field);
     }
   }
 

@@ -20,8 +20,11 @@ public interface Permissions {
   /** Whether a source may be appended to. */
   boolean mayAppend(String source);
 
-  /** Whether events of this type may be appended to the permitted sources. */
-  boolean mayAppendType(String type);
+  /** The event types that may be appended to the permitted sources, as an {@link AllowList}. */
+  List<String> appendTypes();
+
+  /** The names of the tags and labels that those events may have, as an {@link AllowList}. */
+  List<String> appendTags();
 
   /** Whether a client may write intents. */
   boolean mayIntend(String clientId);

@@ -14,6 +14,7 @@ import io.varve.client.SequenceGapException;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.json.JsonSyntaxException;
+import io.varve.client.internal.text.Printable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -107,12 +108,22 @@ public final class Problems {
    * cause is logged instead, at most once a second, since an outage fails every request.
    */
   public static Problem withoutCause(ProblemCode code, String detail, Throwable cause) {
+    warnSometimes(detail + ": " + cause.getMessage());
+    return Problem.of(code, detail);
+  }
+
+  /** Creates and logs a problem that lasts until an operator acts. Devices keep their events. */
+  static Problem unconfigured(String detail) {
+    warnSometimes(Printable.line(detail));
+    return Problem.of(ProblemCode.UNAVAILABLE, detail).retryAfter(RECONFIGURATION);
+  }
+
+  private static void warnSometimes(String message) {
     long logged = LOGGED_NANOS.get();
     long now = System.nanoTime();
     if (now - logged >= LOG_INTERVAL_NANOS && LOGGED_NANOS.compareAndSet(logged, now)) {
-      LOG.warn("{}: {}", detail, cause.getMessage());
+      LOG.warn("{}", message);
     }
-    return Problem.of(code, detail);
   }
 
   /** Removes the exceptions that futures wrap around a failure. */

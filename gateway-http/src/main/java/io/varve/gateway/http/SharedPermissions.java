@@ -2,7 +2,7 @@ package io.varve.gateway.http;
 
 import java.util.List;
 
-/** A caller's grants, plus its shares in one log. These add sources, but no logs or event types. */
+/** A caller's grants, plus its shares in one log. These add sources, but no logs, types or tags. */
 record SharedPermissions(Permissions grants, List<HeldShares> shares) implements Permissions {
   @Override
   public boolean mayRead(String source) {
@@ -27,8 +27,13 @@ record SharedPermissions(Permissions grants, List<HeldShares> shares) implements
   }
 
   @Override
-  public boolean mayAppendType(String type) {
-    return grants.mayAppendType(type);
+  public List<String> appendTypes() {
+    return grants.appendTypes();
+  }
+
+  @Override
+  public List<String> appendTags() {
+    return grants.appendTags();
   }
 
   @Override

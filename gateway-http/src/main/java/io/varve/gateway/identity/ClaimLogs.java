@@ -34,6 +34,11 @@ public record ClaimLogs(List<String> templates) {
     }
   }
 
+  /** Returns a template as a prefix that covers {@code NAME/} for each of its logs. */
+  static String asPrefix(String template) {
+    return LogNames.isName(template) && LogNames.isPrefix(template) ? template : template + END;
+  }
+
   /**
    * Applies grants to the logs that the claims select. Grants nothing if they select none.
    *

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param templates prefixes as in {@link Grants}, with placeholders
  */
 public record ClaimPrefixes(List<String> templates) {
-  private static final Pattern CLAIM =
+  static final Pattern CLAIM =
       Pattern.compile("\\{(?:sub|(claim|path):([^{}]+))}([^\\p{Alnum}{}])");
 
   public ClaimPrefixes {

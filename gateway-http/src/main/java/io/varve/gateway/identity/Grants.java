@@ -1,5 +1,6 @@
 package io.varve.gateway.identity;
 
+import io.varve.gateway.http.AllowList;
 import io.varve.gateway.http.Permissions;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
@@ -19,13 +20,19 @@ import java.util.stream.Stream;
  *
  * @param read prefixes of readable sources
  * @param append prefixes of writable sources
- * @param appendTypes the event types that may be appended; a trailing {@code *} matches any suffix.
- *     If empty, any type
+ * @param appendTypes the event types that may be appended, as an {@link AllowList}. If empty, the
+ *     gateway's
+ * @param appendTags the names of the tags and labels that events may have, as an {@link AllowList}.
+ *     If empty, the gateway's
  * @param logs the logs that the grants apply to: names, prefixes ending in {@code .}, {@code -} or
  *     {@code _}, or {@code *} for all. If empty, the default log
  */
 public record Grants(
-    List<String> read, List<String> append, List<String> appendTypes, List<String> logs)
+    List<String> read,
+    List<String> append,
+    List<String> appendTypes,
+    List<String> appendTags,
+    List<String> logs)
     implements Permissions {
 
   /** The wildcard that matches every source. */
@@ -43,7 +50,8 @@ public record Grants(
   public Grants {
     read = checked(read, "read");
     append = checked(append, "append");
-    appendTypes = List.copyOf(appendTypes);
+    appendTypes = checkedNames(appendTypes, "event types");
+    appendTags = checkedTags(appendTags);
     logs = List.copyOf(logs);
     if (logs.size() > MAX_PREFIXES
         || !logs.stream().allMatch(log -> log.equals(EVERYTHING) || LogNames.isName(log))) {
@@ -54,43 +62,48 @@ public record Grants(
               + LogNames.RULE
               + ", or as '*' alone; a name that ends in '.', '-' or '_' is a prefix");
     }
-    if (appendTypes.size() > MAX_PREFIXES
-        || appendTypes.stream()
-            .anyMatch(type ->
-                type.isEmpty()
-                    || type.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
-      throw new IllegalArgumentException(
-          "grants may name at most "
-              + MAX_PREFIXES
-              + " event types, each of 1 to "
-              + MAX_PREFIX_BYTES
-              + " bytes");
-    }
   }
 
-  /** Creates grants for the default log. */
-  public Grants(List<String> read, List<String> append, List<String> appendTypes) {
-    this(read, append, appendTypes, List.of());
-  }
-
-  /** Creates grants for any event type in the default log. */
+  /** Creates grants for the default log, with the gateway's types and tag names. */
   public Grants(List<String> read, List<String> append) {
-    this(read, append, List.of());
+    this(read, append, List.of(), List.of(), List.of());
   }
 
-  /** Returns grants for every source in the default log. */
+  /** Returns grants for every source, type and tag in the default log. */
   public static Grants everything() {
-    return new Grants(List.of(EVERYTHING), List.of(EVERYTHING));
+    return new Grants(List.of(EVERYTHING), List.of(EVERYTHING)).allowingAny();
   }
 
   /** Returns a copy with {@code {client}} expanded to the given id. */
   public Grants of(String clientId) {
-    return new Grants(filled(read, clientId), filled(append, clientId), appendTypes, logs);
+    return new Grants(
+        filled(read, clientId), filled(append, clientId), appendTypes, appendTags, logs);
   }
 
   /** Returns a copy that applies to the given logs. */
   public Grants in(List<String> others) {
-    return new Grants(read, append, appendTypes, others);
+    return new Grants(read, append, appendTypes, appendTags, others);
+  }
+
+  /** Returns a copy with the given event types and tag names. */
+  public Grants allowing(List<String> types, List<String> tags) {
+    return new Grants(read, append, types, tags, logs);
+  }
+
+  /** Returns a copy that allows every event type and tag. */
+  public Grants allowingAny() {
+    return allowing(List.of(EVERYTHING), List.of(EVERYTHING));
+  }
+
+  /** Returns a copy that takes the types and tag names that it does not list from the defaults. */
+  Grants inheriting(Grants defaults) {
+    return allowing(
+        appendTypes.isEmpty() ? defaults.appendTypes : appendTypes,
+        appendTags.isEmpty() ? defaults.appendTags : appendTags);
+  }
+
+  boolean hasBothLists() {
+    return !appendTypes.isEmpty() && !appendTags.isEmpty();
   }
 
   @Override
@@ -124,19 +137,9 @@ public record Grants(
                 prefix -> Intents.areIn(prefix) && (Intents.SOURCES + clientId).startsWith(prefix));
   }
 
-  @Override
-  public boolean mayAppendType(String type) {
-    return appendTypes.isEmpty()
-        || appendTypes.stream()
-            .anyMatch(granted ->
-                granted.endsWith(EVERYTHING)
-                    ? type.startsWith(granted.substring(0, granted.length() - 1))
-                    : granted.equals(type));
-  }
-
   /** Estimates the heap size in bytes. */
   int weight() {
-    return Stream.of(read, append, appendTypes, logs)
+    return Stream.of(read, append, appendTypes, appendTags, logs)
         .flatMap(List::stream)
         .mapToInt(name -> 48 + name.length())
         .sum();
@@ -159,6 +162,30 @@ public record Grants(
 
   private static List<String> filled(List<String> prefixes, String clientId) {
     return prefixes.stream().map(prefix -> prefix.replace(CLIENT, clientId)).toList();
+  }
+
+  private static List<String> checkedTags(List<String> names) {
+    for (String name : names) {
+      if (name.contains(":")) {
+        throw new IllegalArgumentException(
+            "a tag's name ends before its colon: write '%s' rather than '%s'"
+                .formatted(AllowList.nameOfTag(name), name));
+      }
+    }
+    return checkedNames(names, "tag names");
+  }
+
+  private static List<String> checkedNames(List<String> names, String kind) {
+    if (names.size() > MAX_PREFIXES
+        || names.stream()
+            .anyMatch(name ->
+                name.isEmpty()
+                    || name.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
+      throw new IllegalArgumentException(
+          "grants may name at most %s %s, each of 1 to %s bytes"
+              .formatted(MAX_PREFIXES, kind, MAX_PREFIX_BYTES));
+    }
+    return List.copyOf(names);
   }
 
   private static List<String> checked(List<String> prefixes, String kind) {

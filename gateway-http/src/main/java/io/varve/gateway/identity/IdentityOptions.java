@@ -22,13 +22,12 @@ import java.util.Set;
  * @param challengeLifetime how long a challenge is valid, in whole seconds
  * @param selfRegistration whether unknown keys may register themselves
  * @param defaultGrants the grants of clients that have no explicit ones; {@code {client}} expands
- *     to the client's id
+ *     to the client's id. Other grants inherit its types and tag names
  * @param secureCookie when the cookie is marked {@code Secure}
  * @param issuers the trusted identity providers
  * @param administrators ids of the clients that may use the administrative HTTP routes, such as
  *     grant and revoke
  * @param shareable the source prefixes under which shares count
- * @param tagDevices whether live appends without a user are tagged as coming from a device
  */
 public record IdentityOptions(
     IdentityMode mode,
@@ -42,8 +41,7 @@ public record IdentityOptions(
     SecureCookie secureCookie,
     List<Issuer> issuers,
     Set<String> administrators,
-    List<String> shareable,
-    boolean tagDevices) {
+    List<String> shareable) {
 
   /** The maximum token lifetime. */
   public static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(24);
@@ -69,6 +67,9 @@ public record IdentityOptions(
     requireApart(issuers);
     if (mode == IdentityMode.OPEN && !issuers.isEmpty()) {
       throw new IllegalArgumentException("issuers need the mode 'keys'");
+    }
+    if (mode == IdentityMode.KEYS) {
+      requireLists(selfRegistration, defaultGrants, issuers);
     }
   }
 
@@ -103,7 +104,6 @@ public record IdentityOptions(
         .issuers(List.of())
         .administrators(Set.of())
         .shareable(List.of())
-        .tagDevices(false)
         .build();
   }
 
@@ -125,6 +125,51 @@ public record IdentityOptions(
                     issuer.logs().templates().isEmpty() ? issuer.in(new ClaimLogs(own)) : issuer)
                 .toList())
         .build();
+  }
+
+  /**
+   * Completes a client's grants with their types and tag names. Those of a user are the issuer's
+   * current ones, whatever an earlier login has stored.
+   */
+  Grants effective(Grants grants, Optional<String> user) {
+    return issuers.stream()
+        .filter(issuer -> user.filter(id -> id.startsWith(issuer.userPrefix())).isPresent())
+        .findFirst()
+        .map(issuer -> grants.allowing(issuer.appendTypes(), issuer.appendTags()))
+        .orElse(grants)
+        .inheriting(defaultGrants);
+  }
+
+  private static void requireLists(
+      boolean selfRegistration, Grants defaults, List<Issuer> issuers) {
+    if (defaults.hasBothLists()) {
+      return;
+    }
+    if (selfRegistration) {
+      throw listsMissing("selfRegistration needs appendTypes and appendTags", "'identity'");
+    }
+    if (!defaults.appendTypes().isEmpty() || !defaults.appendTags().isEmpty()) {
+      throw listsMissing("appendTypes and appendTags must be set together", "'identity'");
+    }
+    for (Issuer issuer : issuers) {
+      if (issuer.appendTypes().isEmpty() || issuer.appendTags().isEmpty()) {
+        throw listsMissing(
+            "the issuer " + issuer.url() + " needs appendTypes and appendTags",
+            "that issuer, or under 'identity'");
+      }
+    }
+  }
+
+  private static IllegalArgumentException listsMissing(String problem, String where) {
+    return new IllegalArgumentException(
+        """
+        %s. List all event types and tag names that devices write, under %s:
+          appendTypes: NoteWritten,till.*
+          appendTags: none
+        'none' allows none, and '*' allows any, including those that your services rely on. \
+        The lists under 'identity' also apply to every stored grant that has none of its own\
+        """
+            .formatted(problem, where));
   }
 
   private static void requireShareable(String prefix) {
@@ -177,8 +222,6 @@ public record IdentityOptions(
     Builder administrators(Set<String> value);
 
     Builder shareable(List<String> value);
-
-    Builder tagDevices(boolean value);
 
     IdentityOptions build();
   }

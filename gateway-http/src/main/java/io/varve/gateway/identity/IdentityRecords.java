@@ -233,6 +233,9 @@ public final class IdentityRecords {
     if (!grants.appendTypes().isEmpty()) {
       prefixes(out, "appendTypes", grants.appendTypes());
     }
+    if (!grants.appendTags().isEmpty()) {
+      prefixes(out, "appendTags", grants.appendTags());
+    }
     if (!grants.logs().isEmpty()) {
       prefixes(out, "logs", grants.logs());
     }
@@ -271,12 +274,26 @@ public final class IdentityRecords {
   }
 
   static Grants grants(JsonNode json) {
-    StrictJson.requireOnly(json, "grants", Set.of("read", "append", "appendTypes", "logs"));
+    StrictJson.requireOnly(
+        json, "grants", Set.of("read", "append", "appendTypes", "appendTags", "logs"));
     return new Grants(
         prefixes(json, "read"),
         prefixes(json, "append"),
-        json.has("appendTypes") ? prefixes(json, "appendTypes") : List.of(),
+        allowList(json, "appendTypes"),
+        allowList(json, "appendTags"),
         json.has("logs") ? prefixes(json, "logs") : List.of());
+  }
+
+  private static List<String> allowList(JsonNode json, String name) {
+    if (!json.has(name)) {
+      return List.of();
+    }
+    List<String> names = prefixes(json, name);
+    if (names.isEmpty()) {
+      throw new IdentityFormatException(
+          name, "'" + name + "' is empty: write [\"none\"], or omit it to use the gateway's list");
+    }
+    return names;
   }
 
   private static List<String> prefixes(JsonNode json, String name) {

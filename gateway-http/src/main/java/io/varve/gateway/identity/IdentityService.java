@@ -86,7 +86,7 @@ public final class IdentityService implements Authenticator, AutoCloseable {
         JwtCodec texts = new JwtCodec(keys, options.audience(), clock);
         IdentityCache identities = new IdentityCache(cluster, timer);
         TokenAuthenticator tokens =
-            new TokenAuthenticator(texts, identities, options.defaultGrants(), logins, signatures);
+            new TokenAuthenticator(texts, identities, options, logins, signatures);
         TokenIssuer issuer =
             new TokenIssuer(cluster, options, texts, identities, tokens, signatures, clock);
         this.authenticator = tokens;

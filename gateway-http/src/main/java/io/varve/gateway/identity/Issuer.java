@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param userPrefix prepended to {@code sub} to form user ids that are unique across issuers
  * @param read the sources that users may read
  * @param append the sources that users may append to
- * @param appendTypes the event types that users may append; if empty, any
+ * @param appendTypes the event types that users may append; if empty, the gateway's
+ * @param appendTags the tag names that users may append; if empty, the gateway's
  * @param jwksUri the key set's URL; if empty, found by OpenID discovery
  * @param trustedCertificates a PEM file of CAs for the provider's servers; if empty, the JVM's
  * @param logs the logs that these grants apply to
@@ -29,11 +30,13 @@ public record Issuer(
     ClaimPrefixes read,
     ClaimPrefixes append,
     List<String> appendTypes,
+    List<String> appendTags,
     Optional<String> jwksUri,
     Optional<Path> trustedCertificates,
     ClaimLogs logs) {
   public Issuer {
-    appendTypes = new Grants(List.of(), List.of(), appendTypes).appendTypes();
+    appendTypes = List.copyOf(appendTypes);
+    appendTags = List.copyOf(appendTags);
     requireSafe(url);
     jwksUri.ifPresent(Issuer::requireSafe);
   }
@@ -48,33 +51,10 @@ public record Issuer(
         read,
         append,
         appendTypes,
+        appendTags,
         jwksUri,
         trustedCertificates,
         others);
-  }
-
-  /** Creates an issuer whose grants apply to the gateway's main log. */
-  public Issuer(
-      String url,
-      String audience,
-      Optional<String> audienceClaim,
-      String userPrefix,
-      ClaimPrefixes read,
-      ClaimPrefixes append,
-      List<String> appendTypes,
-      Optional<String> jwksUri,
-      Optional<Path> trustedCertificates) {
-    this(
-        url,
-        audience,
-        audienceClaim,
-        userPrefix,
-        read,
-        append,
-        appendTypes,
-        jwksUri,
-        trustedCertificates,
-        new ClaimLogs(List.of()));
   }
 
   /** Requires HTTPS or loopback: altering keys in transit would allow impersonating any user. */

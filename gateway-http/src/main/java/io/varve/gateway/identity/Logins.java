@@ -161,7 +161,11 @@ final class Logins implements AutoCloseable {
                   new Grants(
                       issuer.read().of(claims.getClaims(), why::add),
                       issuer.append().of(claims.getClaims(), why::add),
-                      issuer.appendTypes()),
+                      // Gateways look both lists up in their own settings. Those of 0.9 read
+                      // the types from the client's record, and refuse a record with tags.
+                      issuer.appendTypes(),
+                      List.of(),
+                      List.of()),
                   claims.getClaims(),
                   why::add);
       if (!why.isEmpty()) {

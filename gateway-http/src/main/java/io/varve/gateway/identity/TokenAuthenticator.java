@@ -39,7 +39,7 @@ final class TokenAuthenticator implements Authenticator {
 
   private final JwtCodec texts;
   private final IdentityCache identities;
-  private final Grants defaultGrants;
+  private final IdentityOptions options;
   private final Logins logins;
   private final Workers signatures;
   private final Cache<String, Claims> verified =
@@ -52,14 +52,14 @@ final class TokenAuthenticator implements Authenticator {
   TokenAuthenticator(
       JwtCodec texts,
       IdentityCache identities,
-      Grants defaultGrants,
+      IdentityOptions options,
       Logins logins,
       Workers signatures) {
     this.signatures = signatures;
     this.logins = logins;
     this.texts = texts;
     this.identities = identities;
-    this.defaultGrants = defaultGrants;
+    this.options = options;
   }
 
   @Override
@@ -133,7 +133,14 @@ final class TokenAuthenticator implements Authenticator {
 
   /** Returns the client's effective grants. */
   Grants grants(ClientRecord record) {
-    return record.grants().orElse(defaultGrants).of(record.clientId());
+    return options
+        .effective(record.grants().orElse(options.defaultGrants()), record.user())
+        .of(record.clientId());
+  }
+
+  /** Returns the effective grants that a login gives a client. */
+  Grants grants(Login login, String clientId) {
+    return options.effective(login.grants(), Optional.of(login.user())).of(clientId);
   }
 
   /** Logs a malformed record and returns the error for the caller. */
@@ -163,7 +170,7 @@ final class TokenAuthenticator implements Authenticator {
     return unlessUserIsRevoked(
             new Identified(
                 clientId,
-                login.grants().of(clientId),
+                grants(login, clientId),
                 login.expires(),
                 Optional.of(login.user()),
                 login.ungranted(),

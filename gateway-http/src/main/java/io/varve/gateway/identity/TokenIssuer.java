@@ -173,7 +173,7 @@ final class TokenIssuer {
           if (!client.user().equals(Optional.of(login.user()))) {
             throw ofAnotherUser(client.clientId());
           }
-          return client.grants().equals(login.grants().of(client.clientId()))
+          return client.grants().equals(authenticator.grants(login, client.clientId()))
               ? CompletableFuture.completedFuture(null)
               : regrant(token, login);
         })
@@ -194,7 +194,7 @@ final class TokenIssuer {
         token.clientId(),
         renewed,
         end(Optional.of(login), maxExpiry),
-        login.grants().of(token.clientId()));
+        authenticator.grants(login, token.clientId()));
   }
 
   private CompletableFuture<Void> regrant(Claims token, Login login) {

@@ -87,7 +87,7 @@ class AppendEndpointTest extends RouteTest {
     assertThat(event.contentType()).isEqualTo("image/png");
     assertThat(event.type()).isEqualTo("Image");
     assertThat(event.key()).isEqualTo("k");
-    assertThat(event.tags()).containsExactly("a", "b");
+    assertThat(event.tags()).containsExactly("a", "b", "_varve/device");
     assertThat(event.sourceType()).isEqualTo("ST");
     assertThat(event.streamType()).isEqualTo("S");
     assertThat(event.streamId()).isEqualTo("I");

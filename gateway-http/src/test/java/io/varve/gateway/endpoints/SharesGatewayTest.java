@@ -111,7 +111,8 @@ class SharesGatewayTest {
     Grants grants =
         id.equals(OPERATOR)
             ? Grants.everything()
-            : new Grants(granted, List.of(), List.of("Set"), List.of("default", "mine"));
+            : new Grants(
+                granted, List.of(), List.of("Set"), List.of("none"), List.of("default", "mine"));
     return CompletableFuture.completedFuture(
         new Caller(Optional.of(id), grants, Optional.empty(), Optional.of(id), "", false));
   }

@@ -31,7 +31,7 @@ class WholeGatewayOpenApiTest {
             .createSigningKeys(true)
             .selfRegistration(true)
             .administrators(Set.of(device.clientId()))
-            .defaultGrants(new Grants(List.of("mine/"), List.of("mine/")))
+            .defaultGrants(new Grants(List.of("mine/"), List.of("mine/")).allowingAny())
             .build();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         Gateway gateway = Gateway.start(GatewayConfig.of(List.of(varve.target()), identity))) {

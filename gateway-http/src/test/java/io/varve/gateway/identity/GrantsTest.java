@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GrantsTest {
   private static final String ID = "Zx9-_".repeat(8) + "abA";
   private static final Grants OWN =
-      new Grants(List.of("canvas/"), List.of("canvas/{client}")).of(ID);
+      new Grants(List.of("canvas/"), List.of("canvas/{client}")).allowingAny().of(ID);
 
   @Test
   void clientPlaceholderExpandsToClientId() {

@@ -20,6 +20,7 @@ import io.varve.client.LatestOptions;
 import io.varve.client.ReadOptions;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.VarveClient;
+import io.varve.gateway.TestIdentity;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
 import io.varve.testkit.EmbeddedVarve;
@@ -72,7 +73,7 @@ class IdentityServiceTest {
     varve = EmbeddedVarve.start();
     keys = directory.resolve("signing-keys.json");
     SigningKeys.create(keys);
-    IdentityOptions options = IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build();
+    IdentityOptions options = TestIdentity.selfRegistering(keys).build();
     one = new IdentityFixture(() -> varve.clientBuilder().build(), options, CLOCK);
     other = new IdentityFixture(() -> varve.clientBuilder().build(), options, CLOCK);
   }
@@ -215,11 +216,7 @@ class IdentityServiceTest {
 
     Path foreignKeys = directory.resolve(UUID.randomUUID() + ".json");
     IdentityFixture foreign =
-        gateway(
-            IdentityOptions.keys(foreignKeys).toBuilder()
-                .createSigningKeys(true)
-                .selfRegistration(true)
-                .build());
+        gateway(TestIdentity.selfRegistering(foreignKeys).createSigningKeys(true).build());
     String strange = foreign.challenge(device);
     nothingIsAppendedBy(() -> one.exchange(device, strange), "401 CHALLENGE_REFUSED", "challenge");
     nothingIsAppendedBy(() -> one.exchange(device, "x"), "401 CHALLENGE_REFUSED", "challenge");
@@ -232,8 +229,7 @@ class IdentityServiceTest {
     try (EmbeddedVarve restored = EmbeddedVarve.start()) {
       IdentityFixture elsewhere =
           gateway(
-              () -> restored.clientBuilder().build(),
-              IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
+              () -> restored.clientBuilder().build(), TestIdentity.selfRegistering(keys).build());
       String challenge = one.challenge(device);
 
       IdentityFixture.Answer answer = elsewhere.exchange(device, challenge);
@@ -468,11 +464,7 @@ class IdentityServiceTest {
   @Test
   void tokenForAnotherAudienceIsRejected() {
     IdentityFixture staging =
-        gateway(
-            IdentityOptions.keys(keys).toBuilder()
-                .audience("staging")
-                .selfRegistration(true)
-                .build());
+        gateway(TestIdentity.selfRegistering(keys).audience("staging").build());
     String challenge = staging.challenge(device);
     String token =
         staging
@@ -584,16 +576,11 @@ class IdentityServiceTest {
   void cookieSecureFlagFollowsSettingAndForwardedProto() {
     IdentityFixture forwarded =
         gateway(
-            IdentityOptions.keys(keys).toBuilder()
-                .selfRegistration(true)
+            TestIdentity.selfRegistering(keys)
                 .secureCookie(SecureCookie.OVER_TLS_OR_FORWARDED)
                 .build());
     IdentityFixture always =
-        gateway(
-            IdentityOptions.keys(keys).toBuilder()
-                .selfRegistration(true)
-                .secureCookie(SecureCookie.ALWAYS)
-                .build());
+        gateway(TestIdentity.selfRegistering(keys).secureCookie(SecureCookie.ALWAYS).build());
 
     assertThat(cookie(one, "https")).doesNotContain("Secure");
     assertThat(cookie(forwarded, "http")).doesNotContain("Secure");
@@ -630,9 +617,7 @@ class IdentityServiceTest {
   void revocationsOfLongExpiredTokensAreDeleted() {
     try (EmbeddedVarve fresh = EmbeddedVarve.start()) {
       IdentityFixture gateway =
-          gateway(
-              () -> fresh.clientBuilder().build(),
-              IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
+          gateway(() -> fresh.clientBuilder().build(), TestIdentity.selfRegistering(keys).build());
       Instant longAgo = CLOCK.instant().minus(Duration.ofHours(2));
       UUID old = UUID.fromString("ffffffff-ffff-4fff-bfff-ffffffffffff"); // Sorts last.
       UUID recent = UUID.fromString("ffffffff-ffff-4fff-bfff-fffffffffffe");
@@ -723,7 +708,7 @@ class IdentityServiceTest {
     IdentityFixture lagging =
         gateway(
             () -> withSilentSubscriptions(varve.clientBuilder().build()),
-            IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
+            TestIdentity.selfRegistering(keys).build());
     String token = lagging.token(device);
     change(
         IdentityRecords.GRANTS_CHANGED,
@@ -772,8 +757,7 @@ class IdentityServiceTest {
   void uncachedClientGets503WhileClusterIsDown() {
     EmbeddedVarve lost = EmbeddedVarve.start();
     try {
-      IdentityOptions options =
-          IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build();
+      IdentityOptions options = TestIdentity.selfRegistering(keys).build();
       IdentityFixture warmCache = gateway(() -> lost.clientBuilder().build(), options);
       IdentityFixture coldCache =
           gateway(() -> lost.clientBuilder().deadline(Duration.ofSeconds(2)).build(), options);
@@ -797,8 +781,7 @@ class IdentityServiceTest {
     try (EmbeddedVarve restarted = EmbeddedVarve.start()) {
       IdentityFixture gateway =
           gateway(
-              () -> restarted.clientBuilder().build(),
-              IdentityOptions.keys(keys).toBuilder().selfRegistration(true).build());
+              () -> restarted.clientBuilder().build(), TestIdentity.selfRegistering(keys).build());
       String token = gateway.token(device);
       assertThat(gateway.who(token).status()).isEqualTo(200);
 

@@ -5,6 +5,7 @@ import io.varve.client.Event;
 import io.varve.client.VarveClient;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.TestIdentity;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.IdentityRecords;
@@ -44,9 +45,8 @@ final class ConsoleGateways {
     return Gateway.start(
         config(
                 nodes,
-                IdentityOptions.keys(signingKeys).toBuilder()
+                TestIdentity.selfRegistering(signingKeys)
                     .createSigningKeys(true)
-                    .selfRegistration(true)
                     .shareable(List.of("projects/"))
                     .administrators(Set.of(administrators))
                     .build())
@@ -54,7 +54,7 @@ final class ConsoleGateways {
             .build());
   }
 
-  /** Does the same as {@code varve token grant --client ID --read '*' --append '*'}. */
+  /** Does the same as the {@code varve token grant} command that the console shows. */
   static void grantEverything(VarveClient client, String clientId) {
     Event newest =
         client

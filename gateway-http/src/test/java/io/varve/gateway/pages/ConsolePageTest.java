@@ -653,8 +653,10 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
       there.awaitText("#view .notice", "write 'orders/' rather than 'orders/*'");
       browser.screenshot("console-clients");
       there.type("May read", "orders/");
+      there.type("Tag names", "room");
       there.click(".editor button", "Save grants");
       there.awaitText(".clients", "orders/");
+      there.awaitText(".clients", "(tags: room)");
       there.click(".clients button", "Change");
       there.click(".editor button", "Revoke");
       there.confirm("Revoke");
@@ -1236,6 +1238,6 @@ import('/console/views/indexes.js').then(({ show }) => document.getElementById('
     assertThat(browser.run(command + "('c', 'tenant-a')"))
         .asString()
         .endsWith("--log default --log tenant-a");
-    assertThat(browser.run(command + "('c', 'a; b')")).asString().endsWith("--append '*'");
+    assertThat(browser.run(command + "('c', 'a; b')")).asString().endsWith("--append-tag '*'");
   }
 }

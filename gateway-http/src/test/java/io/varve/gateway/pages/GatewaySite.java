@@ -100,8 +100,9 @@ public final class GatewaySite implements AutoCloseable {
             .tokenLifetime(tokenLifetime)
             .defaultGrants(
                 new Grants(
-                    List.of("canvas/", "presence/"),
-                    List.of("canvas/t-", "presence/", Intents.SOURCES)))
+                        List.of("canvas/", "presence/"),
+                        List.of("canvas/t-", "presence/", Intents.SOURCES))
+                    .allowingAny())
             .build();
     return Gateway.start(
         GatewayConfig.of(List.of(varve.target()), identity).toBuilder()

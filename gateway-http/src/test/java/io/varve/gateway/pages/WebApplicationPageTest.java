@@ -166,7 +166,9 @@ class WebApplicationPageTest {
           ClientKey key = ClientKey.parse(new String(with.getRequestBody().readAllBytes(), UTF_8));
           ClientRecord record =
               ClientRecord.registered(key, Instant.now())
-                  .withGrants(new Grants(List.of("lists/ada/"), List.of("lists/ada/")));
+                  .withGrants(
+                      new Grants(List.of("lists/ada/"), List.of("lists/ada/"))
+                          .allowing(List.of("ItemAdded"), List.of("none")));
           varve
               .client()
               .append(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record))

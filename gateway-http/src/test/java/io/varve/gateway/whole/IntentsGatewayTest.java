@@ -61,7 +61,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
   @Override
   IdentityOptions identity() {
     return super.identity().toBuilder()
-        .defaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)))
+        .defaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)).allowingAny())
         .shareable(List.of("box/"))
         .build();
   }

@@ -19,6 +19,7 @@ import io.varve.client.localfirst.RejectedEvent;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;
@@ -219,6 +220,28 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     assertThat(committedSequences(buffer)).isEqualTo(upTo(41));
     awaitConverged(buffer, source);
     assertThat(source.state()).hasSize(81);
+  }
+
+  @Test
+  void eventsStayQueuedUntilTheGatewayHasItsLists() {
+    LocalBuffer buffer = open(gateway.uri());
+    buffer.append(paint(1, "red"));
+    awaitCommitted(buffer);
+    change(
+        buffer,
+        IdentityRecords.GRANTS_CHANGED,
+        record -> record.withGrants(new Grants(List.of("canvas/"), List.of("canvas/"))));
+    buffer.close();
+
+    LocalBuffer waiting = open(start(config -> config.identity(IdentityOptions.keys(keys))).uri());
+    waiting.append(paint(2, "blue"));
+    Eventually.value(waiting::status, status -> status.toString().contains("identity.appendTypes"));
+    assertThat(waiting.rejected()).isEmpty();
+    assertThat(events()).hasSize(1);
+    waiting.close();
+
+    awaitCommitted(open(gateway.uri()));
+    assertThat(events()).hasSize(2);
   }
 
   @Test

@@ -8,6 +8,7 @@ import com.nimbusds.jose.util.Base64URL;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.gateway.endpoints.Http;
+import io.varve.gateway.identity.ClaimLogs;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
@@ -73,8 +74,10 @@ class LoginTest extends WholeGatewayTest {
             new ClaimPrefixes(List.of("users/{sub}/", "tenants/{claim:tenant}/")),
             new ClaimPrefixes(List.of("users/{sub}/")),
             List.of(),
+            List.of(),
             jwksUri,
-            Optional.empty());
+            Optional.empty(),
+            new ClaimLogs(List.of()));
     return start(config ->
             config.identity(
                 identity().toBuilder().selfRegistration(false).issuers(List.of(trusted)).build()))

@@ -14,6 +14,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.sun.net.httpserver.HttpServer;
+import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
 import io.varve.gateway.Gateway;
@@ -114,8 +115,10 @@ class ProvidersTest extends WholeGatewayTest {
         granted,
         granted,
         List.of("Painted", "web.*"),
+        List.of("room"),
         Optional.of(url("keys")),
-        Optional.empty());
+        Optional.empty(),
+        new ClaimLogs(List.of()));
   }
 
   private String login(String provider, String user, int seconds, String claims) {
@@ -264,6 +267,36 @@ class ProvidersTest extends WholeGatewayTest {
           "403 PERMISSION_DENIED",
           "events[0].type",
           () -> user.post("/v1/push", run("b", 1, "t/a/x", "").replace("Painted", "PaintedOver")));
+    }
+  }
+
+  @Test
+  void issuersListsApplyWhateverTheDevicesRecordHolds() {
+    Device device = new Device();
+    Http user = trusting.as(token(trusting.as(own("uma", 600, "a")), device));
+    Event stored =
+        log.readLatest(IdentityRecords.latest(IdentityRecords.clientKey(device.clientId())))
+            .iterator()
+            .next();
+    assertThat(stored.data().toUtf8()).as("readable by 0.9").doesNotContain("appendTags");
+    // As stored by a login at a gateway of 0.9 without lists.
+    log.append(
+            NewEvent.builder(stored.source(), stored.type())
+                .key(stored.key())
+                .data(stored.data().toUtf8().replaceFirst(",\"appendTypes\":\\[.*?]", ""))
+                .build())
+        .orThrow();
+    assertThat(user.get("/v1/grants").json().get("appendTypes").toString())
+        .isEqualTo("[\"Painted\",\"web.*\"]");
+
+    for (Http way : List.of(user, trusting.as(own("uma", 600, "a")))) {
+      assertThat(
+              way.post("/v1/push", run(fresh("b"), 1, "t/a/x", ",\"tags\":[\"room:1\"]")).status())
+          .isEqualTo(200);
+      refused(
+          "403 PERMISSION_DENIED",
+          "events[0].tags[0]",
+          () -> way.post("/v1/push", run(fresh("b"), 1, "t/a/x", ",\"tags\":[\"email:bob\"]")));
     }
   }
 

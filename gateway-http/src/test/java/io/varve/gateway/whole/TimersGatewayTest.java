@@ -6,7 +6,6 @@ import io.varve.client.ReadOptions;
 import io.varve.gateway.endpoints.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
-import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +17,6 @@ import tools.jackson.databind.JsonNode;
 class TimersGatewayTest extends WholeGatewayTest {
   private static final String LATER =
       "{'name':'%s','afterMillis':900000,'event':{'type':'Due','data':1}}";
-
-  @Override
-  IdentityOptions identity() {
-    return super.identity().toBuilder().tagDevices(true).build();
-  }
 
   private static Http.Answer send(Http as, String source, String... timers) {
     return as.post(
@@ -58,7 +52,7 @@ class TimersGatewayTest extends WholeGatewayTest {
   @Test
   void grantsApplyToTheTimersSourceAndType() {
     Device till = new Device();
-    grant(till, new Grants(List.of(), List.of("canvas/"), List.of("Due")));
+    grant(till, new Grants(List.of(), List.of("canvas/")).allowing(List.of("Due"), List.of()));
     Http asTill = http.as(token(http, till));
     String denied = "403 PERMISSION_DENIED";
 
@@ -87,7 +81,7 @@ class TimersGatewayTest extends WholeGatewayTest {
   }
 
   @Test
-  void appendsAndTimersWithoutAUserAreTaggedOnRequest() {
+  void appendsAndTimersWithoutAUserAreTaggedAsADevices() {
     String source = fresh("canvas/");
     asAlice.post(
         "/v1/events?source=" + source,

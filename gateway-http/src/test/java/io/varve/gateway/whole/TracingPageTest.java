@@ -89,7 +89,7 @@ class TracingPageTest extends WholeGatewayTest {
   @Override
   IdentityOptions identity() {
     return super.identity().toBuilder()
-        .defaultGrants(new Grants(List.of("hall"), List.of("hall", Intents.SOURCES)))
+        .defaultGrants(new Grants(List.of("hall"), List.of("hall", Intents.SOURCES)).allowingAny())
         .build();
   }
 

@@ -100,7 +100,7 @@ abstract class WholeGatewayTest {
     return IdentityOptions.keys(keys).toBuilder()
         .createSigningKeys(true)
         .selfRegistration(true)
-        .defaultGrants(new Grants(prefixes, prefixes))
+        .defaultGrants(new Grants(prefixes, prefixes).allowingAny())
         .build();
   }
 

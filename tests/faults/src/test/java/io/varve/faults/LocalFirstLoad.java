@@ -63,6 +63,8 @@ final class LocalFirstLoad implements AutoCloseable {
               selfRegistration: true
               read: '*'
               append: canvas/
+              appendTypes: '*'
+              appendTags: '*'
             """
                 .formatted(port, cluster.target(), home.resolve("keys.json")));
     this.gateway =

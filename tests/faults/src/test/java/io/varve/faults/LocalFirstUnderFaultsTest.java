@@ -251,6 +251,8 @@ class LocalFirstUnderFaultsTest {
                 selfRegistration: true
                 read: '*'
                 append: canvas/,_varve/intents/
+                appendTypes: '*'
+                appendTags: '*'
               """
                   .formatted(port, targets, keys));
       NodeProcess gateway =

@@ -20,6 +20,14 @@ final class ClientRecords {
       "Log that the grants apply to; a name that ends in . - or _ is a prefix, '*' = all. May be"
           + " repeated. Default: the default log.";
 
+  static final String TYPE_FLAG =
+      "Allow appending this event type; 'web.*' matches by prefix, '*' = any, none = none. May be"
+          + " repeated. Default: the gateway's identity.appendTypes.";
+
+  static final String TAG_FLAG =
+      "Allow tags with this name, or the label sourceType, streamType or streamId; '*' = any, none"
+          + " = none. May be repeated. Default: the gateway's identity.appendTags.";
+
   private final VarveClient client;
 
   ClientRecords(VarveClient client) {
@@ -74,7 +82,12 @@ final class ClientRecords {
                 + prefixes(own.read())
                 + ", appends to "
                 + prefixes(own.append())
-                + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes()))
+                + (own.appendTypes().isEmpty()
+                    ? ""
+                    : ", with the types " + prefixes(own.appendTypes()))
+                + (own.appendTags().isEmpty()
+                    ? ""
+                    : ", with the tags " + prefixes(own.appendTags()))
                 + (own.logs().isEmpty() ? "" : ", in the logs " + prefixes(own.logs())))
         .orElse("the gateways' default grants");
   }
@@ -85,20 +98,23 @@ final class ClientRecords {
    * @throws UsageException if the flags are invalid
    */
   static Optional<Grants> grants(
-      List<String> read, List<String> append, List<String> types, List<String> logs) {
-    if (append.isEmpty() && !types.isEmpty()) {
-      throw new UsageException("--append-type needs --append");
-    }
+      List<String> read,
+      List<String> append,
+      List<String> types,
+      List<String> tags,
+      List<String> logs) {
     if (read.isEmpty() && append.isEmpty()) {
-      if (!logs.isEmpty()) {
-        throw new UsageException("--log needs --read or --append");
+      if (!logs.isEmpty() || !types.isEmpty() || !tags.isEmpty()) {
+        throw new UsageException(
+            "each of --append-type, --append-tag and --log needs --read or --append");
       }
       return Optional.empty();
     }
     try {
-      return Optional.of(new Grants(read, append, types, logs));
+      return Optional.of(new Grants(read, append, types, tags, logs));
     } catch (IllegalArgumentException e) {
-      throw new UsageException("--read, --append, --log: " + e.getMessage());
+      throw new UsageException(
+          "--read, --append, --append-type, --append-tag, --log: " + e.getMessage());
     }
   }
 

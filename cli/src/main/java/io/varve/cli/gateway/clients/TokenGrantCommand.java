@@ -54,13 +54,11 @@ public final class TokenGrantCommand extends ClientCommand {
       description = "Allow appending to sources with this prefix. May be repeated.")
   private List<String> append = new ArrayList<>();
 
-  @Option(
-      names = "--append-type",
-      paramLabel = "TYPE",
-      description =
-          "Allow appending only this event type; 'web.*' matches by prefix. May be"
-              + " repeated. Default: any type.")
+  @Option(names = "--append-type", paramLabel = "TYPE", description = ClientRecords.TYPE_FLAG)
   private List<String> types = new ArrayList<>();
+
+  @Option(names = "--append-tag", paramLabel = "NAME", description = ClientRecords.TAG_FLAG)
+  private List<String> tags = new ArrayList<>();
 
   @Option(names = "--log", paramLabel = "LOG", description = ClientRecords.LOG_FLAG)
   private List<String> logs = new ArrayList<>();
@@ -77,7 +75,7 @@ public final class TokenGrantCommand extends ClientCommand {
   @Override
   protected void check() {
     ClientRecords.requireClientId(clientId);
-    grants = ClientRecords.grants(read, append, types, logs);
+    grants = ClientRecords.grants(read, append, types, tags, logs);
     if (name != null) {
       ClientRecords.requireName(name);
     } else if (grants.isEmpty()) {

@@ -77,13 +77,11 @@ public final class TokenRegisterCommand extends ClientCommand {
       description = "Allow appending to sources with this prefix. May be repeated.")
   private List<String> append = new ArrayList<>();
 
-  @Option(
-      names = "--append-type",
-      paramLabel = "TYPE",
-      description =
-          "Allow appending only this event type; 'web.*' matches by prefix. May be"
-              + " repeated. Default: any type.")
+  @Option(names = "--append-type", paramLabel = "TYPE", description = ClientRecords.TYPE_FLAG)
   private List<String> types = new ArrayList<>();
+
+  @Option(names = "--append-tag", paramLabel = "NAME", description = ClientRecords.TAG_FLAG)
+  private List<String> tags = new ArrayList<>();
 
   @Option(names = "--log", paramLabel = "LOG", description = ClientRecords.LOG_FLAG)
   private List<String> logs = new ArrayList<>();
@@ -99,7 +97,7 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    grants = ClientRecords.grants(read, append, types, logs);
+    grants = ClientRecords.grants(read, append, types, tags, logs);
     if (publicKey.isEmpty() == (user == null)) {
       throw new UsageException("name one of --public-key and --user");
     }

@@ -109,7 +109,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void appendTypeIsStoredInGrantAndRequiresAppendPrefix() {
+  void typesAndTagNamesAreStoredInGrantAndRequireAPrefix() {
     assertThat(
             cli.run(
                     "token",
@@ -119,13 +119,28 @@ class TokenCommandTest {
                     "--append",
                     "a/",
                     "--append-type",
-                    "web.*")
+                    "web.*",
+                    "--append-tag",
+                    "room")
                 .out())
-        .endsWith("appends to a/ only web.*\n");
+        .endsWith("appends to a/, with the types web.*, with the tags room\n");
+    assertThat(listed().at("/grants/appendTags").toString()).isEqualTo("[\"room\"]");
+    assertThat(
+            cli.run(
+                    "token",
+                    "grant",
+                    "--client",
+                    clientId,
+                    "--read",
+                    "a/",
+                    "--append-tag",
+                    "room:3")
+                .err())
+        .contains("write 'room' rather than 'room:3'");
 
     Cli.Result nowhere = cli.run("token", "grant", "--client", clientId, "--append-type", "T");
     assertThat(nowhere.exit()).isEqualTo(2);
-    assertThat(nowhere.err()).contains("--append-type needs --append");
+    assertThat(nowhere.err()).contains("needs --read or --append");
   }
 
   @Test

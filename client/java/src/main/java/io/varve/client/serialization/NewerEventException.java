@@ -104,9 +104,9 @@ public final class NewerEventException extends EventSerializationException {
   }
 
   /**
-   * Whether the event came from a local buffer, a logged-in user of a gateway, or a gateway with
-   * {@code identity.tagDevices}. Those can claim any type or generation, so there may be no newer
-   * program. An imported event counts only if it has such a gateway's tag.
+   * Whether the event came from a local buffer or through a gateway. Their clients can claim types
+   * and generations for which there is no newer program. An imported event counts only if it has a
+   * gateway's tag.
    */
   public boolean fromDevice() {
     return fromDevice;

@@ -25,7 +25,7 @@ export function command(text) {
 export function grantCommand(clientId, log) {
   // The name comes from the URL: it must be neither shell syntax nor a prefix.
   const logs = /^[\w.-]*[a-z\d]$/i.test(log) && log !== 'default' ? ` --log default --log ${log}` : '';
-  return `varve token grant --client ${clientId} --read '*' --append '*'${logs}`;
+  return `varve token grant --client ${clientId} --read '*' --append '*' --append-type '*' --append-tag '*'${logs}`;
 }
 
 /** A failure as a block: what, why, and what to do. `again()` is offered when it may help. */

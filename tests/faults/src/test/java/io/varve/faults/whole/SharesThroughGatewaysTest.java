@@ -83,7 +83,7 @@ class SharesThroughGatewaysTest {
         {targets: '%s', otherClusters: [{targets: '%s'}], log: %s, otherLogs: copy-,
          listen: '127.0.0.1:0', drain: 1ms,
          identity: {signingKeys: '%s', createSigningKeys: true, selfRegistration: true,
-                    shareable: p/, logs: '*'}}
+                    appendTypes: '*', appendTags: '*', shareable: p/, logs: '*'}}
         """
             .formatted(
                 home.nodes.target(), away.nodes.target(), LOG, directory.resolve("keys.json"));

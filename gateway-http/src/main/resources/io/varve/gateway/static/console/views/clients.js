@@ -13,7 +13,7 @@ const PAGE = 50;
  * @property {string} registered
  * @property {string} [name]
  * @property {string} [user]
- * @property {{read: string[], append: string[], appendTypes?: string[], logs?: string[]}} [grants]
+ * @property {{read: string[], append: string[], appendTypes?: string[], appendTags?: string[], logs?: string[]}} [grants]
  */
 
 /** @param {string[] | undefined} prefixes */
@@ -24,14 +24,15 @@ const inWords = (prefixes) => label(prefixes === undefined ? 'the default' : pre
  * @param {(grants: object) => unknown} save
  */
 function grantsForm(client, save) {
-  const inputs = [client.grants?.read, client.grants?.append, client.grants?.appendTypes, client.grants?.logs].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
+  const inputs = [client.grants?.read, client.grants?.append, client.grants?.appendTypes, client.grants?.appendTags, client.grants?.logs].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
   const hint = 'One prefix of sources a line; * for all.';
   return [!client.grants && h('p', {}, 'This client has the gateway’s default grants. Saving replaces them.'),
     field('May read', inputs[0], hint).element, field('May append to', inputs[1], hint).element,
-    field('Only these event types', inputs[2], 'One a line; web.* for all that begin so. None: any type.').element,
-    field('In these logs', inputs[3], 'One a line; tenant- for all that begin so. None: the log default.').element, button('Save grants', () => {
-    const [read, append, appendTypes, logs] = inputs.map((input) => input.value.split('\n').filter(Boolean));
-    return save({ read, append, ...(appendTypes.length > 0 && { appendTypes }), ...(logs.length > 0 && { logs }) });
+    field('Event types', inputs[2], 'One per line; web.* matches by prefix. Write * for any, or none. Empty: the gateway’s list.').element,
+    field('Tag names', inputs[3], 'One per line, such as room for room:3. Write * for any, or none. Empty: the gateway’s list.').element,
+    field('In these logs', inputs[4], 'One per line; tenant- matches by prefix. Empty: the log default.').element, button('Save grants', () => {
+    const [read, append, appendTypes, appendTags, logs] = inputs.map((input) => input.value.split('\n').filter(Boolean));
+    return save({ read, append, ...(appendTypes.length > 0 && { appendTypes }), ...(appendTags.length > 0 && { appendTags }), ...(logs.length > 0 && { logs }) });
   })];
 }
 
@@ -110,7 +111,8 @@ export function show(context) {
     row: (client, logIdentity) => [
       h('code', {}, label(client.clientId)), label(client.user ?? client.name ?? '–'),
       [inWords(client.grants?.read), client.grants?.logs && label(` in ${client.grants.logs.join(', ')}`)],
-      [inWords(client.grants?.append), client.grants?.appendTypes && label(` (${client.grants.appendTypes.join(', ')})`)], time(client.registered),
+      [inWords(client.grants?.append), client.grants?.appendTypes && label(` (${client.grants.appendTypes.join(', ')})`),
+        client.grants?.appendTags && label(` (tags: ${client.grants.appendTags.join(', ')})`)], time(client.registered),
       client.status === 'revoked' ? 'revoked' : button('Change', () => view.edit(client, logIdentity)),
     ],
 
