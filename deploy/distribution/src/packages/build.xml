@@ -116,7 +116,7 @@
         <mapper type="perm" prefix="/usr/lib/systemd/system"/>
       </data>
       <data type="directory" src="${basedir}/src/packages/etc">
-        <mapper type="perm" prefix="/etc/varve"/>
+        <mapper type="perm" prefix="/usr/lib/varve/examples"/>
       </data>
     </deb>
     <!-- For uploads to an archive. -->

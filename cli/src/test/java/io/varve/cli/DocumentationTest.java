@@ -4,7 +4,6 @@ import static io.varve.testing.Checkout.ROOT;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.NodeConfig;
 import io.varve.testing.nodes.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -78,16 +77,6 @@ class DocumentationTest {
                   .asString())
           .isEqualTo("MoneyWithdrawn");
     }
-  }
-
-  @Test
-  void documentedNodeConfigIsValid() throws IOException {
-    Path file = Files.writeString(directory.resolve("node.yaml"), snippet("cli-node-config"));
-
-    NodeConfig config = NodeConfig.load(file);
-
-    assertThat(config.nodeId()).isEqualTo("node-1");
-    assertThat(config.members()).hasSize(3);
   }
 
   @Test

@@ -4,8 +4,6 @@ import io.varve.config.ConfigException;
 import io.varve.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.security.Security;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,8 +48,7 @@ final class Exposure {
   }
 
   private static void add(List<String> ports, String callers, HostAndPort listen) {
-    InetAddress address = new InetSocketAddress(listen.host(), 0).getAddress();
-    if (address == null || !address.isLoopbackAddress()) {
+    if (!listen.isLoopback()) {
       ports.add(callers + " at " + listen.text());
     }
   }

@@ -108,15 +108,4 @@ class ConfigurationPageTest {
         .extracting(ConfigKey::variable)
         .contains("VARVE_NODE_ID", "VARVE_TUNING_ENTRIES_IN_FLIGHT", "VARVE_MEMBERS");
   }
-
-  @Test
-  void documentedExampleLoads(@TempDir Path directory) throws IOException {
-    Path file = Files.writeString(directory.resolve("node.yaml"), snippet("configuration-example"));
-
-    NodeConfig config = NodeConfig.load(file);
-
-    assertThat(config.members()).hasSize(3);
-    assertThat(config.limits().payloadBytes()).isEqualTo(256 << 10);
-    assertThat(config.reads().workers()).isEqualTo(4);
-  }
 }

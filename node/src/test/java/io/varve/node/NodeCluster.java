@@ -1,14 +1,12 @@
 package io.varve.node;
 
 import io.grpc.ManagedChannel;
-import io.varve.node.api.ApiOptions;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** A {@link TestCluster} of three whole nodes, with a gRPC connection to each. */
 final class NodeCluster implements AutoCloseable {
@@ -17,15 +15,7 @@ final class NodeCluster implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   NodeCluster(Path directory) {
-    this(directory, api -> {});
-  }
-
-  /** Starts three nodes with custom API options. */
-  NodeCluster(Path directory, Consumer<ApiOptions.Builder> api) {
-    cluster =
-        TestCluster.whole(directory, 3, config -> api.accept(config.apiBuilder()))
-            .start()
-            .awaitReady();
+    cluster = TestCluster.whole(directory, 3, config -> {}).start().awaitReady();
   }
 
   TestCluster cluster() {

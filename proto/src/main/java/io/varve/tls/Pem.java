@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads certificates and private keys as OpenSSL and cert-manager write them. */
-final class Pem {
+public final class Pem {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END ");
   private static final Pattern CERTIFICATE =
@@ -37,7 +37,7 @@ final class Pem {
   private Pem() {}
 
   /** All certificates of a file; at least one. */
-  static List<X509Certificate> certificates(Path file) throws IOException {
+  public static List<X509Certificate> certificates(Path file) throws IOException {
     try {
       List<X509Certificate> all =
           CertificateFactory.getInstance("X.509")

@@ -37,7 +37,7 @@ public final class Authority {
   public static Authority open(Path file) throws IOException, InterruptedException {
     if (!Files.exists(file)) {
       // A unique name lets error messages distinguish authorities.
-      String name = "Varve trial authority " + UUID.randomUUID().toString().substring(0, 8);
+      String name = "Varve authority " + UUID.randomUUID().toString().substring(0, 8);
       generate(
           file, ALIAS, name, DAYS, "-startdate", "-1H", "-ext", "bc:c", "-ext", "ku:c=keyCertSign");
     }

@@ -17,18 +17,18 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve certs}: creates trial certificates and tokens. */
+/** {@code varve certs}: creates a cluster's certificates, tokens and configuration. */
 @Command(
     name = "certs",
     sortOptions = false,
     description = {
-      "Create a CA, certificates and initial tokens for trying out a secured cluster.",
+      "Create a CA, certificates and initial tokens for a cluster.",
       "Running it again renews the certificates and keeps everything else."
     },
     footer = {
       "",
       "Examples:",
-      "  varve certs --out secrets --host node-1.example,node-2.example,node-3.example"
+      "  varve certs --out secrets --members node-1.example,node-2.example,node-3.example"
     })
 public final class CertsCommand implements Callable<Integer> {
   private static final int MAX_DAYS = 3_650;
@@ -41,10 +41,17 @@ public final class CertsCommand implements Callable<Integer> {
   private Path out = Path.of("");
 
   @Option(
+      names = "--members",
+      split = ",",
+      paramLabel = "HOST",
+      description = "The machines of a new cluster. Also writes node.yaml and gateway.yaml.")
+  private List<String> members = new ArrayList<>();
+
+  @Option(
       names = "--host",
       split = ",",
       paramLabel = "NAME",
-      description = "Host names and IP addresses of the nodes, in addition to localhost.")
+      description = "Further host names and IP addresses of the nodes.")
   private List<String> nodeHosts = new ArrayList<>();
 
   @Option(
@@ -73,11 +80,16 @@ public final class CertsCommand implements Callable<Integer> {
     if (days < 1 || days > MAX_DAYS) {
       throw new UsageException("--days must be 1 to " + MAX_DAYS + ": " + days);
     }
+    members.forEach(this::requireMember);
     nodeHosts.forEach(host -> requireHost("--host", host));
     gatewayHosts.forEach(host -> requireHost("--gateway-host", host));
     String outcome;
     try {
-      outcome = TrialSecrets.write(out, nodeHosts, gatewayHosts, days) ? "renewed" : "made";
+      List<String> nodes = Stream.concat(members.stream(), nodeHosts.stream()).toList();
+      outcome = Secrets.write(out, nodes, gatewayHosts, days) ? "renewed" : "made";
+      if (!members.isEmpty()) {
+        ClusterFiles.write(out, members);
+      }
     } catch (IOException e) {
       throw CommandException.invalid("cannot write " + out + ": " + CauseMessages.of(e), "--out");
     }
@@ -98,6 +110,13 @@ public final class CertsCommand implements Callable<Integer> {
                     + "', since only one label follows the '*': list each host too"));
     output.flush();
     return ExitCode.DONE.code();
+  }
+
+  private void requireMember(String host) {
+    requireHost("--members", host);
+    if (host.startsWith("*") || members.stream().filter(host::equalsIgnoreCase).count() > 1) {
+      throw new UsageException("--members: '" + host + "' must name exactly one node's machine");
+    }
   }
 
   private static void requireHost(String flag, String host) {

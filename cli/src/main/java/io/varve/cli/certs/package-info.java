@@ -1,4 +1,4 @@
-/** {@code varve certs}: certificates and tokens with which a secured cluster can be tried. */
+/** {@code varve certs}: a cluster's certificates, tokens and configuration. */
 @NullMarked
 package io.varve.cli.certs;
 

@@ -13,11 +13,14 @@ import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.certs.Authority;
 import io.varve.cli.command.GatewayHttp;
+import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.LogDescription;
 import io.varve.client.NewEvent;
+import io.varve.client.Origin;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
+import io.varve.client.Share;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.TlsOptions;
@@ -285,6 +288,64 @@ class SecuredClusterTest {
         .doesNotContain(token);
     assertThat(cluster.cli().run("access", "create", "tenant", "--rights", "read").err())
         .contains("already");
+  }
+
+  @Test
+  void onlyGatewayTokenWritesAsADevice() throws IOException {
+    String service = token("service --rights read,append");
+    String gateway = cluster.variables("gateway.env").get("VARVE_CLUSTER_TOKEN");
+    for (int node = 0; node < 3; node++) {
+      AppendRequest pushed =
+          AppendRequest.builder()
+              .event(event("device/1"))
+              .origin(Origin.of("somebody", "buffer", node + 1))
+              .build();
+      try (VarveClient asService = at(node, service);
+          VarveClient asGateway = at(node, gateway)) {
+        for (AppendRequest forged :
+            List.of(
+                pushed,
+                AppendRequest.builder().event(event("_varve/identity")).build(),
+                AppendRequest.builder().share(Share.with("ada").read("p/")).build())) {
+          assertThatThrownBy(() -> asService.append(forged))
+              .isInstanceOf(PermissionDeniedException.class);
+        }
+        asService.append(event("after-refusals")).orThrow();
+        assertThat(asGateway.append(pushed).orThrow().version("device/1")).isEqualTo(node + 1);
+      }
+    }
+  }
+
+  /** The device is not at fault, so it gets a server error and keeps retrying. */
+  @Test
+  void gatewayWhoseTokenLacksItsRightAnswers500() throws Exception {
+    String address = Ports.reserveAddress();
+    Path yaml =
+        Files.writeString(
+            directory.resolve("weak-gateway.yaml"),
+            """
+            listen: %1$s
+            targets: %2$s
+            identity: {signingKeys: %3$s/keys.json, selfRegistration: true, appendTypes: "*", appendTags: "*"}
+            cluster: {certificateChain: %3$s/tls.crt, privateKey: %3$s/tls.key, trustedCertificates: %3$s/ca.crt}
+            """
+                .formatted(address, cluster.nodes.addresses(), cluster.secrets.resolve("gateway")));
+    Cli.Running gateway =
+        new Cli()
+            .with("VARVE_CLUSTER_TOKEN", token("weak --rights read,append"))
+            .start("gateway", "--config", yaml.toString());
+    try {
+      Eventually.holds(() -> gateway.out().startsWith("ready ") || gateway.result().isDone());
+      assertThat(gateway.result()).as(gateway::err).isNotDone();
+      String[] get = {
+        "token", "get", "--http", "http://" + address, "--key", directory + "/device.jwk"
+      };
+      Eventually.value(
+          () -> new Cli().run(get).err(), err -> err.contains("see the gateway's log"));
+    } finally {
+      gateway.stop();
+      gateway.result().get(1, TimeUnit.MINUTES);
+    }
   }
 
   /** Creates a token, and waits until every node has it. */

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -75,6 +77,31 @@ final class Machine implements AutoCloseable {
   void await(String script) {
     String loop = "until it_holds; do [ $((left -= 1)) -gt 0 ] || exit 1; sleep 1; done";
     run("left=" + LIMIT.toSeconds() + "\nit_holds() {\n" + script + "\n}\n" + loop);
+  }
+
+  /** Runs a script that may fail; returns all that it printed, then "exit" and its code. */
+  String attempt(String script) {
+    return execute("(set -e\n" + script + "\n) 2>&1; echo exit $?").getStdout().strip();
+  }
+
+  /** Copies files from this machine's {@code /root} to that of another. */
+  void copy(String files, Machine to) {
+    String archive = run("tar -C /root -cz " + files + " | base64 -w0");
+    to.run("echo " + archive + " | base64 -d | tar -C /root -xz");
+  }
+
+  /** The IP address, which the host can reach too. */
+  String address() {
+    return run("hostname -i").strip();
+  }
+
+  /** Works on all machines at once. */
+  static void onEach(List<Machine> machines, Consumer<Machine> work) {
+    CompletableFuture.allOf(
+            machines.stream()
+                .map(machine -> CompletableFuture.runAsync(() -> work.accept(machine)))
+                .toArray(CompletableFuture[]::new))
+        .join();
   }
 
   /** Returns the journal of the Varve services. */

@@ -1,10 +1,13 @@
 package io.varve.cli.certs;
 
+import com.google.common.net.InetAddresses;
 import io.varve.client.internal.files.DurableFiles;
 import io.varve.gateway.identity.SigningKeys;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.NodeTls;
 import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.tls.Pem;
+import io.varve.tls.ReloadingTrustManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,17 +17,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Writes the secrets for nodes, gateways and an administrator; see docs/security.md. */
-public final class TrialSecrets {
+public final class Secrets {
   private static final String AUTHORITY = "authority.p12";
 
   /** Certificates are backdated because other clocks may be behind. */
   private static final Duration AGE = Duration.ofHours(1);
 
-  private TrialSecrets() {}
+  private Secrets() {}
 
   /**
-   * Creates the secrets. If they exist, renews the certificates and keeps the authority, tokens and
-   * signing keys.
+   * Creates the secrets. If they exist, renews the certificates and keeps their names, the
+   * authority, the tokens and the signing keys.
    *
    * @return whether this was a renewal
    */
@@ -38,18 +41,8 @@ public final class TrialSecrets {
     }
     setMode(directory, "rwx------");
     Authority authority = Authority.open(directory.resolve(AUTHORITY));
-    authority.issue(
-        directory.resolve("node"),
-        NodeTls.NODE_NAME,
-        names(NodeTls.NODE_NAME, nodeHosts),
-        AGE,
-        days);
-    authority.issue(
-        directory.resolve("gateway"),
-        "varve-gateway",
-        names("varve-gateway", gatewayHosts),
-        AGE,
-        days);
+    issue(authority, directory.resolve("node"), NodeTls.NODE_NAME, nodeHosts, days);
+    issue(authority, directory.resolve("gateway"), "varve-gateway", gatewayHosts, days);
     authority.issue(
         directory.resolve("client"), "varve-client", List.of("varve-client"), AGE, days);
     if (!Files.exists(directory.resolve("gateway/keys.json"))) {
@@ -69,26 +62,43 @@ public final class TrialSecrets {
     return renewed;
   }
 
-  private static List<String> names(String own, List<String> hosts) {
-    return Stream.concat(Stream.of(own, "localhost", "127.0.0.1", "::1"), hosts.stream())
-        .distinct()
-        .toList();
+  private static void issue(
+      Authority authority, Path directory, String name, List<String> hosts, int days)
+      throws IOException, InterruptedException {
+    List<String> names =
+        Stream.of(List.of(name, "localhost", "127.0.0.1", "::1"), namesSoFar(directory), hosts)
+            .flatMap(List::stream)
+            .map(host ->
+                InetAddresses.isInetAddress(host)
+                    ? InetAddresses.toAddrString(InetAddresses.forString(host))
+                    : host)
+            .distinct()
+            .toList();
+    authority.issue(directory, name, names, AGE, days);
+  }
+
+  /** A renewal that lost a name would cut off that machine. */
+  private static List<String> namesSoFar(Path directory) throws IOException {
+    Path file = directory.resolve("tls.crt");
+    return Files.exists(file)
+        ? ReloadingTrustManager.names(Pem.certificates(file).getFirst())
+        : List.of();
   }
 
   private static void writeTokens(Path directory) throws IOException {
     String administrator = AccessToken.newSecret();
     String gateway = AccessToken.newSecret();
-    Files.writeString(
+    writePrivate(
         directory.resolve("node.env"),
         """
         VARVE_SECURITY_ADMINISTRATOR_HASHES=%s
         VARVE_SECURITY_GATEWAY_TOKENS=%s
         """
             .formatted(AccessToken.hashOf(administrator), gateway));
-    Files.writeString(directory.resolve("gateway.env"), "VARVE_CLUSTER_TOKEN=" + gateway + "\n");
+    writePrivate(directory.resolve("gateway.env"), "VARVE_CLUSTER_TOKEN=" + gateway + "\n");
     String client =
         directory.resolve("client").toAbsolutePath().normalize().toString().replace("'", "'\\''");
-    Files.writeString(
+    writePrivate(
         directory.resolve("administrator.sh"),
         """
         export VARVE_TLS_CA='%1$s/ca.crt'
@@ -97,6 +107,12 @@ public final class TrialSecrets {
         export VARVE_TOKEN='%2$s'
         """
             .formatted(client, administrator));
+  }
+
+  /** Tokens stay private also when their file is copied out of the directory. */
+  static void writePrivate(Path file, String text) throws IOException {
+    Files.writeString(file, text);
+    setMode(file, "rw-------");
   }
 
   private static void setMode(Path path, String mode) throws IOException {
